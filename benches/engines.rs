@@ -7,9 +7,11 @@
 mod models;
 
 use divan::Bencher;
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost::search::Engine;
+use fencepost::search::Fast;
+use fencepost_search::fast::Reductions;
 use fencepost_search::stateright_bfs::StaterightBfs;
-use fencepost_search::{Engine, Limits, Reference, Task};
+use fencepost_search::{Limits, Reference, Task};
 
 // All engines use the same allocator as the binary.
 #[global_allocator]

@@ -1,4 +1,4 @@
-//! The paths of release 0.1, as hidden re-exports. `tests/api` checks that they keep compiling.
+//! The paths of release 0.1 whose items now live in other crates, as hidden re-exports. `tests/api` checks that they keep compiling.
 //!
 //! When a released item moves or is renamed, update its line here. Add no new items.
 
@@ -111,86 +111,6 @@ pub mod property {
 }
 
 #[doc(hidden)]
-pub mod search {
-    pub use fencepost_search::{
-        Cause, Counterexample, Coverage, Engine, Failure, Fast, Limit, Limits, Outcome,
-        Progress as Extent, ProgressHandle as Watch, Reference, SharedUsage as Spent,
-        StaterightBfs as Stock, Task, Verdict, explore, walks,
-    };
-
-    pub mod coverage {
-        pub use fencepost_semantics::coverage::{
-            Coverage, CoverageRecorder as Taken, Trigger as Deed, Uncovered as Untaken,
-            UncoveredKind as What,
-        };
-    }
-
-    pub mod fast {
-        pub use fencepost_search::fast::{Fast, Reductions};
-    }
-
-    pub mod found {
-        pub use fencepost_search::result::{Choices, Property, PropertySet, SearchResult as Found};
-    }
-
-    pub mod lasso {
-        pub use fencepost_search::lasso::{Edge, Lasso, find};
-    }
-
-    pub mod memory {
-        pub use fencepost_search::memory::resident;
-    }
-
-    pub mod naive {
-        pub use fencepost_semantics::naive::{
-            SearchSummary as Walked, Transition, each_transition, rename, transitions, walk,
-        };
-    }
-
-    pub mod outcome {
-        pub use fencepost_search::outcome::{
-            Cause, Counterexample, Failure, Limit, Limits, Outcome, Progress as Extent,
-            ProgressHandle as Watch, SharedUsage as Spent, Verdict,
-        };
-    }
-
-    pub mod plain {
-        pub use fencepost_search::sequential::{Cost, Explored, Panicked, cheapest_path, explore};
-    }
-
-    pub mod reference {
-        pub use fencepost_search::reference::{Reference, walk};
-    }
-
-    pub mod rules {
-        pub use fencepost_semantics::next_state::{
-            AcceptanceCondition as Loop, Group, IDS_PER_POOL, NextState as Rules, Owner, Slot,
-            SlotSet, SlotType as Meaning, Slots, TickPart as Part, TransitionLabel as Kind,
-        };
-    }
-
-    pub mod space {
-        pub use fencepost_semantics::space::{
-            InterpretedSpace as Interpreted, SlotSpace as Laid, StateSpace as Space, Transition,
-        };
-    }
-
-    pub mod stock {
-        pub use fencepost_search::stateright_bfs::{
-            ExhaustiveModel as ToTheEnd, StaterightBfs as Stock,
-        };
-    }
-
-    pub mod swift {
-        pub use fencepost_search::parallel::{ParallelSearch as Swift, Reductions};
-
-        pub mod cluster {
-            pub use fencepost_search::parallel::cluster::{Cluster, ClusterSession as Team};
-        }
-    }
-}
-
-#[doc(hidden)]
 pub mod spec {
     pub use crate::resolve;
     pub use fencepost_loader::{
@@ -271,47 +191,5 @@ pub mod world {
             ClearedBy as By, Observation, ObservedValue as Shown, Provenance as From,
             Response as Answered, Values,
         };
-    }
-}
-
-/// Old names in modules that still exist. Each of them re-exports its part.
-pub(crate) mod renamed {
-
-    pub(crate) mod check {
-        pub use crate::check::{
-            PassCriterion as Judge, RuntimeError as Mistake, Status as Standing,
-            VariantVerdicts as Known,
-        };
-    }
-
-    pub(crate) mod report {
-        pub use crate::report::TraceFormat as Form;
-
-        pub mod door {
-            pub use crate::report::sanitise::Sanitised as Shown;
-        }
-    }
-
-    pub(crate) mod human {
-        pub use crate::report::human::ReportOptions as Look;
-    }
-
-    pub(crate) mod schedule {
-        pub use crate::schedule::{
-            ClientSchedule as Course, Execution as Ran, FreeRunning as Free, Pause as Stop,
-            SchedulePart as Spot, ScheduledEvent as Happening, ScheduledStep as WrittenStep,
-        };
-    }
-
-    pub(crate) mod study {
-        pub use crate::study::{SearchOptions as Effort, StudyError as Untold};
-
-        pub mod lab {
-            pub use crate::study::experiment::{A, B, Experiment};
-        }
-    }
-
-    pub(crate) mod sweep {
-        pub use crate::sweep::{SweepOptions as Effort, SweepReport as Measured};
     }
 }

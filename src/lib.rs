@@ -71,6 +71,8 @@ pub mod report;
 #[doc(hidden)]
 pub mod schedule;
 #[doc(hidden)]
+pub mod search;
+#[doc(hidden)]
 pub mod study;
 #[doc(hidden)]
 pub mod sweep;

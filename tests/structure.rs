@@ -1,4 +1,5 @@
-//! Protocols live in model files: the checker's code must not special-case any of them.
+//! Protocols live in model files: the checker's code must not special-case any of them. And released adapters stay at
+//! the edge.
 
 use std::fs;
 use std::path::Path;
@@ -13,13 +14,13 @@ fn words(tokens: TokenStream) -> Vec<String> {
             TokenTree::Group(group) if group.to_string().starts_with("[doc") => {}
             TokenTree::Group(_) if found.last().is_some_and(|last| last == "tests") => {}
             TokenTree::Group(group) => found.extend(words(group.stream())),
-            other => found.push(other.to_string().to_lowercase()),
+            other => found.push(other.to_string()),
         }
     }
     found
 }
 
-fn assert_never_mentions(path: &Path, forbidden: &[&str]) {
+fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool) {
     let exempt = [
         "tests",
         "tests.rs",
@@ -34,22 +35,49 @@ fn assert_never_mentions(path: &Path, forbidden: &[&str]) {
     }
     if fs::metadata(path).expect("the path exists").is_dir() {
         for entry in fs::read_dir(path).expect("a readable directory") {
-            assert_never_mentions(&entry.expect("a readable entry").path(), forbidden);
+            assert_never_mentions(&entry.expect("a readable entry").path(), is_forbidden);
         }
     } else if path.extension().is_some_and(|it| it == "rs") {
         let source = fs::read_to_string(path).expect("a readable file");
         for word in words(source.parse().expect("valid Rust")) {
-            let found = forbidden.iter().find(|it| word.contains(**it));
-            assert_eq!(found, None, "{} mentions `{word}`", path.display());
+            assert!(
+                !is_forbidden(path, &word),
+                "{} mentions `{word}`",
+                path.display()
+            );
         }
     }
+}
+
+fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
+    move |_, word| parts.iter().any(|it| word.to_lowercase().contains(it))
+}
+
+#[test]
+fn only_adapters_use_the_released_result_types() {
+    let is_forbidden = |path: &Path, word: &str| {
+        let is_in = |places: &[&str]| places.iter().any(|it| path.starts_with(it));
+        let is_adapter = path
+            .iter()
+            .any(|it| it == "released" || it == "released.rs")
+            || is_in(&["src/search", "src/compat.rs", "src/lib.rs"]);
+        let is_released = match word {
+            "Job" | "PassCriterion" | "Case" | "check_of" | "checks_of" | "compat" => true,
+            // These have types of their own with the same names.
+            "Run" => !is_in(&["src/cli/mod.rs", "src/cli/run.rs"]),
+            "Outcome" => !is_in(&["src/study"]),
+            _ => false,
+        };
+        is_released && !is_adapter
+    };
+    assert_never_mentions(Path::new("src"), &is_forbidden);
 }
 
 #[test]
 fn core_crates_name_no_protocol_step() {
     let steps = ["acquire", "fencing", "redlock", "renew"];
     for name in ["language", "semantics", "compiler", "search", "promela"] {
-        assert_never_mentions(&Path::new("crates").join(name), &steps);
+        assert_never_mentions(&Path::new("crates").join(name), &containing(&steps));
     }
 }
 
@@ -72,6 +100,6 @@ fn no_crate_names_a_catalogue_system() {
         "zookeeper",
     ];
     for directory in ["src", "crates"] {
-        assert_never_mentions(Path::new(directory), &systems);
+        assert_never_mentions(Path::new(directory), &containing(&systems));
     }
 }

@@ -5,10 +5,12 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost::search::Fast;
+use fencepost::search::{Engine as _, Outcome, explore};
+use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cluster::Cluster;
 use fencepost_search::stateright_bfs::ExhaustiveModel;
-use fencepost_search::{Engine as _, Limits, Outcome, Task, explore};
+use fencepost_search::{Limits, Task};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 use stateright::{Checker, Model};

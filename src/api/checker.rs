@@ -9,7 +9,7 @@ use std::time::Duration;
 use fencepost_loader::{ModelFile, Override, SpecError};
 use fencepost_search::{Fast, Limits};
 
-use crate::check::{Job, Request, Run};
+use crate::check::{Budget, CheckPlan, Query, Request};
 use crate::{Error, PropertyId, Report, catalogue};
 
 const MAX_THREADS: usize = 128;
@@ -116,7 +116,7 @@ impl Checker {
         self
     }
 
-    /// Stops the check of each variant after this time.
+    /// Stops the check of each variant after this time, which its searches share.
     pub fn timeout(mut self, timeout: Duration) -> Checker {
         self.limits.time = Some(timeout);
         self
@@ -135,9 +135,9 @@ impl Checker {
     pub fn run(&self) -> Result<Report, Error> {
         let overrides = self.overrides.iter().map(|it| Override::parse(it));
         let overrides: Vec<_> = overrides.collect::<Result<_, _>>().map_err(Error::input)?;
-        let jobs = Request::new(&self.file, &overrides, &self.properties)
-            .configuration(self.variant.as_deref());
-        self.search(&jobs.map_err(Error::input)?)
+        let plan =
+            Request::new(&self.file, &overrides, &self.properties).plan(self.variant.as_deref());
+        self.check(plan.map_err(Error::input)?)
     }
 
     /// Checks each variant against its `expect` table, like `fencepost check MODEL`.
@@ -153,28 +153,23 @@ impl Checker {
                 "`run_variants` checks all variants as written; use `run` with `variant` or `set`",
             ));
         }
-        let jobs = Request::new(&self.file, &[], &self.properties)
-            .jobs(None)
+        let plans = Request::new(&self.file, &[], &self.properties)
+            .plans(None)
             .map_err(Error::input)?;
-        jobs.chunk_by(Job::is_continued_by)
-            .map(|jobs| self.search(jobs))
-            .collect()
+        plans.into_iter().map(|plan| self.check(plan)).collect()
     }
 
-    fn search(&self, jobs: &[Job]) -> Result<Report, Error> {
+    fn check(&self, plan: CheckPlan) -> Result<Report, Error> {
         if !(1..=MAX_THREADS).contains(&self.engine.threads) {
             return Err(Error::option(format!(
                 "`threads` must be between 1 and {MAX_THREADS}"
             )));
         }
-        let limits = self.limits.begun();
-        let search = |job: &Job| {
-            Run::of(job.clone(), &self.engine, &limits)
-                .map_err(|failure| Error::search(&failure, &job.model))
+        let search = |query: &Query, limits: &Limits| match query.search(&self.engine, limits) {
+            Ok(search) => Ok(Ok(search)),
+            Err(failure) => Err(Error::search(&failure, &query.model)),
         };
-        jobs.iter()
-            .map(search)
-            .collect::<Result<_, _>>()
-            .map(Report::new)
+        let mut budget = Budget::new(&self.limits).with_states_per_search();
+        budget.run_one(plan, search).map(Report::new)
     }
 }

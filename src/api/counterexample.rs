@@ -5,14 +5,14 @@ use std::fmt;
 use fencepost_trace::timeline;
 
 use crate::report::sanitise::Sanitised;
-use crate::report::{Case, Invocation, trace_format};
+use crate::report::{Invocation, Replayed, trace_format};
 use crate::{Error, TraceFormat};
 
 /// An execution that violates a property. `Display` prints its timeline and explanation.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Counterexample<'a> {
-    pub(super) case: Case<'a>,
+    pub(super) case: Replayed<'a>,
     pub(super) invocation: &'a Invocation,
 }
 
@@ -54,7 +54,7 @@ impl fmt::Display for Counterexample<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let timeline = timeline::draw(
             &self.case.trace,
-            self.case.row.property,
+            self.case.row.marker(),
             timeline::Style::default(),
         );
         f.write_str(Sanitised::plain(&format!("{timeline}\n{}", self.explanation())).as_str())

@@ -6,7 +6,7 @@ use fencepost_loader::{Model, SpecError};
 use fencepost_search::{Cause, Failure};
 
 use crate::check::{PlanError, RequestError};
-use crate::report::human;
+use crate::report::formats::text;
 use crate::report::sanitise::Sanitised;
 
 /// Why a check produced no verdicts. A violated property is not an error.
@@ -63,7 +63,7 @@ impl Error {
             Cause::Model => ErrorKind::Runtime,
             _ => ErrorKind::Internal,
         };
-        Error::new(kind, &human::failure(failure, model))
+        Error::new(kind, &text::failure(failure, model))
     }
 
     pub(super) fn serialisation(error: impl fmt::Display) -> Error {

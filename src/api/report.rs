@@ -4,10 +4,10 @@ use std::fmt;
 
 use fencepost_search::Verdict as SearchVerdict;
 
-use crate::check::{Conclusion, Configuration, Row, Run};
-use crate::report::human::{self, ReportOptions};
+use crate::check::{CheckResult, Conclusion};
+use crate::report::formats::{json, junit, text};
 use crate::report::sanitise::Sanitised;
-use crate::report::{Case, Invocation, html, json, junit};
+use crate::report::{Invocation, Replayed, ReportOptions, html};
 use crate::{Counterexample, Error, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
@@ -18,17 +18,17 @@ use crate::{Counterexample, Error, PropertyId, Verdict};
 #[must_use = "a violation is not an error; assert on the report"]
 #[non_exhaustive]
 pub struct Report {
-    runs: Vec<Run>,
+    check: CheckResult,
     invocation: Invocation,
 }
 
 impl Report {
-    pub(super) fn new(runs: Vec<Run>) -> Report {
+    pub(super) fn new(check: CheckResult) -> Report {
         let invocation = Invocation {
             program: "fencepost".to_owned(),
             explorer: ([127, 0, 0, 1], 3000).into(),
         };
-        Report { runs, invocation }
+        Report { check, invocation }
     }
 
     /// Panics unless the verdict is [`Verdict::Proved`].
@@ -68,7 +68,7 @@ impl Report {
     /// of the fencing rule. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
-        self.configuration().conclusion() == Conclusion::Holds
+        self.check.conclusion() == Conclusion::Holds
             && !self
                 .verdicts()
                 .any(|(_, it)| matches!(it, Verdict::Unknown(_)))
@@ -78,46 +78,36 @@ impl Report {
     #[must_use]
     pub fn verdict(&self, property: impl Into<PropertyId>) -> Verdict {
         let id = property.into();
-        let Some((run, row)) = self.row(id) else {
-            let reason = self.configuration().job().model.why_inapplicable(id);
+        let Some(row) = self.check.properties.get(&id) else {
+            let reason = self.check.plan.model.why_inapplicable(id);
             return Verdict::NotChecked(reason.unwrap_or_else(|| "not requested".to_owned()));
         };
-        if let Some(reason) = run.vacuity(row) {
+        if let Some(reason) = row.vacuity() {
             return Verdict::Vacuous(reason);
         }
-        let outcome = &run.outcome;
-        let is_goal = run.info(row).is_goal();
+        let is_goal = row.info().is_goal();
         match &row.verdict {
             SearchVerdict::Reached(_) if is_goal => Verdict::Reached,
             SearchVerdict::Proved | SearchVerdict::ProvedWithin(_) if is_goal => {
-                Verdict::Unreachable(outcome.bounds(&run.job.model))
+                Verdict::Unreachable(row.search.bounds())
             }
             SearchVerdict::Proved => Verdict::Proved,
             SearchVerdict::ProvedWithin(bounds) => Verdict::ProvedWithin(bounds.clone()),
             SearchVerdict::Violated(_) | SearchVerdict::Reached(_) => Verdict::Violated,
-            SearchVerdict::Unknown(limit) => {
-                Verdict::Unknown(match outcome.undecided(row.property) {
-                    Some(reason) if outcome.cut_off.is_none() => reason.to_owned(),
-                    _ => format!("{limit} stopped the search"),
-                })
-            }
+            SearchVerdict::Unknown(why) => Verdict::Unknown(why.to_string()),
         }
     }
 
     /// Every property that was checked, with its verdict.
     pub fn verdicts(&self) -> impl Iterator<Item = (PropertyId, Verdict)> {
-        let ids = self
-            .configuration()
-            .rows()
-            .map(|(run, row)| run.info(row).id);
-        ids.map(|id| (id, self.verdict(id)))
+        let ids = self.check.properties.keys();
+        ids.map(|id| (*id, self.verdict(*id)))
     }
 
     /// The counterexample to a property, or the path to a goal, if one was found.
     #[must_use]
     pub fn counterexample(&self, property: impl Into<PropertyId>) -> Option<Counterexample<'_>> {
-        let (run, row) = self.row(property.into())?;
-        let case = Case::of(run, row)?;
+        let case = Replayed::of(&self.check, self.check.properties.get(&property.into())?)?;
         Some(Counterexample {
             case,
             invocation: &self.invocation,
@@ -127,19 +117,19 @@ impl Report {
     /// The name of the variant that was checked, if any.
     #[must_use]
     pub fn variant(&self) -> Option<&str> {
-        self.configuration().job().variant.as_deref()
+        self.check.plan.variant.as_deref()
     }
 
     /// The number of distinct states explored, summed over the searches.
     #[must_use]
     pub fn states(&self) -> usize {
-        self.configuration().states()
+        self.check.statistics().states
     }
 
     /// The number of transitions explored, summed over the searches.
     #[must_use]
     pub fn transitions(&self) -> usize {
-        self.configuration().transitions()
+        self.check.statistics().transitions
     }
 
     /// The report in the format of `--format json`.
@@ -147,12 +137,8 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_json(&self) -> Result<String, Error> {
-        json::report(
-            &self.runs,
-            self.configuration().conclusion(),
-            &self.invocation,
-        )
-        .map_err(Error::serialisation)
+        json::report(self.checks(), self.check.conclusion(), &self.invocation)
+            .map_err(Error::serialisation)
     }
 
     /// The report as JUnit XML.
@@ -160,7 +146,7 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_junit(&self) -> Result<String, Error> {
-        junit::report(&self.runs, &self.invocation).map_err(Error::serialisation)
+        junit::report(self.checks(), &self.invocation).map_err(Error::serialisation)
     }
 
     /// The report as a self-contained HTML page.
@@ -168,17 +154,11 @@ impl Report {
     /// # Errors
     /// If serialisation fails, which is a bug.
     pub fn to_html(&self) -> Result<String, Error> {
-        html::page(&self.runs, &self.invocation).map_err(Error::serialisation)
+        html::page::render(self.checks(), &self.invocation).map_err(Error::serialisation)
     }
 
-    fn configuration(&self) -> Configuration<'_> {
-        Configuration::new(&self.runs)
-    }
-
-    fn row(&self, id: PropertyId) -> Option<(&Run, &Row)> {
-        self.configuration()
-            .rows()
-            .find(|(run, row)| run.info(row).id == id)
+    fn checks(&self) -> &[CheckResult] {
+        std::slice::from_ref(&self.check)
     }
 
     #[track_caller]
@@ -196,7 +176,7 @@ impl Report {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let options = ReportOptions::plain(self.invocation.clone());
-        let text = human::report(&self.runs, &options);
+        let text = text::report(self.checks(), &options);
         f.write_str(Sanitised::plain(&text).as_str())
     }
 }

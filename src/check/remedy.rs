@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_loader::{Change, Settings, Variant};
-use fencepost_semantics::property::{Property, PropertyId, PropertySet};
+use fencepost_loader::{Change, ExpectedVerdict, Settings, Variant};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
 
-use super::{Configuration, Run};
+use super::result::CheckResult;
 
 /// A setting that fixes a violation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -17,36 +18,38 @@ pub(crate) struct Fix {
 
 /// A variant's settings and verdicts.
 pub(crate) struct Verdicts<'a> {
-    settings: &'a Settings,
+    pub(super) settings: &'a Settings,
     /// Whether each applicable property holds; `None` if it is unknown or a reached note.
-    holds: BTreeMap<PropertyId, Option<bool>>,
-}
-
-fn holds(word: &str, is_goal: bool) -> Option<bool> {
-    match word {
-        "unknown" => None,
-        "reached" => is_goal.then_some(true),
-        word => Some(word.starts_with("proved")),
-    }
+    pub(super) holds: BTreeMap<PropertyId, Option<bool>>,
 }
 
 impl<'a> Verdicts<'a> {
-    pub(crate) fn found(configuration: Configuration<'a>) -> Verdicts<'a> {
-        let holds = configuration.rows().map(|(run, row)| {
-            let info = run.info(row);
-            (info.id, holds(run.word(row), info.is_goal()))
+    pub(crate) fn found(check: &'a CheckResult) -> Verdicts<'a> {
+        let holds = check.rows().map(|row| {
+            let is_goal = row.info().is_goal();
+            let holds = match row.verdict {
+                Verdict::Proved | Verdict::ProvedWithin(_) => Some(!is_goal),
+                Verdict::Violated(_) => Some(false),
+                Verdict::Reached(_) => is_goal.then_some(true),
+                Verdict::Unknown(_) => None,
+            };
+            (row.id, holds)
         });
         Verdicts {
-            settings: &configuration.job().settings,
+            settings: &check.plan.settings,
             holds: holds.collect(),
         }
     }
 
     pub(crate) fn expected(variant: &Variant, settings: &'a Settings) -> Verdicts<'a> {
-        let holds = variant
-            .expectations
-            .iter()
-            .map(|(id, it)| (*id, holds(it.word, it.is_goal)));
+        let holds = variant.expectations.iter().map(|(id, it)| {
+            let holds = it.expected.and_then(|expected| match expected.verdict {
+                ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => Some(!it.is_goal),
+                ExpectedVerdict::Violated => Some(false),
+                ExpectedVerdict::Reached => it.is_goal.then_some(true),
+            });
+            (*id, holds)
+        });
         Verdicts {
             settings,
             holds: holds.collect(),
@@ -88,87 +91,5 @@ impl<'a> Verdicts<'a> {
         let least = prices.min_by_key(|price| price.len()).cloned();
         fixes.retain(|fix| Some(&fix.price) == least.as_ref());
         fixes
-    }
-
-    fn built_in(&self) -> VariantVerdicts<'a> {
-        let asked: PropertySet = self.holds.keys().filter_map(|id| id.built_in()).collect();
-        let those = |holds| {
-            asked
-                .iter()
-                .filter(|it| self.holds((*it).into()) == Some(holds))
-                .collect()
-        };
-        VariantVerdicts {
-            settings: self.settings,
-            asked,
-            holds: those(true),
-            violated: those(false),
-        }
-    }
-}
-
-/// A setting that fixes the violation of a built-in property.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Remedy {
-    /// Properties that hold before the change and are violated after it.
-    pub price: Vec<Property>,
-    /// The setting to change.
-    pub change: Change,
-}
-
-/// A variant's settings and its verdicts on the built-in properties.
-#[derive(Clone, Debug)]
-pub struct VariantVerdicts<'a> {
-    /// The variant's settings.
-    pub settings: &'a Settings,
-    /// The applicable properties; the others cannot be violated.
-    pub asked: PropertySet,
-    /// The properties that hold in it.
-    pub holds: PropertySet,
-    /// The properties that are violated in it.
-    pub violated: PropertySet,
-}
-
-impl<'a> VariantVerdicts<'a> {
-    /// Takes the verdicts from a finished run.
-    #[must_use]
-    pub fn found(run: &'a Run) -> VariantVerdicts<'a> {
-        Verdicts::found(Configuration::new(std::slice::from_ref(run))).built_in()
-    }
-
-    /// Takes the verdicts from the variant's expectations.
-    #[must_use]
-    pub fn expected(variant: &Variant, settings: &'a Settings) -> VariantVerdicts<'a> {
-        Verdicts::expected(variant, settings).built_in()
-    }
-
-    /// The single-setting changes that fix the violation and break the fewest other properties.
-    #[must_use]
-    pub fn remedies(&self, property: Property, others: &[VariantVerdicts]) -> Vec<Remedy> {
-        let others: Vec<_> = others.iter().map(VariantVerdicts::widened).collect();
-        let remedy = |Fix { price, change }| Remedy {
-            price: price.into_iter().filter_map(PropertyId::built_in).collect(),
-            change,
-        };
-        self.widened()
-            .fixes(property.into(), &others)
-            .into_iter()
-            .map(remedy)
-            .collect()
-    }
-
-    fn widened(&self) -> Verdicts<'a> {
-        let sets = [
-            (self.asked, None),
-            (self.holds, Some(true)),
-            (self.violated, Some(false)),
-        ];
-        let holds = sets
-            .into_iter()
-            .flat_map(|(set, holds)| set.iter().map(move |it| (it.into(), holds)));
-        Verdicts {
-            settings: self.settings,
-            holds: holds.collect(),
-        }
     }
 }

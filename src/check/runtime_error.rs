@@ -180,7 +180,7 @@ mod tests {
         let file = file.unwrap_or_else(|found| panic!("{}", found[0]));
         let model = file.model(None, &[]).expect("it can be searched");
         let asked = [Property::GrantOverlap].into_iter().collect();
-        let found = fencepost_search::explore(&Reference, &model, asked, &Limits::default());
+        let found = crate::search::explore(&Reference, &model, asked, &Limits::default());
         let failure = found.expect_err("it makes a mistake");
         let result = RuntimeError::of(&failure, &model).expect("it is the model's");
         let result = result.render(false);

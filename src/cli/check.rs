@@ -1,8 +1,12 @@
-//! `fencepost check`: plans jobs, searches them in turn and writes the reports.
+//! `fencepost check`: plans the checks, runs them and writes the reports.
+
+use std::sync::Arc;
+use std::time::Instant;
 
 use clap::Args;
-use fencepost::check::{Conclusion, Configuration, Job, Request, Run};
-use fencepost::report::human;
+use fencepost::check::{CheckPlan, CheckResult, Conclusion, Request};
+use fencepost::report::ReportOptions;
+use fencepost::report::formats::text;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
@@ -61,56 +65,57 @@ pub(super) struct Check {
 
 impl Check {
     pub(super) fn run(&self) -> CliResult {
-        let (files, jobs) = self.jobs()?;
-        let is_one = jobs.len() == 1 && self.property.len() == 1;
+        let begin = Instant::now();
+        let (files, plans) = self.plans()?;
+        let is_one = plans.len() == 1 && self.property.len() == 1;
         let destinations = self.trace.destinations(is_one)?;
         let outputs = match destinations.take_standard_output() {
             true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
-        outputs.check_files(&jobs)?;
+        outputs.check_files(&plans)?;
         // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
-        if jobs.iter().all(|job| job.model.program.timing.is_some()) {
-            jobs.iter().try_for_each(|job| self.search.check_job(job))?;
+        if plans.iter().all(|it| it.model.program.timing.is_some()) {
+            plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
-        let search = self.search.search()?;
-        let options = human::ReportOptions {
+        let mut session = self.search.session(begin)?;
+        session.reserve_for(&plans);
+        let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
-        let mut runs: Vec<Run> = Vec::new();
-        for model in jobs.chunk_by(|job, next| job.origin == next.origin) {
-            let start = runs.len();
-            for configuration in model.chunk_by(Job::is_continued_by) {
-                runs.extend(search.run_configuration(configuration)?);
-            }
-            if outputs.streams_text() {
+        let mut checks = Vec::new();
+        for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
+            let start = checks.len();
+            checks.extend(session.check(model)?);
+            if outputs.streams_text() && !session.is_worker() {
                 let gap = if start == 0 { "" } else { "\n" };
                 emit(painted(&options, |options| {
-                    gap.to_owned() + &human::models(&runs[start..], options, self.verbose)
+                    gap.to_owned() + &text::models(&checks[start..], options, self.verbose)
                 }))?;
             }
         }
-        if search.is_worker() {
-            return search.wait_for_report();
+        if session.is_worker() {
+            return session.wait_for_report();
         }
-        let conclusion = Configuration::all(&runs)
-            .map(Configuration::conclusion)
-            .max()
-            .unwrap_or(Conclusion::Holds);
-        outputs.write(&runs, conclusion, &options, self.verbose)?;
-        destinations.write(&runs, conclusion, &options.invocation)?;
-        // The limits are shared, so the first search that was cut off has used them up.
-        if let Some(run) = runs.iter().find(|run| run.outcome.cut_off.is_some())
-            && let Some(file) = files.iter().find(|file| file.origin == run.job.origin)
-            && let Some(note) = super::shrink::note(file, run)
+        let conclusions = checks.iter().map(CheckResult::conclusion);
+        let conclusion = conclusions.max().unwrap_or(Conclusion::Holds);
+        outputs.write(&checks, conclusion, &options, self.verbose)?;
+        destinations.write(&checks, conclusion, &options.invocation)?;
+        // The first search that was cut off had the largest share of the limits.
+        let stopped = checks
+            .iter()
+            .find_map(|it| Some((it.plan(), it.stopped_search()?)));
+        if let Some((plan, search)) = stopped
+            && let Some(file) = files.iter().find(|file| file.origin == plan.origin)
+            && let Some(note) = super::shrink::note(file, plan, search)
         {
             emit_stderr(&note);
         }
-        search.finish(conclusion.exit_code())
+        session.finish(conclusion.exit_code())
     }
 
-    fn jobs(&self) -> Result<(Vec<ModelFile>, Vec<Job>), CliError> {
+    fn plans(&self) -> Result<(Vec<ModelFile>, Vec<Arc<CheckPlan>>), CliError> {
         let overrides = self.model_args.overrides()?;
         let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
@@ -118,15 +123,15 @@ impl Check {
         } else {
             &self.models
         };
-        let (mut files, mut jobs) = (Vec::new(), Vec::new());
+        let (mut files, mut plans) = (Vec::new(), Vec::new());
         for argument in models {
             for file in fencepost::resolve(argument).map_err(spec_errors)? {
                 let variant = self.model_args.variant.as_deref();
-                let planned = Request::new(&file, &overrides, &self.property).jobs(variant);
-                jobs.extend(planned.map_err(plan_error)?);
+                let planned = Request::new(&file, &overrides, &self.property).plans(variant);
+                plans.extend(planned.map_err(plan_error)?.into_iter().map(Arc::new));
                 files.push(file);
             }
         }
-        Ok((files, jobs))
+        Ok((files, plans))
     }
 }

@@ -1,8 +1,10 @@
-//! Converts model and planning errors into rendered command errors.
+//! Converts model, planning and search errors into rendered command errors.
 
 use fencepost::check::{PlanError, rendered};
+use fencepost::report::formats::text;
 use fencepost::report::sanitise::Sanitised;
-use fencepost_loader::SpecError;
+use fencepost_loader::{Model, SpecError};
+use fencepost_search::{Cause, Failure};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
@@ -22,4 +24,21 @@ pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
 
 fn diagnostic(render: impl Fn(bool) -> String) -> CliError {
     CliError::Diagnostic(Sanitised::painted(wants_color_in_errors(), render))
+}
+
+pub(super) fn search_error(failure: &Failure, model: &Model) -> CliError {
+    classify(failure.cause, text::failure(failure, model))
+}
+
+pub(super) fn cluster_error(failure: Failure) -> CliError {
+    classify(failure.cause, format!("error: {failure}"))
+}
+
+fn classify(cause: Cause, message: String) -> CliError {
+    match cause {
+        Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {
+            CliError::InvalidInput(message)
+        }
+        Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
+    }
 }

@@ -6,10 +6,10 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use fencepost::check::{Conclusion, Job, Request};
+use fencepost::check::{CheckPlan, Conclusion, Request};
 use fencepost::explore::{self, Address, Server, Stateright};
-use fencepost::report::human;
-use fencepost_search::Limit;
+use fencepost::report::ReportOptions;
+use fencepost::report::formats::{links, text};
 use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
@@ -58,27 +58,24 @@ pub(super) struct Explore {
 
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
-        let jobs = self.jobs()?;
+        let plan = self.plan()?;
         let server = Server::listen(&self.addr)
             .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
         let addr = server.addr();
-        let search = self.search.local_search("explore")?;
-        let mut runs = Vec::new();
-        for job in jobs {
-            self.search.check_job(&job)?;
-            runs.extend(search.run_job(job)?);
+        let mut session = self.search.local_session("explore")?;
+        self.search.check_plan(&plan)?;
+        let check = session.check_one(plan)?;
+        if let Some(error) = check.model_error() {
+            return Err(CliError::InvalidInput(error.render(false)));
         }
-        if runs
-            .iter()
-            .any(|run| run.outcome.cut_off == Some(Limit::Interrupted))
-        {
+        if check.was_interrupted() {
             // After Ctrl-C, report partial results and do not serve.
-            let options = human::ReportOptions::plain(invocation());
-            emit(&human::report(&runs, &options))?;
+            let options = ReportOptions::plain(invocation());
+            emit(&text::report(&[check], &options))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
         let _directory = enter_empty_directory()?;
-        let stateright = Stateright::start(&runs).map_err(|error| match error.kind() {
+        let stateright = Stateright::serve(&check).map_err(|error| match error.kind() {
             ErrorKind::InvalidInput => CliError::InvalidInput(format!("error: {error}")),
             _ => CliError::Internal(format!(
                 "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
@@ -92,10 +89,10 @@ impl Explore {
         // From here on, Ctrl-C stops the server.
         let stop = Arc::new(AtomicBool::new(false));
         ctrl_c::register(Arc::clone(&stop), None);
-        let mut options = human::ReportOptions::plain(invocation());
+        let mut options = ReportOptions::plain(invocation());
         options.invocation.explorer = addr;
         // Keep serving even if standard output is closed.
-        let _ = emit(&human::links(&stateright.paths(), &options));
+        let _ = emit(&links::links(&stateright.paths(), &options));
         if self.open {
             open_page(addr);
         }
@@ -105,11 +102,11 @@ impl Explore {
             .map_err(|error| CliError::Internal(format!("error: {error}")))
     }
 
-    fn jobs(&self) -> Result<Vec<Job>, CliError> {
+    fn plan(&self) -> Result<CheckPlan, CliError> {
         let file = one_model("explore", &self.model)?;
         let overrides = self.model_args.overrides()?;
         Request::new(&file, &overrides, &self.property)
-            .configuration(self.model_args.variant.as_deref())
+            .plan(self.model_args.variant.as_deref())
             .map_err(plan_error)
     }
 }

@@ -1,11 +1,10 @@
 //! `fencepost export`: writes a model as Promela.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use clap::{Args, ValueEnum};
-use fencepost::check::{Job, Request};
-use fencepost::report::files::place;
+use fencepost::check::{Query, Request};
+use fencepost::report::formats::files::place;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
@@ -79,14 +78,13 @@ impl Export {
     }
 
     /// The one search to export.
-    fn job(&self, file: &ModelFile) -> Result<Job, CliError> {
+    fn query(&self, file: &ModelFile) -> Result<Query, CliError> {
         let overrides = self.model_args.overrides()?;
         let request = Request::new(file, &overrides, &self.property);
-        let mut jobs = request
-            .configuration(self.model_args.variant.as_deref())
-            .map_err(plan_error)?;
-        let program = Arc::clone(&jobs[0].model.program);
-        let is_liveness = |id: &PropertyId| id.is_liveness(&program);
+        let plan = request.plan(self.model_args.variant.as_deref());
+        let plan = plan.map_err(plan_error)?;
+        let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
+        let selected = |query: &Query| PropertyId::selected_in(&query.model.program);
         let cannot_export = |id: PropertyId| {
             CliError::InvalidInput(format!(
                 "error: `{id}` is a liveness property, which cannot be exported; use `check` for it"
@@ -95,29 +93,30 @@ impl Export {
         if let Some(id) = self.property.iter().copied().find(is_liveness) {
             return Err(cannot_export(id));
         }
-        jobs.sort_by_key(|job| job.selected().filter(is_liveness).is_some());
-        let job = jobs.remove(0);
-        if let Some(id) = job.selected().filter(is_liveness) {
+        let mut queries = plan.queries();
+        queries.sort_by_key(|it| selected(it).filter(is_liveness).is_some());
+        let query = queries.remove(0);
+        if let Some(id) = selected(&query).filter(is_liveness) {
             return Err(cannot_export(id));
         }
-        for id in jobs
+        for id in queries
             .iter()
-            .filter_map(Job::selected)
+            .filter_map(selected)
             .filter(|id| !is_liveness(id))
         {
             let advice = format!("`{id}` needs an export of its own, with only --property {id}");
-            if job.asked_by_name {
+            if plan.asked_by_name {
                 return Err(CliError::InvalidInput(format!("error: {advice}")));
             }
             emit_stderr(&format!("note: {advice}"));
         }
-        Ok(job)
+        Ok(query)
     }
 
     fn text(&self, file: &ModelFile) -> Result<String, CliError> {
         let Format::Promela = self.format;
-        let job = self.job(file)?;
-        let mut program = Program::clone(&job.model.program);
+        let query = self.query(file)?;
+        let mut program = Program::clone(&query.model.program);
         if self.exact_notices {
             program = program.without_merged_notices().unwrap_or(program);
         }
@@ -127,10 +126,10 @@ impl Export {
                 .iter_mut()
                 .for_each(|class| class.ranks = false);
         }
-        let asked = job.asked.into_iter();
+        let asked = query.task().asked.iter();
         let head = Head {
-            name: job.name,
-            source: job.origin,
+            name: file.name.clone(),
+            source: file.origin.clone(),
             counts: None,
         };
         fencepost_promela::promela(

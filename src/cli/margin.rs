@@ -2,7 +2,7 @@
 
 use clap::Args;
 use fencepost::margin::{self, Plan};
-use fencepost::report::human::ReportOptions;
+use fencepost::report::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
 use fencepost_semantics::property::PropertyId;
 
@@ -76,10 +76,10 @@ impl Margin {
             )
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
-        let search = self.search.local_search("margin")?;
-        let found = plan.measure(range, |jobs| {
-            jobs.iter().try_for_each(|job| self.search.check_job(job))?;
-            search.run_configuration(jobs)
+        let mut session = self.search.local_session("margin")?;
+        let found = plan.bisect(range, |plan| {
+            self.search.check_plan(&plan)?;
+            session.check_one(plan).map(Some)
         })?;
         let options = ReportOptions {
             color: wants_color(),

@@ -21,6 +21,7 @@ mod result;
 mod run;
 mod schema;
 mod search_args;
+mod session;
 mod shrink;
 mod study;
 mod sweep;

@@ -9,7 +9,7 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
-use fencepost::report::human::ReportOptions;
+use fencepost::report::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
 
 use super::result::{CliError, INVALID_INPUT};

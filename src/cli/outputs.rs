@@ -1,13 +1,15 @@
 //! `--format` and `--out`: pairs each report format with its destination and writes the reports.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
-use fencepost::check::{Conclusion, Job, Run};
-use fencepost::report::files::place;
+use fencepost::check::{CheckPlan, CheckResult, Conclusion};
+use fencepost::report::ReportOptions;
+use fencepost::report::formats::files::place;
+use fencepost::report::formats::{github, json, junit, text};
 use fencepost::report::sanitise::Sanitised;
-use fencepost::report::{github, human, json, junit};
 
 use super::output::{emit, painted};
 use super::{CliError, write};
@@ -161,10 +163,10 @@ impl Outputs {
     }
 
     /// Checks, before a long search, that each file is writable and is neither a model nor another report.
-    pub(super) fn check_files(&self, jobs: &[Job]) -> Result<(), CliError> {
-        let mut taken: Vec<_> = jobs
+    pub(super) fn check_files(&self, plans: &[Arc<CheckPlan>]) -> Result<(), CliError> {
+        let mut taken: Vec<_> = plans
             .iter()
-            .map(|job| place(Path::new(&job.origin)))
+            .map(|plan| place(Path::new(&plan.origin)))
             .collect();
         for file in self.0.iter().filter_map(|output| output.file.as_deref()) {
             let place = place(file);
@@ -185,24 +187,24 @@ impl Outputs {
     /// standard output has been streamed already and only needs its summary.
     pub(super) fn write(
         &self,
-        runs: &[Run],
+        checks: &[CheckResult],
         conclusion: Conclusion,
-        options: &human::ReportOptions,
+        options: &ReportOptions,
         verbose: bool,
     ) -> Result<(), CliError> {
-        let plain = human::ReportOptions::plain(options.invocation.clone());
+        let plain = ReportOptions::plain(options.invocation.clone());
         let mut files = Vec::new();
         for output in &self.0 {
             if let Some(file) = &output.file {
-                let text = report(output.format, runs, conclusion, &plain, verbose)?;
+                let text = report(output.format, checks, conclusion, &plain, verbose)?;
                 files.push((file.clone(), text.as_str().to_string()));
             }
         }
         write::replace(&files)?;
         for output in self.0.iter().filter(|output| output.file.is_none()) {
             match output.format {
-                Format::Human => emit(painted(options, |options| human::summary(runs, options)))?,
-                format => emit(report(format, runs, conclusion, options, verbose)?)?,
+                Format::Human => emit(painted(options, |options| text::summary(checks, options)))?,
+                format => emit(report(format, checks, conclusion, options, verbose)?)?,
             }
         }
         Ok(())
@@ -211,9 +213,9 @@ impl Outputs {
 
 fn report(
     format: Format,
-    runs: &[Run],
+    checks: &[CheckResult],
     conclusion: Conclusion,
-    options: &human::ReportOptions,
+    options: &ReportOptions,
     verbose: bool,
 ) -> Result<Sanitised, CliError> {
     let invocation = &options.invocation;
@@ -221,18 +223,18 @@ fn report(
         |error: &dyn std::fmt::Display| CliError::Internal(format!("error: {error}"));
     match format {
         Format::Human => Ok(painted(options, |options| {
-            human::models(runs, options, verbose) + &human::summary(runs, options)
+            text::models(checks, options, verbose) + &text::summary(checks, options)
         })),
-        Format::Json => json::report(runs, conclusion, invocation)
+        Format::Json => json::report(checks, conclusion, invocation)
             .map(|text| Sanitised::json(&text))
             .map_err(|error| internal_error(&error)),
-        Format::Junit => junit::report(runs, invocation)
+        Format::Junit => junit::report(checks, invocation)
             .map(|text| Sanitised::plain(&text))
             .map_err(|error| internal_error(&error)),
         Format::Github => {
             let home = std::env::current_dir().unwrap_or_default();
             Ok(Sanitised::annotations(&github::report(
-                runs, &home, invocation,
+                checks, &home, invocation,
             )))
         }
     }

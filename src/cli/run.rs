@@ -2,7 +2,7 @@
 
 use clap::Args;
 use fencepost::check::Conclusion;
-use fencepost::report::{human, schedule as report};
+use fencepost::report::{ReportOptions, schedule as report};
 use fencepost::schedule::catalogue;
 
 use super::CliResult;
@@ -38,7 +38,7 @@ impl Run {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
         let execution = file.run(&overrides).map_err(spec_errors)?;
-        let options = human::ReportOptions {
+        let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };

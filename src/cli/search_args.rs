@@ -1,30 +1,26 @@
-//! Shared search options (engine, threads, limits, cluster) and the search session built from them.
+//! Shared search options (engine, threads, limits, cluster).
 //!
 //! Limits apply to the whole command, not to each search.
 
-use std::cell::Cell;
 use std::num::NonZero;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost::check::{Conclusion, Job, Run, RuntimeError};
-use fencepost::report::human;
+use fencepost::check::CheckPlan;
+use fencepost::search::Engine;
 use fencepost_language::document::read;
-use fencepost_loader::Model;
 use fencepost_search::fast::{Fast, Reductions};
-use fencepost_search::parallel::cluster::{Cluster, ClusterSession};
-use fencepost_search::{
-    Cause, Engine, Failure, Limits, Reference, SharedUsage, StaterightBfs, Task,
-};
-use fencepost_semantics::property::PropertySet;
+use fencepost_search::parallel::cluster::Cluster;
+use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
 
+use super::errors::cluster_error;
 use super::output::emit_stderr;
 use super::outputs::name;
-use super::progress::Progress;
-use super::{CliError, CliResult, ctrl_c};
+use super::session::{Backend, Session};
+use super::{CliError, ctrl_c};
 
 #[derive(Args)]
 #[command(next_help_heading = "Search options")]
@@ -49,7 +45,7 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "MIB", value_parser = at_least_one)]
     max_memory: Option<u64>,
 
-    /// Time limit for the whole command, in seconds
+    /// Time limit for the whole command, in seconds; its searches share it
     #[arg(long, value_name = "SECONDS", value_parser = at_least_one)]
     timeout: Option<u64>,
 
@@ -72,101 +68,6 @@ enum EngineKind {
     Stateright,
 }
 
-/// The searches of one command, with its cluster connection if there is one.
-pub(super) struct Search<'a> {
-    args: &'a SearchArgs,
-    /// Ctrl-C, in any process of a cluster, makes all remaining verdicts unknown.
-    limits: Limits,
-    /// States counted by finished searches.
-    found: Cell<usize>,
-    session: Option<ClusterSession>,
-}
-
-impl Search<'_> {
-    /// Returns `None` if another process of the cluster writes the report.
-    pub(super) fn run_job(&self, job: Job) -> Result<Option<Run>, CliError> {
-        let model = job.model.clone();
-        let search_error = |failure: Failure| search_error(&failure, &model);
-        let limits = self.remaining_limits();
-        let _progress = Progress::show(&limits);
-        match &self.session {
-            Some(session) if !session.reports() => {
-                // Join every search that the reporting process runs.
-                let asked = job.asked.iter().copied().collect();
-                fencepost_search::explore(self, &model, asked, &limits).map_err(search_error)?;
-                Ok(None)
-            }
-            _ => {
-                let run = Run::of(job, self, &limits).map_err(search_error)?;
-                self.found.set(self.found.get() + run.outcome.states);
-                Ok(Some(run))
-            }
-        }
-    }
-
-    pub(super) fn remaining_limits(&self) -> Limits {
-        let mut limits = self.limits.clone();
-        limits.spent.states = self.found.get();
-        limits
-    }
-
-    /// Runs the jobs of one configuration. After a model error, that is its only result.
-    pub(super) fn run_configuration(&self, jobs: &[Job]) -> Result<Vec<Run>, CliError> {
-        let mut runs = Vec::new();
-        for job in jobs {
-            match self.run_job_keeping_errors(job.clone())? {
-                Some(run) if run.mistake.is_some() => return Ok(vec![run]),
-                run => runs.extend(run),
-            }
-        }
-        Ok(runs)
-    }
-
-    /// Records a model error in the run, so that later jobs still run. A cluster aborts instead.
-    fn run_job_keeping_errors(&self, job: Job) -> Result<Option<Run>, CliError> {
-        if self.session.is_some() {
-            return self.run_job(job);
-        }
-        let limits = self.remaining_limits();
-        let _progress = Progress::show(&limits);
-        let failure = match Run::of(job.clone(), self, &limits) {
-            Ok(run) => {
-                self.found.set(self.found.get() + run.outcome.states);
-                return Ok(Some(run));
-            }
-            Err(failure) => failure,
-        };
-        match RuntimeError::of(&failure, &job.model) {
-            Some(mistake) => Ok(Some(Run::mistaken(job, mistake))),
-            None => Err(search_error(&failure, &job.model)),
-        }
-    }
-
-    pub(super) fn is_worker(&self) -> bool {
-        self.session
-            .as_ref()
-            .is_some_and(|session| !session.reports())
-    }
-
-    /// Sends the exit code to the other processes and returns it.
-    pub(super) fn finish(self, exit_code: u8) -> CliResult {
-        let Some(session) = self.session else {
-            return Ok(exit_code);
-        };
-        session.finish(Some(exit_code)).map_err(cluster_error)
-    }
-
-    pub(super) fn wait_for_report(self) -> CliResult {
-        let Some(session) = self.session else {
-            return Ok(Conclusion::Holds.exit_code());
-        };
-        let name = session.name();
-        let code = session.finish(None).map_err(cluster_error)?;
-        emit_stderr(&format!("{name} has finished; process 0 has the report"));
-        Ok(code)
-    }
-}
-
 /// Settings for a sweep: `threads` single-threaded searches at a time, under shared limits.
 pub(super) struct SweepSearch {
     pub(super) engine: Box<dyn Engine + Sync>,
@@ -175,26 +76,39 @@ pub(super) struct SweepSearch {
 }
 
 impl SearchArgs {
-    pub(super) fn search(&self) -> Result<Search<'_>, CliError> {
+    /// The timeout counts from `begin`.
+    pub(super) fn session(&self, begin: Instant) -> Result<Session, CliError> {
         self.check_engine_options()?;
         let cluster = self.cluster()?;
-        let interrupt = Arc::default();
-        ctrl_c::register(Arc::clone(&interrupt), None);
-        let limits = self.limits(&interrupt);
-        let meet =
-            |cluster: Cluster| cluster.meet(self.threads(), &limits, &|notice| emit_stderr(notice));
-        let session = cluster.map(meet).transpose().map_err(cluster_error)?;
-        Ok(Search {
-            args: self,
-            limits,
-            found: Cell::new(0),
-            session,
-        })
+        let mut limits = self.interruptible_limits();
+        limits.spent.since = Some(begin);
+        let threads = self.threads();
+        let fast = Fast {
+            threads,
+            reductions: self.reductions(),
+        };
+        let backend = match (cluster, self.engine) {
+            (Some(cluster), _) => {
+                let session = cluster.meet(threads, &limits, &|notice| emit_stderr(notice));
+                Backend::Cluster(fast, session.map_err(cluster_error)?)
+            }
+            (None, EngineKind::Fast) => Backend::Local(Box::new(fast)),
+            (None, EngineKind::Plain) => Backend::Local(Box::new(Reference)),
+            (None, EngineKind::Stateright) => Backend::Local(Box::new(StaterightBfs { threads })),
+        };
+        Ok(Session::new(backend, &limits))
     }
 
-    pub(super) fn local_search(&self, subcommand: &str) -> Result<Search<'_>, CliError> {
+    pub(super) fn local_session(&self, subcommand: &str) -> Result<Session, CliError> {
         self.reject_hosts(subcommand)?;
-        self.search()
+        self.session(Instant::now())
+    }
+
+    /// The engine and limits of `study`.
+    pub(super) fn study(&self) -> Result<(Box<dyn Engine + Sync>, Limits), CliError> {
+        self.reject_hosts("study")?;
+        self.check_engine_options()?;
+        Ok((self.engine(self.threads()), self.interruptible_limits()))
     }
 
     pub(super) fn cells(
@@ -214,12 +128,12 @@ impl SearchArgs {
         })
     }
 
-    /// Rejects the options that cannot apply to the job.
-    pub(super) fn check_job(&self, job: &Job) -> Result<(), CliError> {
-        match (&job.model.program.timing, &job.variant) {
+    /// Rejects the options that cannot apply to the plan.
+    pub(super) fn check_plan(&self, plan: &CheckPlan) -> Result<(), CliError> {
+        match (&plan.model.program.timing, &plan.variant) {
             (None, _) => Ok(()),
-            (_, None) => self.check_timed(&job.name),
-            (_, Some(variant)) => self.check_timed(&format!("variant {variant} of {}", job.name)),
+            (_, None) => self.check_timed(&plan.name),
+            (_, Some(variant)) => self.check_timed(&format!("variant {variant} of {}", plan.name)),
         }
     }
 
@@ -298,15 +212,16 @@ impl SearchArgs {
         .begun()
     }
 
-    fn fast(&self) -> Fast {
-        let reductions = if self.no_reductions {
-            Reductions::NONE
-        } else {
-            Reductions::ALL
-        };
-        Fast {
-            threads: self.threads(),
-            reductions,
+    fn interruptible_limits(&self) -> Limits {
+        let interrupt = Arc::default();
+        ctrl_c::register(Arc::clone(&interrupt), None);
+        self.limits(&interrupt)
+    }
+
+    fn reductions(&self) -> Reductions {
+        match self.no_reductions {
+            true => Reductions::NONE,
+            false => Reductions::ALL,
         }
     }
 
@@ -314,9 +229,9 @@ impl SearchArgs {
         match self.engine {
             EngineKind::Plain => Box::new(Reference),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
-            EngineKind::Fast => Box::new(Fast {
+            EngineKind::Fast => Box::new(fencepost::search::Fast {
                 threads,
-                ..self.fast()
+                reductions: self.reductions(),
             }),
         }
     }
@@ -327,59 +242,10 @@ impl SearchArgs {
     }
 }
 
-impl Engine for Search<'_> {
-    fn local(&self) -> Option<Box<dyn Engine>> {
-        Some(self.args.engine(self.args.threads()))
-    }
-
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<fencepost_search::Outcome, Failure> {
-        match &self.session {
-            Some(session) => self.args.fast().explore_together(task, limits, session),
-            None => self.args.engine(self.args.threads()).explore(task, limits),
-        }
-    }
-
-    fn explore_and_rule_out(
-        &self,
-        task: &Task,
-        liveness: PropertySet,
-        limits: &Limits,
-    ) -> Result<(fencepost_search::Outcome, PropertySet), Failure> {
-        match &self.session {
-            Some(session) => {
-                let fast = self.args.fast();
-                let outcome = fast.rule_out_together(task, liveness, limits, session)?;
-                Ok((outcome, PropertySet::EMPTY))
-            }
-            None => {
-                let engine = self.args.engine(self.args.threads());
-                engine.explore_and_rule_out(task, liveness, limits)
-            }
-        }
-    }
-}
-
 pub(super) fn at_least_one(text: &str) -> Result<u64, String> {
     match text.parse() {
         Ok(0) => Err("it has to be at least 1; leave it out for no limit".to_string()),
         Ok(number) => Ok(number),
         Err(error) => Err(format!("{error}")),
-    }
-}
-
-pub(super) fn search_error(failure: &Failure, model: &Model) -> CliError {
-    classify(failure.cause, human::failure(failure, model))
-}
-
-fn cluster_error(failure: Failure) -> CliError {
-    classify(failure.cause, format!("error: {failure}"))
-}
-
-fn classify(cause: Cause, message: String) -> CliError {
-    match cause {
-        Cause::Model | Cause::Hosts | Cause::Absent | Cause::Mismatch => {
-            CliError::InvalidInput(message)
-        }
-        Cause::World | Cause::Start | Cause::Stopped | Cause::Lost => CliError::Internal(message),
     }
 }

@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use fencepost::check::Run;
+use fencepost::check::{CheckPlan, Search};
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::listed;
 use fencepost_loader::ModelFile;
 use fencepost_search::size::Size;
-use fencepost_search::{Limit, Limits, Task};
+use fencepost_search::{Limit, Limits};
 
 /// The most states that are sampled.
 const SAMPLE: usize = 20_000;
@@ -19,25 +19,25 @@ const SHOWN: usize = 4;
 const GRACE: Duration = Duration::from_millis(500);
 
 /// `None` if the search was complete, or nothing is known within the time left.
-pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
-    let limits = match run.outcome.cut_off? {
+pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Option<String> {
+    let limits = match search.findings.limit()? {
         Limit::States(_) => Limits::default(),
         _ => Limits {
             time: Some(GRACE),
             ..Limits::default()
         },
     };
-    let (job, limits) = (&run.job, limits.begun());
-    let variant = job.variant.as_deref();
-    let settings = file.settings(variant, &job.overrides).ok()?.smaller();
+    let limits = limits.begun();
+    let variant = plan.variant.as_deref();
+    let settings = file.settings(variant, &plan.overrides).ok()?.smaller();
     let candidates = settings
         .into_iter()
         .take_while(|_| limits.is_over(Instant::now()).is_none())
         .filter_map(|setting| {
-            let overrides = [&job.overrides[..], std::slice::from_ref(&setting)].concat();
+            let overrides = [&plan.overrides[..], std::slice::from_ref(&setting)].concat();
             Some((file.program(variant, &overrides).ok()?, setting))
         });
-    if job.model.program.timing.is_some() {
+    if plan.model.program.timing.is_some() {
         let is_count = |it: &Override| {
             matches!(
                 it.key().rsplit('.').next(),
@@ -46,20 +46,16 @@ pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
         };
         let settings = candidates.map(|it| it.1).filter(is_count);
         let cause = "note: zones multiply with clients, servers and faults, not with durations";
-        return Some(cause.to_owned() + &advice(settings, &job.overrides));
+        return Some(cause.to_owned() + &advice(settings, &plan.overrides));
     }
-    let task = Task {
-        program: job.model.program.clone(),
-        asked: job.asked.iter().copied().collect(),
-    };
     // The walks leave half of the time for the settings.
     let half = Limits {
         time: limits.time.map(|it| it / 2),
         ..limits.clone()
     };
     let size = Size::estimate(
-        &task,
-        SAMPLE.min(run.outcome.states.saturating_mul(4)),
+        &search.query.task(),
+        SAMPLE.min(search.findings.statistics.states.saturating_mul(4)),
         &half,
     )?;
     let largest = size.variables.iter().take(SHOWN);
@@ -72,7 +68,7 @@ pub(super) fn note(file: &ModelFile, run: &Run) -> Option<String> {
         .collect();
     savings.sort_by(|one, other| other.0.total_cmp(&one.0));
     (!largest.is_empty()).then(|| {
-        let advice = advice(savings.into_iter().map(|it| it.1), &job.overrides);
+        let advice = advice(savings.into_iter().map(|it| it.1), &plan.overrides);
         format!(
             "note: in a sample, the most values are taken by {}{advice}",
             largest.join(", ")

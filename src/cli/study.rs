@@ -2,7 +2,7 @@
 
 use clap::Args;
 use fencepost::check::Conclusion;
-use fencepost::report::human;
+use fencepost::report::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
 use fencepost::study::{self, SearchOptions, Section, StudyError};
 use fencepost_search::Limit;
@@ -35,14 +35,13 @@ pub(super) struct Study {
 
 impl Study {
     pub(super) fn run(&self) -> CliResult {
-        let options = human::ReportOptions {
+        let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),
         };
         let sections = self.sections()?;
-        let search = self.search.local_search("study")?;
-        let limits = search.remaining_limits();
-        let searches = SearchOptions::new(&search, limits.clone());
+        let (engine, limits) = self.search.study()?;
+        let searches = SearchOptions::new(&*engine, limits.clone());
         let mut code = Conclusion::Holds.exit_code();
         for (position, section) in sections.into_iter().enumerate() {
             if position > 0 {

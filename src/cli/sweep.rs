@@ -15,7 +15,7 @@ use super::errors::{plan_error, spec_error};
 use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_picture, wants_color};
 use super::property_arg::PropertyName;
-use super::search_args::{self, SearchArgs, SweepSearch};
+use super::search_args::{SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
 use super::{CliError, CliResult};
 
@@ -229,7 +229,7 @@ impl Sweep {
 
 fn failed(error: &CellFailure) -> CliError {
     let in_cell = |message: String| format!("in the cell {}:\n\n{message}", error.cell);
-    match search_args::search_error(&error.failure, &error.model) {
+    match super::errors::search_error(&error.failure, &error.model) {
         CliError::InvalidInput(message) => CliError::InvalidInput(in_cell(message)),
         CliError::Internal(message) => CliError::Internal(in_cell(message)),
         other @ CliError::Diagnostic(_) => other,

@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost::check::{Conclusion, Run};
+use fencepost::check::{CheckResult, Conclusion};
+use fencepost::report::formats::files;
 use fencepost::report::sanitise::Sanitised;
-use fencepost::report::{Invocation, TraceFormat, files};
+use fencepost::report::{Invocation, TraceFormat};
 
 use super::CliError;
 use super::output::{emit, emit_stderr};
@@ -101,19 +102,20 @@ impl Destinations {
 
     pub(super) fn write(
         &self,
-        runs: &[Run],
+        checks: &[CheckResult],
         conclusion: Conclusion,
         invocation: &Invocation,
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
-            let drawn = files::in_form(*format, runs, invocation).map_err(internal_error)?;
+            let drawn = files::in_form(*format, checks, invocation).map_err(internal_error)?;
             match target {
                 Target::StandardOutput => print(*format, &drawn)?,
                 Target::File(file, exact_name) => write_files(*format, file, *exact_name, drawn)?,
             }
         }
         if let Some(directory) = &self.report {
-            let files = files::everything(runs, conclusion, invocation).map_err(internal_error)?;
+            let files =
+                files::everything(checks, conclusion, invocation).map_err(internal_error)?;
             write::into_directory(directory, &files)?;
         }
         Ok(())

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use fencepost::report::files::{File, REPORT};
+use fencepost::report::formats::files::{File, REPORT};
 use tempfile::NamedTempFile;
 
 use super::CliError;

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 
 use fencepost_search::Counterexample;
 
-use crate::check::{Row, Run};
+use crate::check::PropertyResult;
 
 /// Below either page, this and a property's name redirect to its counterexample.
 pub(super) const PATH_OF: &str = "path/";
@@ -56,10 +56,10 @@ pub fn address(addr: SocketAddr, counterexample: &Counterexample) -> String {
 
 /// The links to the timeline and to stateright's Explorer in a report. Only the server knows the action indices of a
 /// timed counterexample.
-pub(crate) fn links(addr: SocketAddr, run: &Run, row: &Row, found: &Counterexample) -> [String; 2] {
-    match run.job.model.program.timing {
+pub(crate) fn links(addr: SocketAddr, row: &PropertyResult, found: &Counterexample) -> [String; 2] {
+    match row.model().program.timing {
         Some(_) => ["/", STATERIGHT_UI]
-            .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), run.name(row))),
+            .map(|page| format!("http://{}{page}{PATH_OF}{}", reachable(addr), row.name())),
         None => [address(addr, found), stateright_address(addr, found)],
     }
 }

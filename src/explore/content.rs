@@ -8,15 +8,14 @@ use std::sync::Arc;
 
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
-use fencepost_semantics::property::{PropertyInfo, PropertySet};
+use fencepost_semantics::property::{PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
 use fencepost_trace::escape::json_in_html;
 use serde::Serialize;
 
 use super::actions::{Action, Position};
 use super::address::fragment;
-use super::{Finding, Listing};
-use crate::check::Run;
+use crate::check::{CheckResult, PropertyResult};
 use crate::report::explanation::explain;
 
 /// The timeline page's script depends on the serialised field names.
@@ -53,27 +52,34 @@ pub(super) struct Entry {
     trace: Option<Arc<Trace>>,
 }
 
+/// A verdict to show.
+pub(super) struct Item {
+    pub id: PropertyId,
+    pub verdict: Verdict,
+    /// The counterexample in words, or why the verdict is unknown.
+    pub explanation: Option<String>,
+}
+
+/// The state space of one search, and its verdicts.
+type Listed = (Product, Vec<Item>);
+
 /// The state of each observer; `None` once the path has left the bounds of its search.
 pub(super) type Observed = Vec<Option<ProductState>>;
 
 impl Content {
-    pub(super) fn new(product: Product, listing: &Listing) -> Content {
-        Content::with_others(product, listing, &[])
-    }
-
-    fn with_others(product: Product, listing: &Listing, others: &[(Product, Listing)]) -> Content {
+    pub(super) fn new(world: String, (product, items): Listed, others: &[Listed]) -> Content {
         let mut content = Content {
-            world: listing.world.clone(),
+            world,
             findings: Vec::new(),
             product: product.clone(),
             observers: Vec::new(),
             shortcuts: HashMap::new(),
             replays: vec![Arc::new(Trace::beginning(&product))],
         };
-        content.add(&product, listing);
-        for (product, listing) in others {
+        content.add(&product, &items);
+        for (product, items) in others {
             let first = content.findings.len();
-            content.add(product, listing);
+            content.add(product, items);
             // stateright would claim that a property holds if its counterexample is not a path here.
             let can_follow = content.findings[first..]
                 .iter()
@@ -85,9 +91,9 @@ impl Content {
         content
     }
 
-    fn add(&mut self, searched: &Product, listing: &Listing) {
+    fn add(&mut self, searched: &Product, items: &[Item]) {
         let is_first = Arc::ptr_eq(&searched.world.program, &self.product.world.program);
-        for finding in &listing.findings {
+        for finding in items {
             let trace = finding
                 .verdict
                 .counterexample()
@@ -113,23 +119,27 @@ impl Content {
             .map(Arc::new)
     }
 
-    /// `None` if there is no run.
-    pub(super) fn of_runs(runs: &[Run]) -> Option<Content> {
-        let mut searches = runs.iter().map(|run| {
-            let model = &run.job.model;
-            let explain =
-                |property, found: &_| explain(&run.job.model, &run.trace(found), property);
-            (
-                Product::new(&model.program, run.outcome.asked),
-                Listing::new(model.line(), model, &run.outcome, explain),
-            )
+    /// `None` if there is no search.
+    pub(super) fn of(check: &CheckResult) -> Option<Content> {
+        let searches = check.searches.iter();
+        let searches = searches.flat_map(|it| [it].into_iter().chain(&it.earlier));
+        let mut listed = searches.map(|search| {
+            let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));
+            let item = |row: &PropertyResult| Item {
+                id: row.id,
+                verdict: row.verdict.clone(),
+                explanation: match row.trace() {
+                    Some(trace) => Some(explain(row.model(), &trace, row.marker())),
+                    None => row.obstacle().map(str::to_owned),
+                },
+            };
+            (search.product(), rows.map(item).collect())
         });
-        let (product, listing) = searches.next()?;
-
-        Some(Content::with_others(
-            product,
-            &listing,
-            &searches.collect::<Vec<_>>(),
+        let first = listed.next()?;
+        Some(Content::new(
+            check.plan.model.line(),
+            first,
+            &listed.collect::<Vec<_>>(),
         ))
     }
 
@@ -213,12 +223,12 @@ fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = P
 
 impl Entry {
     fn new(
-        finding: &Finding,
+        finding: &Item,
         searched: &Product,
         trace: Option<Arc<Trace>>,
         path: Option<Counterexample>,
     ) -> Entry {
-        let info = PropertyInfo::of(&searched.world.program, finding.property);
+        let info = PropertyInfo::new(&searched.world.program, finding.id);
         let meaning = match &finding.verdict {
             Verdict::Proved => info.meaning(false),
             Verdict::ProvedWithin(bounds) => format!(
@@ -232,10 +242,10 @@ impl Entry {
                 info.meaning(true),
                 info.id
             ),
-            Verdict::Unknown(limit) => finding
+            Verdict::Unknown(why) => finding
                 .explanation
                 .clone()
-                .unwrap_or_else(|| format!("{limit} stopped the search before a verdict")),
+                .unwrap_or_else(|| format!("{why} before a verdict")),
         };
         Entry {
             property: info.name(),
@@ -259,13 +269,7 @@ pub(super) mod tests {
     pub(in crate::explore) fn content(world: &str) -> Content {
         let file = crate::catalogue::get("study-guide").unwrap();
         let product = Product::new(&file.program(None, &[]).unwrap(), PropertySet::EMPTY);
-        Content::new(
-            product,
-            &Listing {
-                world: world.to_owned(),
-                findings: Vec::new(),
-            },
-        )
+        Content::new(world.to_owned(), (product, Vec::new()), &[])
     }
 
     #[test]

@@ -5,13 +5,11 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_semantics::interpreter::Product;
-
 use super::content::Content;
 use super::host::{Address, AllowedHosts};
 use super::navigation::Navigator;
 use super::routes::Routes;
-use super::{Listing, ServeError, Stateright, http, page};
+use super::{ServeError, Stateright, http, page};
 
 /// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]
@@ -47,29 +45,15 @@ impl Server {
         self.addr
     }
 
-    /// Serves the timeline page until `stop` is set. Links to stateright's Explorer redirect to it.
-    ///
-    /// # Errors
-    /// If the operating system refuses the resources to run the server.
-    pub fn serve(
-        &self,
-        model: Product,
-        listing: &Listing,
-        stop: &AtomicBool,
-    ) -> Result<(), serde_json::Error> {
-        self.run(Arc::new(Content::new(model, listing)), None, stop)
-            .map_err(serde::ser::Error::custom)
-    }
-
     /// Serves stateright's Explorer and the timeline page until `stop` is set.
     ///
     /// # Errors
-    /// As [`Server::serve`], or if stateright panics or runs out of memory.
+    /// If the operating system refuses the resources to run the server, or if stateright panics or runs out of memory.
     pub fn serve_with(&self, stateright: &Stateright, stop: &AtomicBool) -> io::Result<()> {
         self.run(Arc::clone(&stateright.content), Some(stateright), stop)
     }
 
-    fn run(
+    pub(super) fn run(
         &self,
         content: Arc<Content>,
         stateright: Option<&Stateright>,

@@ -4,7 +4,6 @@ use fencepost_loader::Override;
 use serde_json::{Value, json};
 
 use super::Margin;
-use crate::check::Configuration;
 use crate::report::{self, Invocation};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -23,13 +22,12 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
     let points = margin.points.iter().map(|(&value, verdict)| {
         json!({ "value": value, "verdict": verdict.word(), "vacuous": margin.is_vacuous(value) })
     });
-    let edge = match margin.shown().filter(|(_, runs)| !runs.is_empty()) {
-        Some((value, runs)) => {
-            let check =
-                report::json::report(runs, Configuration::new(runs).conclusion(), invocation)?;
+    let edge = match margin.shown() {
+        Some((value, checks @ [check])) => {
+            let check = report::formats::json::report(checks, check.conclusion(), invocation)?;
             json!({ "value": value, "check": serde_json::from_str::<Value>(&check)? })
         }
-        None => Value::Null,
+        _ => Value::Null,
     };
     let report = json!({
         "format": FORMAT,

@@ -3,6 +3,7 @@
 mod bisect;
 mod json;
 mod plan;
+mod released;
 mod text;
 
 use std::collections::BTreeMap;
@@ -10,7 +11,7 @@ use std::collections::BTreeMap;
 use fencepost_search::Limit;
 use indexmap::IndexSet;
 
-use crate::check::{Conclusion, Job, Run, Status};
+use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
 pub use json::json;
@@ -23,8 +24,8 @@ pub struct Margin<'a> {
     plan: Plan<'a>,
     range: Range,
     points: BTreeMap<i64, Verdict>,
-    /// The searches at each valid point.
-    runs: BTreeMap<i64, Vec<Run>>,
+    /// The check at each valid point at which some property applies.
+    checks: BTreeMap<i64, CheckResult>,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -38,26 +39,26 @@ impl<'a> Plan<'a> {
     /// Checks values until the edges are found, a limit is reached or the model has a runtime error.
     ///
     /// # Errors
-    /// The first error of `search`, which runs the jobs of one configuration.
-    pub fn measure<E>(
+    /// The first error of `search`, which checks one configuration.
+    pub fn bisect<E>(
         self,
         range: Range,
-        search: impl Fn(&[Job]) -> Result<Vec<Run>, E>,
+        mut search: impl FnMut(CheckPlan) -> Result<Option<CheckResult>, E>,
     ) -> Result<Margin<'a>, E> {
-        let mut runs = BTreeMap::new();
+        let mut checks = BTreeMap::new();
         let mut is_stopped = false;
         let mut check = |value| {
             if is_stopped {
                 return Err(None);
             }
-            let Ok(jobs) = self.jobs(value) else {
+            let Ok(plan) = self.check_at(value) else {
                 return Ok(Verdict::Invalid);
             };
-            let found = search(&jobs).map_err(Some)?;
-            is_stopped = found
-                .iter()
-                .any(|run| run.outcome.cut_off.is_some() || run.mistake.is_some());
-            Ok(Verdict::of(runs.entry(value).or_insert(found)))
+            let Some(check) = plan.map(&mut search).transpose().map_err(Some)?.flatten() else {
+                return Ok(Verdict::Safe);
+            };
+            is_stopped = check.cut_off().is_some() || check.error.is_some();
+            Ok(Verdict::of(checks.entry(value).or_insert(check)))
         };
         let mut bisection = Bisection {
             range,
@@ -72,20 +73,17 @@ impl<'a> Plan<'a> {
             points: bisection.points,
             plan: self,
             range,
-            runs,
+            checks,
         })
     }
 }
 
 impl Verdict {
-    fn of(runs: &[Run]) -> Verdict {
-        let mut standings = runs
-            .iter()
-            .flat_map(|run| &run.rows)
-            .map(|row| row.standing);
-        if standings.clone().any(Status::is_failure) {
+    fn of(check: &CheckResult) -> Verdict {
+        let mut statuses = check.rows().map(|row| row.status);
+        if statuses.clone().any(Status::is_failure) {
             Verdict::Violated
-        } else if standings.all(|it| it == Status::Good) && !has_error(runs) {
+        } else if statuses.all(|it| it == Status::Good) && check.error.is_none() {
             Verdict::Safe
         } else {
             Verdict::Unknown
@@ -102,15 +100,11 @@ impl Verdict {
     }
 }
 
-fn has_error(runs: &[Run]) -> bool {
-    runs.iter().any(|run| run.mistake.is_some())
-}
-
 impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        if self.runs.values().any(|runs| has_error(runs)) {
+        if self.checks.values().any(|it| it.error.is_some()) {
             Conclusion::Mistaken
         } else if self.cut_off().is_some() || self.values(Verdict::Unknown).next().is_some() {
             Conclusion::Unknown
@@ -120,10 +114,7 @@ impl Margin<'_> {
     }
 
     fn cut_off(&self) -> Option<Limit> {
-        self.runs
-            .values()
-            .flatten()
-            .find_map(|run| run.outcome.cut_off)
+        self.checks.values().find_map(CheckResult::cut_off)
     }
 
     fn values(&self, verdict: Verdict) -> impl Iterator<Item = i64> {
@@ -147,32 +138,35 @@ impl Margin<'_> {
 
     /// The check to show in full: a model error, else the violation at the edge nearest to the start, else an
     /// unknown, else the largest safe value.
-    fn shown(&self) -> Option<(i64, &[Run])> {
+    fn shown(&self) -> Option<(i64, &[CheckResult])> {
         let nearest = |verdict, to: i64| self.values(verdict).min_by_key(|it| it.abs_diff(to));
         let safe = nearest(Verdict::Safe, self.range.start).unwrap_or(self.range.start);
         let value = self
             .values(Verdict::Unknown)
-            .find(|it| has_error(&self.runs[it]))
+            .find(|it| self.checks[it].error.is_some())
             .or_else(|| nearest(Verdict::Violated, safe))
             .or_else(|| nearest(Verdict::Unknown, safe))
             .or_else(|| self.values(Verdict::Safe).max())?;
-        Some((value, &self.runs[&value]))
+        Some((
+            value,
+            self.checks.get(&value).map_or(&[], std::slice::from_ref),
+        ))
     }
 
     fn properties(&self) -> Vec<&'static str> {
-        let runs = self.runs.values().flatten();
-        let names: IndexSet<_> = runs
-            .flat_map(|run| run.rows.iter().map(|row| run.name(row)))
-            .collect();
+        let rows = self.checks.values().flat_map(CheckResult::rows);
+        let names: IndexSet<_> = rows.map(PropertyResult::name).collect();
         names.into_iter().collect()
     }
 
     /// Whether a value is safe only because nothing happens that the properties are about.
     fn is_vacuous(&self, value: i64) -> bool {
-        self.points[&value] == Verdict::Safe
-            && self.runs[&value]
-                .iter()
-                .all(|run| run.rows.iter().all(|row| run.vacuity(row).is_some()))
+        let mut rows = self
+            .checks
+            .get(&value)
+            .into_iter()
+            .flat_map(CheckResult::rows);
+        self.points[&value] == Verdict::Safe && rows.all(|row| row.vacuity().is_some())
     }
 
     /// "safe up to 2.999 s; violated from 3 s; configured 50 ms".

@@ -1,11 +1,11 @@
-//! Validates the arguments of `margin` and plans the jobs for each value.
+//! Validates the arguments of `margin` and plans the check for each value.
 
 use fencepost_language::duration;
 use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Level, Property, PropertyId, PropertyInfo};
 
 use super::bisect::Range;
-use crate::check::{Job, PassCriterion, Request, RequestError};
+use crate::check::{CheckPlan, Criterion, Request, RequestError};
 
 const MILLISECOND: i64 = 1_000_000;
 
@@ -126,30 +126,28 @@ impl<'a> Plan<'a> {
     pub fn validate(&self, range: Range) -> Result<(), RequestError> {
         let mut near = range.around(range.start, range.from - 1, range.to + 1);
         let start = near
-            .find(|it| self.jobs(*it).is_ok())
+            .find(|it| self.check_at(*it).is_ok())
             .unwrap_or(range.start);
         // A property may apply only once the fault is allowed.
         let applies = |value| {
             let overrides = self.tunable.overrides(value);
-            Request::new(self.file, &overrides, self.by_name).configuration(self.variant)?;
-            if self.jobs(value)?.is_empty() {
+            Request::new(self.file, &overrides, self.by_name).plan(self.variant)?;
+            if self.check_at(value)?.is_none() {
                 let error = SpecError::new("the model has no deciding safety property");
                 return Err(error.help(["name one with --property"]).into());
             }
             Ok(())
         };
-        self.jobs(start)?;
+        self.check_at(start)?;
         applies(start).or_else(|error: RequestError| applies(range.to).map_err(|_| error))
     }
 
-    /// The searches for one value. A property that nothing could violate at this value is left out.
-    pub(super) fn jobs(&self, value: i64) -> Result<Vec<Job>, RequestError> {
+    /// The check of one value, if any property is left: one that nothing could violate at this value is left out.
+    pub(super) fn check_at(&self, value: i64) -> Result<Option<CheckPlan>, RequestError> {
         let overrides = self.tunable.overrides(value);
-        let plan = |ids: &[PropertyId]| {
-            Request::new(self.file, &overrides, ids).configuration(self.variant)
-        };
+        let plan = |ids: &[PropertyId]| Request::new(self.file, &overrides, ids).plan(self.variant);
         let ids: Vec<_> = match self.by_name {
-            [] => plan(&[])?.iter().flat_map(required_by_default).collect(),
+            [] => required_by_default(&plan(&[])?),
             named => {
                 let model = self.file.model(self.variant, &overrides)?;
                 named
@@ -159,18 +157,23 @@ impl<'a> Plan<'a> {
                     .collect()
             }
         };
-        if ids.is_empty() {
-            Ok(Vec::new())
-        } else {
-            plan(&ids)
-        }
+        (!ids.is_empty()).then(|| plan(&ids)).transpose()
     }
 }
 
-fn required_by_default(job: &Job) -> impl Iterator<Item = PropertyId> {
-    job.asked.iter().filter_map(|&property| {
-        let info = PropertyInfo::of(&job.model.program, property);
-        let decides = matches!(job.judge, PassCriterion::Properties { deciding } if deciding.contains(property));
-        (decides && property.level() != Level::Progress && !info.is_goal()).then_some(info.id)
-    })
+fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {
+    let program = &plan.model.program;
+    let is_required = |id: &PropertyId| {
+        let decides = matches!(&plan.criterion, Criterion::Deciding(all) if all.contains(id));
+        let is_progress = match id.built_in() {
+            Some(property) => property.level() == Level::Progress,
+            None => *id == PropertyId::Starvation,
+        };
+        decides && !is_progress && !id.is_goal(program)
+    };
+    plan.properties
+        .iter()
+        .copied()
+        .filter(is_required)
+        .collect()
 }

@@ -4,8 +4,8 @@ use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 
 use super::{Margin, Verdict};
-use crate::report::human::{self, ReportOptions};
-use crate::report::{Paint, ruled, wrapped};
+use crate::report::formats::text::models;
+use crate::report::{Paint, ReportOptions, ruled, wrapped};
 
 /// Renders the result, how far it can be trusted, and the check at the edge.
 #[must_use]
@@ -34,9 +34,9 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
             .iter()
             .map(|note| wrapped(note, "", "  ") + "\n"),
     );
-    if let Some((value, runs)) = margin.shown() {
+    if let Some((value, checks)) = margin.shown() {
         let heading = ruled(&format!("The check at {}", plan.tunable.describe(value)));
-        text += &format!("\n{heading}\n\n{}", human::models(runs, options, false));
+        text += &format!("\n{heading}\n\n{}", models(checks, options, false));
     }
     text
 }
@@ -50,7 +50,11 @@ fn notes(margin: &Margin) -> Vec<String> {
             .collect::<Vec<_>>()
             .join(", ")
     };
-    let checked: Vec<i64> = margin.runs.keys().copied().collect();
+    let valid = margin
+        .points
+        .iter()
+        .filter(|(_, it)| **it != Verdict::Invalid);
+    let checked: Vec<i64> = valid.map(|(value, _)| *value).collect();
     let vacuous: Vec<i64> = checked
         .iter()
         .copied()

@@ -3,11 +3,11 @@
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
 
-use crate::check::{Row, Run, Status};
+use crate::check::{PropertyResult, Status};
 
-pub(super) fn of_finding(run: &Run, row: &Row) -> Option<&'static str> {
-    let is_finding = matches!(row.standing, Status::Finding | Status::Note);
-    advice(row.property, run.job.model.fencing()?).filter(|_| is_finding)
+pub(super) fn of_finding(row: &PropertyResult) -> Option<&'static str> {
+    let is_finding = matches!(row.status, Status::Finding | Status::Note);
+    advice(row.id.built_in()?, row.plan.model.fencing()?).filter(|_| is_finding)
 }
 
 pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static str> {

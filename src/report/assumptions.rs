@@ -11,7 +11,7 @@ use fencepost_language::program::{
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
-use crate::check::Configuration;
+use crate::check::{CheckResult, PropertyResult};
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
 #[derive(Serialize)]
@@ -27,10 +27,13 @@ pub(super) struct Assumptions {
 
 impl Assumptions {
     /// The searches share their assumptions, except that the one for `starvation` can have more.
-    pub(super) fn of_configuration(configuration: Configuration) -> Assumptions {
-        let mut jobs = configuration.runs.iter().map(|run| &run.job);
-        let starvation = jobs.find(|job| job.selected() == Some(PropertyId::Starvation));
-        Assumptions::of(&starvation.unwrap_or(configuration.job()).model.program)
+    pub(super) fn of_configuration(check: &CheckResult) -> Assumptions {
+        let starvation = check.properties.get(&PropertyId::Starvation);
+        Assumptions::of(
+            &starvation
+                .map_or(&check.plan.model, PropertyResult::model)
+                .program,
+        )
     }
 
     pub(super) fn of(program: &Program) -> Assumptions {

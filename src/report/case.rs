@@ -1,68 +1,51 @@
-//! A replayed counterexample with its run and property: the input of every trace format.
+//! A replayed counterexample with its check and property: the input of every trace format.
 
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace};
 
-use super::Invocation;
-use crate::check::{Row, Run};
-use crate::report::explanation::explain;
+use super::command::Invocation;
+use super::explanation::explain;
+use crate::check::{CheckResult, PropertyResult};
 
-/// A counterexample, or the example of a note, in the run that found it.
+/// A counterexample, or the example of a note or goal.
 #[derive(Debug)]
-pub struct Case<'a> {
-    /// The run.
-    pub run: &'a Run,
-    /// The property and its verdict.
-    pub row: &'a Row,
-    /// The path that the search found.
+pub(crate) struct Replayed<'a> {
+    pub check: &'a CheckResult,
+    pub row: &'a PropertyResult,
     pub found: &'a Counterexample,
-    /// The replayed path.
     pub trace: Trace,
 }
 
-impl<'a> Case<'a> {
-    /// Replays the row's counterexample, if it has one.
-    #[must_use]
-    pub fn of(run: &'a Run, row: &'a Row) -> Option<Case<'a>> {
-        let found = row.verdict.counterexample()?;
-        let trace = run.trace(found);
-        Some(Case {
-            run,
+impl<'a> Replayed<'a> {
+    /// `None` if the property has no counterexample.
+    pub(crate) fn of(check: &'a CheckResult, row: &'a PropertyResult) -> Option<Replayed<'a>> {
+        Some(Replayed {
+            check,
             row,
-            found,
-            trace,
+            found: row.verdict.counterexample()?,
+            trace: row.trace()?,
         })
     }
 
-    /// All cases in report order, with each run's notes last.
-    pub fn all(runs: &'a [Run]) -> impl Iterator<Item = Case<'a>> {
-        let rows = runs
-            .iter()
-            .flat_map(|run| run.rows_by_weight().map(move |(_, row)| (run, row)));
-        rows.filter_map(|(run, row)| Case::of(run, row))
-    }
-
     /// A prose explanation of the violation.
-    #[must_use]
-    pub fn explanation(&self) -> String {
-        explain(&self.run.job.model, &self.trace, self.row.property)
+    pub(crate) fn explanation(&self) -> String {
+        explain(self.row.model(), &self.trace, self.row.marker())
     }
+}
 
-    /// Metadata for exported traces.
-    #[must_use]
-    pub fn about(&self, invocation: &Invocation) -> Metadata {
-        let job = &self.run.job;
-        Metadata {
-            model: job.name.clone(),
-            variant: job.variant.clone(),
-            set: job.overrides.iter().map(Override::argument).collect(),
-            world: self.run.job.model.line(),
-            property: self.run.name(self.row),
-            verdict: self.row.verdict.word(),
-            explanation: self.explanation(),
-            faults: self.trace.faults().to_string(),
-            command: invocation.check(job, self.row.property),
-        }
+/// The metadata of an exported trace.
+pub(super) fn metadata(row: &PropertyResult, trace: &Trace, invocation: &Invocation) -> Metadata {
+    let plan = &row.plan;
+    Metadata {
+        model: plan.name.clone(),
+        variant: plan.variant.clone(),
+        set: plan.overrides.iter().map(Override::argument).collect(),
+        world: plan.model.line(),
+        property: row.name(),
+        verdict: row.verdict.word(),
+        explanation: explain(row.model(), trace, row.marker()),
+        faults: trace.faults().to_string(),
+        command: invocation.recheck(plan, row.id),
     }
 }

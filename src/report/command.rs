@@ -1,10 +1,10 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_language::document::Override;
-use fencepost_semantics::property::{Property, PropertyInfo};
+use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
-use crate::check::Job;
+use crate::check::CheckPlan;
 
 /// The program name and Explorer address to use in suggested commands.
 #[derive(Clone, Debug)]
@@ -16,15 +16,9 @@ pub struct Invocation {
 }
 
 impl Invocation {
-    /// The command that rechecks one property of the job.
-    #[must_use]
-    pub fn check(&self, job: &Job, property: Property) -> String {
-        format!(
-            "{} check {}--property {}",
-            self.program,
-            job_arguments(job),
-            PropertyInfo::of(&job.model.program, property).name()
-        )
+    /// The command that checks one property of the plan.
+    pub(crate) fn recheck(&self, plan: &CheckPlan, id: PropertyId) -> String {
+        self.command("check", plan, &[id])
     }
 
     /// The command that checks the model with these overrides.
@@ -39,42 +33,29 @@ impl Invocation {
         .to_string()
     }
 
-    /// The command that opens the job in the Explorer.
-    #[must_use]
-    pub fn explore(&self, job: &Job) -> String {
-        self.repeat("explore", job)
+    /// The subcommand that repeats one search of the plan, which has these properties.
+    pub(super) fn repeat(
+        &self,
+        subcommand: &str,
+        plan: &CheckPlan,
+        properties: &[PropertyId],
+    ) -> String {
+        let is_default = !plan.asked_by_name && properties.iter().all(|it| it.built_in().is_some());
+        self.command(subcommand, plan, if is_default { &[] } else { properties })
     }
 
-    /// The subcommand with the job's model, settings and properties.
-    pub(super) fn repeat(&self, subcommand: &str, job: &Job) -> String {
-        let named = job
-            .asked
+    fn command(&self, subcommand: &str, plan: &CheckPlan, properties: &[PropertyId]) -> String {
+        let model = arguments(&plan.argument, plan.variant.as_deref(), &plan.overrides);
+        let properties: String = properties
             .iter()
-            .copied()
-            .filter(|_| job.asked_by_name || job.selected().is_some());
-        let properties: String = named
-            .map(|property| {
-                format!(
-                    "--property {} ",
-                    PropertyInfo::of(&job.model.program, property).name()
-                )
-            })
+            .map(|id| format!("--property {id} "))
             .collect();
-        format!(
-            "{} {subcommand} {}{properties}",
-            self.program,
-            job_arguments(job)
-        )
-        .trim_end()
-        .to_string()
+        let command = format!("{} {subcommand} {model}{properties}", self.program);
+        command.trim_end().to_string()
     }
 }
 
 /// Each argument is followed by a space.
-fn job_arguments(job: &Job) -> String {
-    arguments(&job.argument, job.variant.as_deref(), &job.overrides)
-}
-
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let nothing_else = variant.is_none() && overrides.is_empty();
     let variant = variant

@@ -1,30 +1,31 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
+use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
-use crate::check::Run;
+use crate::check::CheckResult;
 
-pub(super) fn lines(run: &Run) -> Vec<String> {
-    let Some(coverage) = &run.outcome.coverage else {
+pub(super) fn lines(check: &CheckResult) -> Vec<String> {
+    let Some(first) = check.searches.first() else {
         return Vec::new();
     };
+    let model = &first.query.model;
     let mut lines: Vec<String> = Vec::new();
     let mut last = None;
-    for uncovered in &coverage.never {
-        let (place, text) = source_line(run, uncovered);
+    for uncovered in first.findings.coverage.iter().flat_map(|it| &it.never) {
+        let (place, text) = source_line(model, uncovered);
         // Report each source line once.
         if last.as_ref() == Some(&place) {
             continue;
         }
-        lines.push(format!("{place}{}", what(run, uncovered, &text)));
+        lines.push(format!("{place}{}", what(model, uncovered, &text)));
         last = Some(place);
     }
     lines
 }
 
 /// The location prefix and the source line.
-fn source_line(run: &Run, uncovered: &Uncovered) -> (String, String) {
-    let model = &run.job.model;
+fn source_line(model: &Model, uncovered: &Uncovered) -> (String, String) {
     let code = &model.program.codes[usize::from(uncovered.code)];
     let Some(source) = model.sources.get(usize::from(code.source)) else {
         return (format!("{}: ", code.name), String::new());
@@ -46,8 +47,8 @@ fn source_line(run: &Run, uncovered: &Uncovered) -> (String, String) {
     (format!("{}:{line}: ", source.origin()), text.to_string())
 }
 
-fn what(run: &Run, uncovered: &Uncovered, text: &str) -> String {
-    let code = &run.job.model.program.codes[usize::from(uncovered.code)];
+fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {
+    let code = &model.program.codes[usize::from(uncovered.code)];
     match uncovered.what {
         UncoveredKind::Code => format!("`{}` never happens", code.name),
         UncoveredKind::Line => format!("`{text}` is never reached"),

@@ -1,33 +1,37 @@
 //! Unique, path-safe names for counterexamples, used as file stems and HTML ids.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{Configuration, Row, Run};
+use fencepost_semantics::property::PropertyId;
+
+use crate::check::{CheckResult, PropertyResult};
 
 const MAX_NAME_LENGTH: usize = 40;
 
 /// The stem of `report.json` and the ids in `page.html`, which a user property must not take.
 const RESERVED: [&str; 4] = ["report", "moves", "others", "words"];
 
-/// One stem per row of each run: the property, prefixed with model and variant if there are several
-/// configurations.
-pub(super) fn stems(runs: &[Run]) -> Vec<Vec<String>> {
-    let several = Configuration::all(runs).count() > 1;
+/// The stem of each property of one configuration.
+pub(super) type Stems = BTreeMap<PropertyId, String>;
+
+/// A stem is the property, prefixed with model and variant if there are several configurations.
+pub(super) fn stems(checks: &[CheckResult]) -> Vec<Stems> {
     let mut taken = BTreeSet::from(RESERVED.map(str::to_owned));
-    let mut of_run = |run: &Run| {
-        let stem = |row| unique(&mut taken, &stem(run, row, several));
-        run.rows.iter().map(stem).collect()
+    let of_check = |check: &CheckResult| {
+        let stem =
+            |row: &PropertyResult| (row.id, unique(&mut taken, &stem(row, checks.len() > 1)));
+        check.rows().map(stem).collect()
     };
-    runs.iter().map(&mut of_run).collect()
+    checks.iter().map(of_check).collect()
 }
 
-fn stem(run: &Run, row: &Row, several: bool) -> String {
+fn stem(row: &PropertyResult, several: bool) -> String {
     let mut parts = Vec::new();
     if several {
-        parts.push(path_safe(&run.job.name));
-        parts.extend(run.job.variant.as_deref().map(path_safe));
+        parts.push(path_safe(&row.plan.name));
+        parts.extend(row.plan.variant.as_deref().map(path_safe));
     }
-    parts.push(run.name(row).to_string());
+    parts.push(row.name().to_string());
     parts.join("-")
 }
 

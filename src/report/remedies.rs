@@ -6,29 +6,29 @@ use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
 use super::options::wrapped;
-use crate::check::{Configuration, Fix, Verdicts};
+use crate::check::{CheckResult, Fix, Verdicts};
 
 /// Empty unless the configurations are two or more variants of one model.
-pub(super) fn section(configurations: &[Configuration]) -> String {
+pub(super) fn section(configurations: &[&CheckResult]) -> String {
     let of_one_model = configurations
         .iter()
-        .all(|configuration| configuration.job().origin == configurations[0].job().origin);
+        .all(|check| check.plan.origin == configurations[0].plan.origin);
     if configurations.len() < 2 || !of_one_model {
         return String::new();
     }
     let known: Vec<_> = configurations
         .iter()
-        .map(|configuration| Verdicts::found(*configuration))
+        .map(|check| Verdicts::found(check))
         .collect();
     let mut fixed = String::new();
     let mut unfixed: BTreeMap<PropertyId, usize> = BTreeMap::new();
-    for (configuration, of) in configurations.iter().zip(&known) {
+    for (check, of) in configurations.iter().zip(&known) {
         let mut by_fixes = by_fixes(of, &known);
         for property in by_fixes.remove(&Vec::new()).unwrap_or_default() {
             *unfixed.entry(property).or_default() += 1;
         }
         if !by_fixes.is_empty() {
-            let variant = configuration.job().variant.as_deref().unwrap_or_default();
+            let variant = check.plan.variant.as_deref().unwrap_or_default();
             fixed.push_str(&format!("  {}\n", printable(variant)));
             fixed.extend(by_fixes.iter().map(|(fixes, of)| line(of, fixes)));
         }

@@ -10,7 +10,7 @@ use fencepost_trace::{time, timeline};
 use super::Invocation;
 use super::advice::advice;
 use super::colour::Paint;
-use super::human::verdict_columns;
+use super::formats::text::verdict_columns;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::report::explanation::explain;
 use crate::schedule::{Execution, ScheduleFile};

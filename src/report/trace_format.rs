@@ -2,7 +2,8 @@
 
 use fencepost_trace::{itf, json, mermaid, svg, timeline};
 
-use super::{Case, Invocation, finding, wrapped};
+use super::case::metadata;
+use super::{Invocation, Replayed, finding, wrapped};
 
 /// An output format for counterexamples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -76,34 +77,36 @@ impl TraceFormat {
     }
 }
 
-/// HTML shows the whole run; the other formats show only this counterexample.
+/// HTML shows the whole check; the other formats show only this counterexample.
 pub(crate) fn draw(
     format: TraceFormat,
-    case: &Case<'_>,
+    case: &Replayed<'_>,
     invocation: &Invocation,
 ) -> serde_json::Result<String> {
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
         TraceFormat::Svg => svg::draw(trace),
-        TraceFormat::Html => super::html::page(std::slice::from_ref(case.run), invocation)?,
-        TraceFormat::Mermaid => mermaid::draw(trace, case.row.property),
-        TraceFormat::Itf => itf::draw(trace, &case.about(invocation)),
+        TraceFormat::Html => {
+            super::html::page::render(std::slice::from_ref(case.check), invocation)?
+        }
+        TraceFormat::Mermaid => mermaid::draw(trace, case.row.marker()),
+        TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation)),
         TraceFormat::Json => json::draw_with_parameters(
             trace,
-            &case.about(invocation),
-            &case.run.job.model.parameters,
+            &metadata(case.row, trace, invocation),
+            &case.row.plan.model.parameters,
         )?,
     })
 }
 
-fn text(case: &Case<'_>, invocation: &Invocation) -> String {
-    let drawing = timeline::draw(&case.trace, case.row.property, timeline::Style::default());
+fn text(case: &Replayed<'_>, invocation: &Invocation) -> String {
+    let drawing = timeline::draw(&case.trace, case.row.marker(), timeline::Style::default());
     format!(
         "{}\n\n{drawing}\n{}\n\nShow it again:  {}\n",
-        finding::title(case.run, case.row, &case.trace),
+        finding::title(case.row, &case.trace),
         wrapped(&case.explanation(), "", ""),
-        invocation.check(&case.run.job, case.row.property)
+        invocation.recheck(&case.row.plan, case.row.id)
     )
 }
 

@@ -11,7 +11,7 @@ use textwrap::core::display_width;
 use super::assumptions::Assumptions;
 use super::verdict::{VERDICTS, names_by, qualified};
 use super::{Paint, WIDTH, wrapped};
-use crate::check::{Configuration, Status};
+use crate::check::{CheckResult, Status};
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');
@@ -22,21 +22,21 @@ const UNEXPECTED: (&str, char) = ("not as expected", '!');
 const MAX_NAME_WIDTH: usize = 32;
 
 /// `variants` must not be empty.
-pub(super) fn render(variants: &[Configuration], paint: Paint) -> String {
+pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
     table(variants, paint) + &qualifications(variants)
 }
 
-fn name(variant: Configuration) -> String {
-    printable(variant.job().variant.as_deref().unwrap_or("as written"))
+fn name(variant: &CheckResult) -> String {
+    printable(variant.plan.variant.as_deref().unwrap_or("as written"))
 }
 
-fn table(variants: &[Configuration], paint: Paint) -> String {
+fn table(variants: &[&CheckResult], paint: Paint) -> String {
     let rows = variants.iter().flat_map(|it| it.rows());
-    let columns: BTreeSet<_> = rows.map(|(run, row)| run.info(row).id).collect();
+    let columns: BTreeSet<_> = rows.map(|row| row.id).collect();
     if columns.is_empty() {
         return String::new();
     }
-    let widths = variants.iter().map(|it| display_width(&name(*it)));
+    let widths = variants.iter().map(|it| display_width(&name(it)));
     let margin = 4 + widths
         .filter(|it| *it <= MAX_NAME_WIDTH)
         .fold(0, usize::max);
@@ -47,14 +47,14 @@ fn table(variants: &[Configuration], paint: Paint) -> String {
             let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
         }
         for variant in variants {
-            let mut line = format!("  {}  ", name(*variant));
+            let mut line = format!("  {}  ", name(variant));
             if display_width(&line) > margin {
                 let _ = writeln!(text, "{}", std::mem::take(&mut line).trim_end());
             }
             line += &" ".repeat(margin - display_width(&line));
             for id in &block {
-                symbols += &cell(*variant, *id, Paint { color: false });
-                line += &cell(*variant, *id, paint);
+                symbols += &cell(variant, *id, Paint { color: false });
+                line += &cell(variant, *id, paint);
             }
             let _ = writeln!(text, "{}", line.trim_end());
         }
@@ -76,19 +76,22 @@ fn blocks(columns: BTreeSet<PropertyId>, width: usize) -> Vec<Vec<PropertyId>> {
 }
 
 /// Two characters wide.
-fn cell(variant: Configuration, id: PropertyId, paint: Paint) -> String {
-    let Some((run, row)) = variant.rows().find(|(run, row)| run.info(row).id == id) else {
-        return format!("{} ", variant.error().map_or(NOT_ASKED.1, |_| ERROR.1));
+fn cell(variant: &CheckResult, id: PropertyId, paint: Paint) -> String {
+    let Some(row) = variant.properties.get(&id) else {
+        return format!(
+            "{} ",
+            variant.error.as_ref().map_or(NOT_ASKED.1, |_| ERROR.1)
+        );
     };
-    let symbol: String = match run.vacuity(row) {
+    let symbol: String = match row.vacuity() {
         Some(_) => VACUOUS.1.into(),
         None => VERDICTS
             .iter()
-            .filter(|(word, _)| *word == run.word(row))
+            .filter(|(word, _)| *word == row.word())
             .map(|(_, symbol)| symbol)
             .collect(),
     };
-    match row.standing {
+    match row.status {
         status if status.is_failure() => paint.bad(&format!("{symbol}{}", UNEXPECTED.1)),
         Status::Good => symbol + " ",
         _ => paint.note(&symbol) + " ",
@@ -110,8 +113,8 @@ fn legend(used: &str) -> String {
 type Qualification = (Option<&'static str>, String);
 
 /// States once what all variants share, and then the rest for each group of variants.
-fn qualifications(variants: &[Configuration]) -> String {
-    let all: Vec<_> = variants.iter().map(|it| qualifications_of(*it)).collect();
+fn qualifications(variants: &[&CheckResult]) -> String {
+    let all: Vec<_> = variants.iter().map(|it| qualifications_of(it)).collect();
     let is_common = |item: &&Qualification| all.iter().all(|items| items.contains(item));
     let common = format!("Assumptions: {}.", joined(all[0].iter().filter(is_common)));
     let mut text = wrapped(&common, "", "  ") + "\n";
@@ -120,10 +123,10 @@ fn qualifications(variants: &[Configuration]) -> String {
         let own = joined(items.iter().filter(|it| !is_common(it)));
         for note in [own]
             .into_iter()
-            .chain(names_by(*variant, qualified))
+            .chain(names_by(variant, qualified))
             .filter(|it| !it.is_empty())
         {
-            groups.entry(note).or_default().push(name(*variant));
+            groups.entry(note).or_default().push(name(variant));
         }
     }
     if !groups.is_empty() {
@@ -140,7 +143,7 @@ fn qualifications(variants: &[Configuration]) -> String {
     text
 }
 
-fn qualifications_of(variant: Configuration) -> Vec<Qualification> {
+fn qualifications_of(variant: &CheckResult) -> Vec<Qualification> {
     let mut assumptions = Assumptions::of_configuration(variant);
     let faults_off = std::mem::take(&mut assumptions.faults_off);
     let phrases = assumptions.to_string();

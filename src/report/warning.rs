@@ -6,23 +6,25 @@ use fencepost_trace::escape::printable;
 
 use super::colour::Paint;
 use super::options::{ReportOptions, wrapped};
-use crate::check::{PassCriterion, Row, Run};
+use crate::check::{CheckPlan, CheckResult, PropertyResult};
 
 /// The warning for one row, without a full stop.
-pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
-    if !run.is_warning(row) {
+pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
+    if !row.is_warning() {
         return None;
     }
-    if matches!(&run.job.judge, PassCriterion::Expectations(all) if all.contains_key(&row.property))
-    {
+    if row.plan.expectation(row.id).is_some() {
         return Some(format!(
             "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
-            run.name(row),
-            run.word(row)
+            row.name(),
+            row.word()
         ));
     }
-    let remedy = match expectation(run, row) {
-        Some(line) => format!("{}add {line} to the variant's `expect`", pin_format(run)),
+    let remedy = match expectation(row) {
+        Some(line) => format!(
+            "{}add {line} to the variant's `expect`",
+            pin_format(&row.plan)
+        ),
         None => format!(
             "put `format = {}` at the top of the file",
             FileFormat::CURRENT
@@ -30,19 +32,19 @@ pub(super) fn of_row(run: &Run, row: &Row) -> Option<String> {
     };
     Some(format!(
         "{} is {}, which does not fail a file of format {}; to enforce it, {remedy}",
-        run.name(row),
-        run.word(row),
-        run.job.model.format.number
+        row.name(),
+        row.word(),
+        row.plan.model.format.number
     ))
 }
 
-/// All warnings of a run for the text report, with the expectations in one block to paste.
-pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
+/// All warnings of a check for the text report, with the expectations in one block to paste.
+pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
     let paragraph = |message: &str| {
         let text = format!(
             "warning: {}:{}: {message}",
-            printable(&run.job.origin),
-            run.job.line
+            printable(&check.plan.origin),
+            check.plan.line
         );
         let paint = Paint {
             color: options.color,
@@ -51,8 +53,8 @@ pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
     };
     let mut text = String::new();
     let mut lines = Vec::new();
-    for row in &run.rows {
-        match (of_row(run, row), expectation(run, row)) {
+    for row in check.rows() {
+        match (of_row(row), expectation(row)) {
             (Some(_), Some(line)) => lines.push(format!("      {line}\n")),
             (Some(message), None) => text += &paragraph(&message),
             (None, _) => {}
@@ -61,8 +63,8 @@ pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
     if !lines.is_empty() {
         text += &paragraph(&format!(
             "format {} needs no expectation for these verdicts. To enforce them, {}add to the variant's `expect`:",
-            run.job.model.format.number,
-            pin_format(run)
+            check.plan.model.format.number,
+            pin_format(&check.plan)
         ));
         text.extend(lines);
     }
@@ -70,15 +72,16 @@ pub(super) fn section(run: &Run, options: &ReportOptions) -> String {
 }
 
 /// The line to add to expect this verdict, if one can be added.
-fn expectation(run: &Run, row: &Row) -> Option<String> {
-    let can_expect = matches!(&run.job.judge, PassCriterion::Expectations(all) if !all.contains_key(&row.property))
+fn expectation(row: &PropertyResult) -> Option<String> {
+    let can_expect = row.plan.checks_expectations()
+        && row.plan.expectation(row.id).is_none()
         && !matches!(row.verdict, Verdict::Unknown(_));
-    can_expect.then(|| format!("{} = \"{}\"", run.name(row), run.word(row)))
+    can_expect.then(|| format!("{} = \"{}\"", row.name(), row.word()))
 }
 
 /// Without the key, one pasted line would date the file as format 2 and make the others mandatory.
-fn pin_format(run: &Run) -> &'static str {
-    let format = run.job.model.format;
+fn pin_format(plan: &CheckPlan) -> &'static str {
+    let format = plan.model.format;
     if format.number == 1 && !format.is_declared {
         "put `format = 1` at the top of the file and "
     } else {

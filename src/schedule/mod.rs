@@ -23,9 +23,14 @@ mod time;
 mod timed;
 mod timeline_steps;
 
-pub use crate::compat::renamed::schedule::*;
 pub use execute::execute;
 pub use execution::Execution;
 pub use file::ScheduleFile;
 pub use obstacle::{Obstacle, SchedulePart};
 pub use plan::{ClientSchedule, FreeRunning, Pause, Plan, ScheduledEvent, ScheduledStep};
+
+// The names of release 0.1.
+pub use {
+    ClientSchedule as Course, Execution as Ran, FreeRunning as Free, Pause as Stop,
+    SchedulePart as Spot, ScheduledEvent as Happening, ScheduledStep as WrittenStep,
+};

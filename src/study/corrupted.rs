@@ -6,7 +6,7 @@ use fencepost_trace::explanation;
 use super::StudyError;
 use super::experiment::Experiment;
 use super::table::{paragraph, timeline_of};
-use crate::report::human::ReportOptions;
+use crate::report::ReportOptions;
 
 pub(super) fn render(options: &ReportOptions) -> Result<String, StudyError> {
     let execution = Experiment::guide()?.run()?;

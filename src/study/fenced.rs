@@ -5,7 +5,7 @@ use fencepost_trace::describe_event;
 use super::StudyError;
 use super::experiment::{A, Experiment};
 use super::table::{paragraph, timeline_of};
-use crate::report::human::ReportOptions;
+use crate::report::ReportOptions;
 use crate::schedule::Execution;
 
 #[must_use]

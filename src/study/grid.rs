@@ -82,8 +82,10 @@ pub fn search(
     searches: &SearchOptions<'_>,
 ) -> Result<Outcome, StudyError> {
     let asked = [Property::StaleOverwrite, Property::LostUpdate];
-    let found = searches.explore(&query(ttl, pause, fencing), &asked)?;
-    Ok(outcome(|property| found.violations.contains_key(&property)))
+    let found = searches.search(&query(ttl, pause, fencing), &asked)?;
+    Ok(outcome(|property| {
+        !found.verdict(property.into()).is_proof()
+    }))
 }
 
 pub(super) fn query(ttl: u16, pause: u16, fencing: Fencing) -> Query {

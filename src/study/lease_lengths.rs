@@ -1,9 +1,8 @@
 //! Study guide 6.5: varies lease and pause lengths, and compares the guide's grid with exhaustive search.
 
 use fencepost_loader::Fencing;
-use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
-use fencepost_trace::{Trace, explanation};
+use fencepost_trace::explanation;
 
 use super::StudyError;
 use super::experiment::{A, B, Experiment};
@@ -214,13 +213,12 @@ fn boundary(searched: &[Cell], searches: &SearchOptions<'_>) -> Result<String, S
         return Ok(String::new());
     };
     let query = grid::query(cell.ttl, cell.pause, Fencing::On);
-    let found = searches.explore(&query, &[Property::LostUpdate])?;
-    let Some(example) = found.violations.get(&Property::LostUpdate) else {
+    let found = searches.search(&query, &[Property::LostUpdate])?;
+    let verdict = found.verdict(Property::LostUpdate.into());
+    let Some(example) = verdict.counterexample() else {
         return Ok(String::new());
     };
-    let model = query.model()?;
-    let product = Product::new(&model.program, found.asked);
-    let trace = Trace::of_choices(&product, &example.choices, example.loop_from);
+    let trace = found.trace(example);
     Ok(paragraph(&format!(
         "With fencing on, ttl {}, pause {}: {}",
         cell.ttl,

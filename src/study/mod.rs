@@ -20,7 +20,14 @@ mod strict;
 mod table;
 mod vanishing;
 
-pub use crate::compat::renamed::study::*;
 pub use error::StudyError;
 pub use search::SearchOptions;
 pub use section::{Section, UnknownSection, heading, tell};
+
+// The names of release 0.1.
+pub use {SearchOptions as Effort, StudyError as Untold};
+
+/// The path of [`experiment`] in release 0.1.
+pub mod lab {
+    pub use super::experiment::{A, B, Experiment};
+}

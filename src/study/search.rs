@@ -5,11 +5,13 @@ use std::time::Instant;
 
 use fencepost_language::document::Override;
 use fencepost_loader::{Model, first};
-use fencepost_search::{Engine, Limits, Outcome};
+use fencepost_search::{Limits, Verdict};
 use fencepost_semantics::property::Property;
 
 use super::StudyError;
 use crate::catalogue;
+use crate::check::{self, Search};
+use crate::search::{Engine, adapted};
 
 #[derive(Clone, Debug)]
 pub(super) struct Query {
@@ -59,19 +61,29 @@ impl<'a> SearchOptions<'a> {
         }
     }
 
-    pub(super) fn explore(&self, query: &Query, asked: &[Property]) -> Result<Outcome, StudyError> {
-        let asked = asked.iter().copied().collect();
+    /// Every property is proved or violated in the result.
+    pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
+        let query = check::Query {
+            model: query.model()?,
+            properties: asked.iter().map(|it| (*it).into()).collect(),
+        };
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(StudyError::CutOff(limit));
         }
-        let outcome = fencepost_search::explore(self.engine, &query.model()?, asked, &limits)?;
-        self.found.set(self.found.get() + outcome.states);
-        match outcome.cut_off {
-            Some(limit) => Err(StudyError::CutOff(limit)),
-            None => Ok(outcome),
+        let search = query.search(&*adapted(self.engine), &limits)?;
+        self.found
+            .set(self.found.get() + search.findings.statistics.states);
+        if let Some(limit) = search.findings.limit() {
+            return Err(StudyError::CutOff(limit));
         }
+        for id in query.properties {
+            if let Verdict::Unknown(why) = search.verdict(id) {
+                return Err(StudyError::defect(format!("`{id}` is unknown: {why}")));
+            }
+        }
+        Ok(search)
     }
 
     pub(super) fn verdicts(
@@ -79,9 +91,8 @@ impl<'a> SearchOptions<'a> {
         query: &Query,
         asked: &[Property],
     ) -> Result<Vec<&'static str>, StudyError> {
-        let outcome = self.explore(query, asked)?;
-        let bounds = query.model()?.bounds();
-        let word = |property: &Property| outcome.verdict(*property, &bounds).word();
+        let search = self.search(query, asked)?;
+        let word = |property: &Property| search.verdict((*property).into()).word();
         Ok(asked.iter().map(word).collect())
     }
 }

@@ -6,8 +6,8 @@ use super::{
     SearchOptions, StudyError, arithmetic, corrupted, fenced, lease_lengths, no_expiry, questions,
     recheck, servers, strict, vanishing,
 };
+use crate::report::ReportOptions;
 use crate::report::colour::Paint;
-use crate::report::human::ReportOptions;
 use crate::report::ruled;
 
 /// A section of the study guide.

@@ -7,7 +7,7 @@ use super::StudyError;
 use super::experiment::Experiment;
 use super::grid::{self, Outcome, count};
 use super::table::{paragraph, timeline_of};
-use crate::report::human::ReportOptions;
+use crate::report::ReportOptions;
 use crate::schedule::Execution;
 
 const LATE: u64 = 100;

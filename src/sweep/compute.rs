@@ -10,11 +10,13 @@ use std::thread;
 use std::time::Instant;
 
 use fencepost_loader::Model;
-use fencepost_search::{Engine, Failure, Limit, Limits, Outcome};
-use fencepost_semantics::property::{PropertySet, carrier};
+use fencepost_search::{Failure, Limit, Limits, Verdict};
+use fencepost_semantics::property::PropertyId;
 
 use super::grid::{Cell, CellResult, Grid};
 use super::plan::Plan;
+use crate::check::Query;
+use crate::search::{Engine, adapted};
 
 /// The engine, limits and progress callback of a sweep.
 pub struct SweepOptions<'a> {
@@ -143,48 +145,35 @@ impl Pool<'_> {
     }
 
     fn explore(&self, number: usize, model: &Model) -> Result<CellResult, CellFailure> {
-        let asked = self.plan.asked;
-        let mut limits = self.limits.clone();
-        let mut search = |model: &Model, asked| {
-            let outcome = fencepost_search::explore(self.options.engine, model, asked, &limits)
+        let built_in = self.plan.asked.iter().map(PropertyId::from);
+        let properties: Vec<_> = built_in.chain(self.plan.selected.iter().copied()).collect();
+        let (engine, mut limits) = (adapted(self.options.engine), self.limits.clone());
+        let (mut cell, mut words) = (Cell::default(), Vec::new());
+        cell.is_bounded = !model.bounds().is_empty();
+        for query in Query::all(model, &properties) {
+            let search = query
+                .search(&*engine, &limits)
                 .map_err(|failure| CellFailure {
                     failure,
-                    model: Box::new(model.clone()),
+                    model: Box::new(query.model.clone()),
                     cell: self.plan.name_of(number),
                 })?;
-            limits.spent.states += outcome.states;
-            Ok(outcome)
-        };
-        let outcome = match asked.is_empty() && !self.plan.selected.is_empty() {
-            true => Outcome::default(),
-            false => search(model, asked)?,
-        };
-        let violated: PropertySet = outcome.violations.keys().copied().collect();
-        let proved = asked.iter().filter(|property| {
-            !violated.contains(*property) && outcome.undecided(*property).is_none()
-        });
-        let proved = match outcome.cut_off {
-            None => proved.collect(),
-            Some(_) => PropertySet::EMPTY,
-        };
-        let mut cell = Cell {
-            violated,
-            proved,
-            is_bounded: !outcome.bounds(model).is_empty(),
-            states: outcome.states,
-            cut_off: outcome.cut_off,
-        };
-        let mut words = Vec::new();
-        for model in self.plan.selected.iter().map_while(|id| model.select(*id)) {
-            let asked = carrier::asked(&model.program);
-            let outcome = search(&model, asked)?;
-            words.extend(
-                asked
-                    .iter()
-                    .map(|it| outcome.verdict(it, &outcome.bounds(&model)).word()),
-            );
-            cell.states += outcome.states;
-            cell.cut_off = cell.cut_off.or(outcome.cut_off);
+            for id in search.properties() {
+                match (id.built_in(), search.verdict(id)) {
+                    (None, verdict) => words.push((id, verdict.word())),
+                    (Some(it), Verdict::Violated(_) | Verdict::Reached(_)) => {
+                        cell.violated.insert(it);
+                    }
+                    (Some(it), Verdict::Proved | Verdict::ProvedWithin(_)) => {
+                        cell.proved.insert(it);
+                    }
+                    (Some(_), Verdict::Unknown(_)) => {}
+                }
+                cell.is_bounded |= id.built_in().is_some() && !search.bounds().is_empty();
+            }
+            limits.spent.states += search.findings.statistics.states;
+            cell.states += search.findings.statistics.states;
+            cell.cut_off = cell.cut_off.or(search.findings.limit());
         }
         Ok((cell, words))
     }

@@ -3,14 +3,14 @@
 use fencepost_language::document::wording::grouped;
 use fencepost_loader::Fencing;
 use fencepost_search::Limit;
-use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
 
 use super::plan::{Plan, Subject, combinations};
 use super::series::{self, Series, UNKNOWN};
 use super::{Axis, fixed};
 
 /// A cell, and the verdict on each of [`Plan::selected`] unless the sweep stopped before it.
-pub(super) type CellResult = (Cell, Vec<&'static str>);
+pub(super) type CellResult = (Cell, Vec<(PropertyId, &'static str)>);
 
 /// The verdicts on the built-in properties for one combination of axis values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -132,11 +132,9 @@ impl Grid {
             .asked
             .iter()
             .map(|it| Series::new(info(it.into()), cells.iter().map(|cell| cell.word(it))));
-        let selected = plan.selected.iter().enumerate().map(|(index, id)| {
-            Series::new(
-                info(*id),
-                words.iter().map(|it| *it.get(index).unwrap_or(&UNKNOWN)),
-            )
+        let selected = plan.selected.iter().map(|id| {
+            let found = words.iter().map(|cell| cell.iter().find(|it| it.0 == *id));
+            Series::new(info(*id), found.map(|it| it.map_or(UNKNOWN, |it| it.1)))
         });
         Grid {
             subject: plan.subject.clone(),

@@ -23,7 +23,6 @@ mod text;
 mod ticks;
 mod unit;
 
-pub use crate::compat::renamed::sweep::*;
 pub use axis::Axis;
 pub use compare::{Comparison, Prediction};
 pub use compute::{CellFailure, SweepOptions};
@@ -34,6 +33,9 @@ pub use json::{FORMAT, json};
 pub use plan::{MOST_CELLS, Plan};
 pub use report::{SweepReport, report};
 pub use target::{Target, TargetError};
+
+// The names of release 0.1.
+pub use {SweepOptions as Effort, SweepReport as Measured};
 
 /// The model to sweep if none is named.
 pub const DEFAULT_MODEL: &str = "pause-against-lease";

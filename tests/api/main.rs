@@ -1,6 +1,4 @@
 //! Compiles only while code written against a released version still compiles.
-//!
-//! To accept a break, edit the line that fails and put `// EXCEPTION <path>: <reason>` above it.
 
 #![allow(
     unused,

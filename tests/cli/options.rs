@@ -6,8 +6,9 @@ use std::time::Duration;
 
 use fencepost::report::Invocation;
 use fencepost::report::human::ReportOptions;
+use fencepost::search::Fast;
 use fencepost::study::{SearchOptions, Section, StudyError, tell};
-use fencepost_search::{Fast, Limit, Limits};
+use fencepost_search::{Limit, Limits};
 
 use crate::process::{fencepost, stderr, stdout};
 use crate::server::Server;

@@ -5,12 +5,13 @@
 use fencepost::report::Invocation;
 use fencepost::report::human::ReportOptions;
 use fencepost::schedule::Execution;
+use fencepost::search::Fast;
 use fencepost::study::experiment::{A, B, Experiment};
 use fencepost::study::grid::{self, Outcome};
 use fencepost::study::{SearchOptions, Section, heading, tell};
 use fencepost_language::program::{ClientId, PauseTarget};
 use fencepost_loader::Fencing;
-use fencepost_search::{Fast, Limits};
+use fencepost_search::Limits;
 use fencepost_semantics::interpreter::{Event, Observation, Response, ThreadStatus};
 use fencepost_semantics::property::Property;
 use fencepost_trace::{LeaseInterval, describe_event};

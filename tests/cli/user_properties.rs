@@ -4,9 +4,10 @@ use std::fs;
 use std::process::Output;
 
 use fencepost::check::{Conclusion, Run, one_world, plan};
+use fencepost::search::Fast;
 use fencepost::{Checker, ErrorKind, Property, Verdict};
 use fencepost_loader::{ModelFile, template};
-use fencepost_search::{Fast, Limits};
+use fencepost_search::Limits;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

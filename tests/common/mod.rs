@@ -12,8 +12,9 @@ pub use fencepost_test_support::effort;
 use std::sync::Arc;
 
 use fencepost::catalogue;
+use fencepost::search::Outcome;
 use fencepost_loader::{Fencing, Model, ModelFile, Override};
-use fencepost_search::{Limits, Outcome, Reference, Task};
+use fencepost_search::{Limits, Reference, Task};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
@@ -124,7 +125,7 @@ pub fn checked(model: &Model) -> Product {
 
 /// Explores the whole state space for every applicable property.
 pub fn explore(model: &Model) -> Outcome {
-    fencepost_search::explore(&Reference, model, asked_of(model), &Limits::default())
+    fencepost::search::explore(&Reference, model, asked_of(model), &Limits::default())
         .expect("no runtime error")
 }
 

@@ -9,8 +9,9 @@
 use fencepost::catalogue;
 use fencepost::check::{Row, Run, Status, plan};
 use fencepost::report::Invocation;
+use fencepost::search::{Fast, Outcome, Verdict};
 use fencepost_loader::Override;
-use fencepost_search::{Counterexample, Fast, Limits, Outcome, Verdict};
+use fencepost_search::{Counterexample, Limits};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 

@@ -3,11 +3,13 @@
 //! Each stateright run checks one property plus an unreachable one, so that it does not stop at the first
 //! discovery.
 
+use fencepost::search::Fast;
+use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model as Spec};
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
 use fencepost_search::stateright_bfs::ExhaustiveModel;
-use fencepost_search::{Engine, Limits, Outcome, Reference, StaterightBfs};
+use fencepost_search::{Limits, Reference, StaterightBfs};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use proptest::prelude::*;

@@ -3,8 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use fencepost::search::{Engine, Fast, Outcome, Verdict};
 use fencepost_loader::Model;
-use fencepost_search::{Engine, Fast, Limit, Limits, Outcome, Reference, StaterightBfs, Verdict};
+use fencepost_search::{Limit, Limits, Reference, StaterightBfs};
 
 use crate::common::{asked_of, model};
 
@@ -39,7 +40,7 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
     ];
     for engine in engines {
         assert_unknown(
-            &fencepost_search::explore(engine, &model, asked_of(&model), limits).unwrap(),
+            &fencepost::search::explore(engine, &model, asked_of(&model), limits).unwrap(),
             limit,
         );
     }
@@ -84,7 +85,7 @@ fn a_memory_limit_ends_a_step() {
 #[ignore = "exhaustive"]
 fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
     let model = wide(16);
-    let outcome = fencepost_search::explore(
+    let outcome = fencepost::search::explore(
         &Fast::default(),
         &model,
         asked_of(&model),

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use fencepost::catalogue;
+use fencepost::search::{Engine, Fast, Outcome, Verdict};
 use fencepost_loader::{Model, ModelFile, Override, SpecError};
-use fencepost_search::{Engine, Fast, Limits, Outcome, Reference, Verdict};
+use fencepost_search::{Limits, Reference};
 use fencepost_semantics::property::Property;
 
 use crate::common::effort::{sample, scale};
@@ -14,7 +15,7 @@ use crate::process::{fencepost, stderr, stdout};
 
 /// The verdict of a complete search on every applicable property.
 fn verdicts(model: &Model, engine: &dyn Engine) -> BTreeMap<Property, Verdict> {
-    let outcome = fencepost_search::explore(engine, model, asked_of(model), &Limits::default());
+    let outcome = fencepost::search::explore(engine, model, asked_of(model), &Limits::default());
     of_outcome(model, &outcome.expect("no runtime error"))
 }
 
@@ -60,7 +61,7 @@ fn small_variants_meet_their_expectations() {
         let file = catalogue::get(name).unwrap();
         for variant in &file.variants {
             let model = file.model(Some(&variant.name), &[]).unwrap();
-            let found = fencepost_search::explore(
+            let found = fencepost::search::explore(
                 &Fast::default(),
                 &model,
                 asked_of(&model),
@@ -96,8 +97,12 @@ fn every_system_accepts_a_third_client() {
             .unwrap()
             .model(None, &[three])
             .unwrap();
-        let outcome =
-            fencepost_search::explore(&Fast::default(), &model, asked_of(&model), &max_states(500));
+        let outcome = fencepost::search::explore(
+            &Fast::default(),
+            &model,
+            asked_of(&model),
+            &max_states(500),
+        );
         assert!(outcome.is_ok(), "{name}: {:?}", outcome.err());
     }
 }

@@ -1,10 +1,12 @@
 //! Differential tests of the fast engine (compiled model) against the plain one (interpreter): states,
 //! transitions, verdicts and counterexamples, for various thread counts, with and without symmetry reduction.
 
+use fencepost::search::Fast;
+use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Engine, Limits, Outcome, Reference};
+use fencepost_search::{Limits, Reference};
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
@@ -22,8 +24,10 @@ fn fast(model: &Model, threads: usize, reductions: Reductions) -> Outcome {
         threads,
         reductions,
     };
-    cross_checked(|| fencepost_search::explore(&engine, model, asked_of(model), &Limits::default()))
-        .expect("no runtime error")
+    cross_checked(|| {
+        fencepost::search::explore(&engine, model, asked_of(model), &Limits::default())
+    })
+    .expect("no runtime error")
 }
 
 /// The plain engine's outcome, or `None` if the model has more than `limit` states.
@@ -33,7 +37,7 @@ fn reference(model: &Model, limit: usize) -> Option<Outcome> {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let probed = fencepost_search::explore(
+    let probed = fencepost::search::explore(
         &probe,
         model,
         asked_of(model),
@@ -42,7 +46,7 @@ fn reference(model: &Model, limit: usize) -> Option<Outcome> {
     if probed.is_ok_and(|it| it.cut_off.is_some()) {
         return None;
     }
-    let found = fencepost_search::explore(&Reference, model, asked_of(model), &max_states(limit))
+    let found = fencepost::search::explore(&Reference, model, asked_of(model), &max_states(limit))
         .expect("no runtime error");
     found.cut_off.is_none().then_some(found)
 }

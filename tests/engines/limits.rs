@@ -4,10 +4,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use fencepost::search::Fast;
+use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::fast::Reductions;
 use fencepost_search::{
-    Cause, Counterexample, Engine, Limit, Limits, Outcome, ProgressHandle, Reference, StaterightBfs,
+    Cause, Counterexample, Limit, Limits, ProgressHandle, Reference, StaterightBfs,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
@@ -26,7 +28,7 @@ fn fast(model: &Model, limits: &Limits, threads: usize) -> Outcome {
         threads,
         reductions: Reductions::NONE,
     };
-    fencepost_search::explore(&engine, model, asked_of(model), limits).expect("no runtime error")
+    fencepost::search::explore(&engine, model, asked_of(model), limits).expect("no runtime error")
 }
 
 /// Whether the path can be replayed and its last event violates the property.

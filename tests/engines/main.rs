@@ -11,6 +11,7 @@ mod against_stateright;
 mod cancellation;
 mod catalogue;
 mod cluster;
+mod custom;
 mod fast;
 mod limits;
 mod messages;

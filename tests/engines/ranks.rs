@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use fencepost::search::{Engine, Fast};
 use fencepost_language::program::Program;
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::{Engine, Fast, Limits, Reference, Task};
+use fencepost_search::{Limits, Reference, Task};
 use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
@@ -71,7 +72,7 @@ fn a_counter_that_is_reset_is_bounded_and_violates_token_order() {
     let asked: PropertySet = [Property::TokenOrder].into_iter().collect();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];
     for engine in engines {
-        let found = fencepost_search::explore(engine, &model, asked, &Limits::default());
+        let found = fencepost::search::explore(engine, &model, asked, &Limits::default());
         let found = found.expect("no runtime error");
         assert_eq!(violated(&found), asked);
         assert_eq!(found.bounds, ["lock.first, lock.last counts up to 15"]);

@@ -16,10 +16,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
-use fencepost_search::{Cause, Counterexample, Failure, Outcome};
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{Property, PropertySet, carrier};
 
 use grants::Grants;
 use history::History;
@@ -66,31 +65,20 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         .collect()
 }
 
-/// Confirms every counterexample of an outcome.
+/// Replays a counterexample concretely and checks that it violates the property.
+///
+/// `choices` has the index of each transition among those of its state. With `loop_from`, the rest repeats for ever.
 ///
 /// # Errors
-/// If one is not confirmed, which is a defect of the checker.
-pub fn confirm_all(program: &Arc<Program>, outcome: &Outcome) -> Result<(), Failure> {
-    outcome.violations.iter().try_for_each(|(property, found)| {
-        confirm(program, *property, found).map_err(|why| Failure {
-            cause: Cause::World,
-            message: format!(
-                "concrete replay does not confirm the counterexample to `{}`: {why}",
-                PropertyId::selected_in(program).unwrap_or((*property).into())
-            ),
-            choices: found.choices.clone(),
-        })
-    })
-}
-
-/// Replays a counterexample concretely and checks that it violates the property.
-fn confirm(
+/// If it is not confirmed, which is a defect of the checker.
+pub fn confirm(
     program: &Arc<Program>,
     property: Property,
-    found: &Counterexample,
+    choices: &[usize],
+    loop_from: Option<usize>,
 ) -> Result<(), String> {
-    let events = events_of(program, found)?;
-    witness(program, property, events, found.loop_from).map(drop)
+    let events = events_of(program, choices, loop_from)?;
+    witness(program, property, events, loop_from).map(drop)
 }
 
 /// Replays events concretely and returns the witness of their violation of the property.
@@ -119,11 +107,15 @@ pub fn witness(
 }
 
 /// The events that the choices of a counterexample stand for.
-fn events_of(program: &Arc<Program>, found: &Counterexample) -> Result<Vec<Event>, String> {
+fn events_of(
+    program: &Arc<Program>,
+    choices: &[usize],
+    loop_from: Option<usize>,
+) -> Result<Vec<Event>, String> {
     let checked = Product::new(program, PropertySet::EMPTY);
     let (mut node, mut entry, mut events) = (checked.initial(), None, Vec::new());
-    for (at, choice) in found.choices.iter().enumerate() {
-        if found.loop_from == Some(at) {
+    for (at, choice) in choices.iter().enumerate() {
+        if loop_from == Some(at) {
             entry = Some(node.state.clone());
         }
         let event = checked.event(&node, *choice);

@@ -128,7 +128,8 @@ fn limits(program: &Program, asked: PropertySet, model: &Model) -> Vec<String> {
         ]);
     }
     let safety = asked.iter().filter(|it| !it.is_about_loops()).collect();
-    for reason in known_in_advance(program, safety) {
+    for cutoff in known_in_advance(program, safety) {
+        let reason = cutoff.reason();
         lines.push(format!(
             "WARNING: a run without violations is not a proof, because {reason}."
         ));

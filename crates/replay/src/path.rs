@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use fencepost::Property;
 use fencepost::check::{Run, one_world};
+use fencepost::search::{Fast, Verdict};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
-use fencepost_search::{Fast, Limits, Verdict};
+use fencepost_search::Limits;
 use fencepost_semantics::interpreter::concrete::{Execution, Step};
 use fencepost_semantics::interpreter::{Event, Observation, Product, Response};
 use fencepost_semantics::property::PropertySet;

@@ -15,8 +15,8 @@ use fencepost_semantics::cancel::{Poll, set_handler};
 
 use super::{Limit, Limits, memory};
 
-/// How long counterexamples may still be rebuilt after a timeout or an interrupt.
-const GRACE: Duration = Duration::from_secs(1);
+/// How long work that is nearly done may continue after a timeout or an interrupt.
+pub(super) const GRACE: Duration = Duration::from_secs(1);
 
 thread_local! {
     static CURRENT: RefCell<Option<Deadline>> = const { RefCell::new(None) };
@@ -30,8 +30,8 @@ struct Cancelled(Limit);
 pub(super) struct Deadline {
     limits: Limits,
     begin: Instant,
-    /// If there is a grace period: when the limit was first noticed.
-    noticed: Option<Arc<OnceLock<Instant>>>,
+    /// If there is a grace period: its length, and when the limit was first noticed.
+    grace: Option<(Duration, Arc<OnceLock<Instant>>)>,
 }
 
 /// Restores the enclosing deadline when dropped.
@@ -48,16 +48,25 @@ impl Deadline {
         Deadline {
             limits: limits.clone(),
             begin,
-            noticed: None,
+            grace: None,
         }
     }
 
-    /// The same deadline, extended by [`GRACE`].
-    pub(super) fn with_grace(self) -> Deadline {
+    /// The same deadline, extended by a grace period.
+    pub(super) fn with_grace(self, length: Duration) -> Deadline {
         Deadline {
-            noticed: Some(Arc::default()),
+            grace: Some((length, Arc::default())),
             ..self
         }
+    }
+
+    /// The deadline for rebuilding the paths to violations that a search has found.
+    ///
+    /// That expands the search's states twice more at most, so it gets several times as long as the search has taken.
+    /// It is not unlimited, because it may have to finish a step with more outcomes than can be enumerated.
+    pub(super) fn for_counterexamples(self) -> Deadline {
+        let length = GRACE + self.begin.elapsed() * 10;
+        self.with_grace(length)
     }
 
     /// This thread's deadline, to hand to threads that it starts.
@@ -79,8 +88,10 @@ impl Deadline {
 
     fn expired(&self) -> Option<Limit> {
         let limit = self.limits.is_over(self.begin)?;
-        match &self.noticed {
-            Some(noticed) if noticed.get_or_init(Instant::now).elapsed() < GRACE => None,
+        match &self.grace {
+            Some((length, noticed)) if noticed.get_or_init(Instant::now).elapsed() < *length => {
+                None
+            }
             _ => Some(limit),
         }
     }

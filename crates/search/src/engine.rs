@@ -1,20 +1,15 @@
-//! The [`Engine`] trait, which every search algorithm implements, and its input.
+//! The [`Engine`] trait: one search of one program, which yields [`Findings`] or a reason to restart.
 
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
-use fencepost_language::properties::PropertyKind;
-use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::static_cutoffs::known_in_advance;
 
-use super::outcome::{Failure, Limits, Outcome};
+use crate::failure::Failure;
+use crate::findings::Findings;
+use crate::limits::Limits;
 
-/// Why one search alone proves nothing of a program that merges notices.
-pub(crate) const MERGED_NOTICES: &str =
-    "notices were merged; use `search::explore`, which confirms such proofs";
-
-/// The input of a search.
+/// A program and the properties to check.
 #[derive(Clone, Debug)]
 pub struct Task {
     /// The program to explore.
@@ -23,92 +18,140 @@ pub struct Task {
     pub asked: PropertySet,
 }
 
-impl Task {
-    /// Adds the cutoffs that follow from the text of the program to an outcome.
-    pub(super) fn qualify(&self, mut outcome: Outcome) -> Outcome {
-        let merged = self
-            .program
-            .without_merged_notices()
-            .map(|_| MERGED_NOTICES.to_owned());
-        for reason in known_in_advance(&self.program, self.asked)
-            .into_iter()
-            .chain(merged)
-        {
-            if !outcome.bounds.contains(&reason) {
-                outcome.bounds.push(reason);
-            }
+/// The input of one search.
+#[derive(Clone, Debug)]
+pub struct Pass {
+    /// The program to explore.
+    pub program: Arc<Program>,
+    /// The properties whose monitors take part.
+    pub asked: PropertySet,
+    /// When the search may end.
+    pub until: Until,
+    /// Whether a violated liveness property gets its lasso. Otherwise it stays [open](Findings::open).
+    pub builds_lassos: bool,
+    /// Whether the compiler may assume that promises equal their grants.
+    pub derives_promises: bool,
+    /// Whether symmetry reduction may rename clients.
+    pub renames_clients: bool,
+    /// Whether the other processes of a cluster take no part.
+    pub is_local: bool,
+}
+
+impl Pass {
+    /// A complete search with every reduction.
+    #[must_use]
+    pub fn new(task: &Task) -> Pass {
+        Pass {
+            program: Arc::clone(&task.program),
+            asked: task.asked,
+            until: Until::Complete,
+            builds_lassos: true,
+            derives_promises: true,
+            renames_clients: true,
+            is_local: false,
         }
-        let has_deadline = self
-            .program
-            .selected_property()
-            .is_some_and(|it| matches!(it.kind, PropertyKind::Response(Some(_))));
-        let is_bounded =
-            outcome.has_met(Cutoff::InFlightBound) || outcome.has_met(Cutoff::CounterBound);
-        if has_deadline && is_bounded && !outcome.has_met(Cutoff::Deadline) {
-            outcome.bounds.push(Cutoff::Deadline.reason().to_owned());
-        }
-        if outcome.has_met(Cutoff::ClockDrift) {
-            // These paths were found as if `now` did not drift.
-            outcome.violations.clear();
-        }
-        outcome
     }
 
-    /// The same program with other properties.
-    pub(super) fn asking(&self, asked: PropertySet) -> Task {
-        Task {
+    pub(crate) fn asking(&self, asked: PropertySet) -> Pass {
+        Pass {
             asked,
             ..self.clone()
         }
     }
 
-    pub(super) fn with(&self, more: PropertySet) -> Task {
-        self.asking(self.asked.union(more))
+    /// The asked safety properties.
+    #[must_use]
+    pub fn safety(&self) -> PropertySet {
+        let asked = self.asked.iter();
+        asked.filter(|it| !it.is_about_loops()).collect()
+    }
+
+    /// The asked liveness properties.
+    #[must_use]
+    pub fn liveness(&self) -> PropertySet {
+        let asked = self.asked.iter();
+        asked.filter(|it| Property::is_about_loops(*it)).collect()
     }
 }
 
-/// A state-space search algorithm.
+/// When a search may end. It always finishes the states of one cost, so that its result is deterministic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Until {
+    /// Only when no state is left.
+    Complete,
+    /// Once every asked property is violated. Only a complete search finds a lasso.
+    AllViolated,
+    /// Once any property is violated.
+    AnyViolated,
+}
+
+impl Until {
+    /// Whether a search has its answer, if it has found violations of these safety properties.
+    pub(crate) fn is_met(self, asked: PropertySet, violated: PropertySet) -> bool {
+        match self {
+            Until::Complete => false,
+            Until::AllViolated => !asked.is_empty() && violated.union(asked) == violated,
+            Until::AnyViolated => !violated.is_empty(),
+        }
+    }
+}
+
+/// Why a search must be repeated. ARCHITECTURE.md has a table of these.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Restart {
+    /// A promise differed from the grant that it was derived from.
+    UnderivedPromise,
+    /// A cycle that may violate liveness depends on the names of clients.
+    AsymmetricCycle,
+    /// More ids were live than the compiled model has room for.
+    TooManyIds,
+    /// A counter of this class was raised although it was not the highest.
+    InexactRanks(ClassId),
+    /// A proof may depend on merged notices.
+    MergedNotices,
+}
+
+/// Why a search has no findings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Abort {
+    /// An assumption of the search failed, so nothing that it found is valid.
+    Restart(Restart),
+    /// An error of the model, the checker or the cluster.
+    Failure(Failure),
+}
+
+impl From<Restart> for Abort {
+    fn from(reason: Restart) -> Abort {
+        Abort::Restart(reason)
+    }
+}
+
+impl From<Failure> for Abort {
+    fn from(failure: Failure) -> Abort {
+        Abort::Failure(failure)
+    }
+}
+
+/// A state-space search algorithm. Only the [driver](crate::driver) should call it.
 pub trait Engine {
-    /// Explores every state of the abstract model, within the limits. Where an abstraction is
-    /// inexact the verdict is unknown. Prefer [`explore`](crate::explore), which refines such abstractions.
+    /// Searches the program of the pass, within the limits.
     ///
     /// # Errors
-    ///
-    /// A run-time error of the model or a panic of the checker, with the path to it.
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure>;
+    /// If the search fails or must be repeated.
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort>;
 
-    /// For a distributed engine: a local one, for follow-up searches that the other processes do
-    /// not know about.
-    fn local(&self) -> Option<Box<dyn Engine>> {
-        None
+    /// Whether other processes run the same passes, so that none may be skipped.
+    fn is_distributed(&self) -> bool {
+        false
     }
 
-    /// Like [`Engine::explore`], and also returns those `liveness` properties that were shown to
-    /// hold. The others remain undecided.
-    ///
-    /// # Errors
-    ///
-    /// As [`Engine::explore`].
-    fn explore_and_rule_out(
-        &self,
-        task: &Task,
-        liveness: PropertySet,
-        limits: &Limits,
-    ) -> Result<(Outcome, PropertySet), Failure> {
-        let mut outcome = self.explore(&task.with(liveness), limits)?;
-        let is_open = |property: &Property| {
-            outcome.violations.contains_key(property)
-                || outcome
-                    .bounds
-                    .contains(&crate::zones::unconfirmed(*property))
-        };
-        let ruled_out = match outcome.is_whole() {
-            true => liveness.iter().filter(|it| !is_open(it)).collect(),
-            false => PropertySet::EMPTY,
-        };
-        outcome
-            .violations
-            .retain(|property, _| !liveness.contains(*property));
-        Ok((outcome, ruled_out))
+    /// Whether the driver may split a large search by property.
+    fn allows_splitting(&self) -> bool {
+        false
+    }
+
+    /// Tries to show, without enumerating states, that no safety property is violated.
+    fn prove_symbolically(&self, _pass: &Pass, _limits: &Limits) -> Option<Findings> {
+        None
     }
 }

@@ -1,28 +1,28 @@
 //! The default engine: compiles the program and runs the parallel or the symbolic search.
 //!
-//! The compiler speculates, for example that promises can be derived from grants. A result obtained
-//! under a failed assumption is never used for a verdict.
+//! The compiler speculates, for example that promises can be derived from grants. If such an assumption fails, the
+//! search has no findings, only a reason to restart.
 
-mod strategy;
-
-use std::cell::Cell;
 use std::sync::Arc;
 use std::time::Instant;
 
-use self::strategy::{Partial, Strategy};
-use super::cancel::Deadline;
-pub use super::reductions::Reductions;
-use super::result::{Choices, SearchResult};
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::ClassId;
+use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::PropertySet;
 
-use super::parallel::cluster::ClusterSession;
-use super::parallel::{LivenessMode, ParallelSearch};
-use super::{Cause, Counterexample, Coverage, Engine, Failure, Limits, Outcome, Reference, Task};
+use crate::cancel::{Deadline, GRACE};
+use crate::engine::{Abort, Engine, Pass, Restart};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Findings, Stop};
+use crate::limits::Limits;
+use crate::parallel::cluster::ClusterSession;
+use crate::parallel::{Goal, ParallelSearch};
+pub use crate::reductions::Reductions;
+use crate::sequential::guarded;
+use crate::symbolic;
 
 /// The default engine, which searches the compiled model.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -43,192 +43,144 @@ impl Default for Fast {
 }
 
 impl Engine for Fast {
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        if task.program.has_ambiguous_snapshots() || task.program.timing.is_some() {
-            return Reference.explore(task, limits);
-        }
-        let parallel = self.parallel(self.reductions);
-        let search = |task: &Task, limits: &Limits, stops_early| {
-            let outcome = self.compile_and_search(task, limits, |rules, limits| {
-                let found =
-                    parallel.search(rules, limits, LivenessMode::FindLassos, stops_early)?;
-                self.decide_open(rules, limits, found).map(Some)
-            })?;
-            Ok((outcome, PropertySet::EMPTY))
-        };
-        let (outcome, _) = cancellable(task, limits, || {
-            Strategy::new(self.reductions, PropertySet::EMPTY, &search).run(task, limits)
-        })?;
-        Ok(outcome)
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let parallel = self.parallel(pass);
+        let search = |system: &_| parallel.search(system, limits, Goal::of(pass)).map(Some);
+        // This covers the work on the calling thread: compiling, and replaying an error.
+        let deadline = Deadline::new(limits, Instant::now()).with_grace(GRACE);
+        let findings = deadline.run(|| self.compile_and(pass, search));
+        findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
-    fn explore_and_rule_out(
-        &self,
-        task: &Task,
-        liveness: PropertySet,
-        limits: &Limits,
-    ) -> Result<(Outcome, PropertySet), Failure> {
-        if task.program.has_ambiguous_snapshots() || task.program.timing.is_some() {
-            return Reference.explore_and_rule_out(task, liveness, limits);
+    fn allows_splitting(&self) -> bool {
+        self.reductions == Reductions::ALL
+    }
+
+    fn prove_symbolically(&self, pass: &Pass, limits: &Limits) -> Option<Findings> {
+        let options = Options {
+            derives_promises: false,
+            ..Options::default()
+        };
+        let prove = || {
+            let compiled = Compiled::new(&pass.program, pass.asked, options).ok()?;
+            // The explicit search meets a panic or a reason to restart too, and reports it.
+            let findings = guarded(|| symbolic::explore(&compiled, limits), Vec::new).ok()??;
+            let is_valid = restart_reason(pass, &compiled).is_none();
+            is_valid.then(|| with_observations(findings, pass, &compiled))
+        };
+        Deadline::new(limits, Instant::now()).run(prove).ok()?
+    }
+}
+
+/// [`Fast`] on a cluster. Process 0 gets the findings; the others get empty ones.
+#[derive(Clone, Copy, Debug)]
+pub struct Distributed<'a> {
+    /// The engine of each process.
+    pub engine: Fast,
+    /// The connection to the other processes.
+    pub session: &'a ClusterSession,
+}
+
+impl Engine for Distributed<'_> {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        if pass.is_local {
+            return self.engine.search(pass, limits);
         }
-        let parallel = self.parallel(self.reductions);
-        let both = task.with(liveness);
-        let search = |task: &Task, limits: &Limits, stops_early| {
-            let open = Cell::new(liveness);
-            let outcome = self.compile_and_search(task, limits, |rules, limits| {
-                let found = parallel.search(rules, limits, LivenessMode::RuleOut, stops_early)?;
-                open.set(found.open);
-                Ok(Some(found))
-            })?;
-            Ok((outcome, open.get()))
-        };
-        let (outcome, open) = cancellable(&both, limits, || {
-            Strategy::new(self.reductions, liveness, &search).run(&both, limits)
-        })?;
-        let ruled_out = match outcome.is_whole() {
-            true => liveness.iter().filter(|it| !open.contains(*it)).collect(),
-            false => PropertySet::EMPTY,
-        };
-        Ok((outcome, ruled_out))
+        let parallel = self.engine.parallel(pass);
+        let search =
+            |system: &_| parallel.search_together(system, limits, self.session, Goal::of(pass));
+        let mut findings = self.engine.compile_and(pass, search)?;
+        if !pass.builds_lassos {
+            // Only process 0 would know that it can skip their passes.
+            let unviolated = findings.unviolated.iter();
+            findings.unviolated = unviolated.filter(|it| !it.is_about_loops()).collect();
+        }
+        Ok(findings)
+    }
+
+    fn is_distributed(&self) -> bool {
+        true
     }
 }
 
 impl Fast {
-    fn parallel(&self, reductions: Reductions) -> ParallelSearch {
+    fn parallel(&self, pass: &Pass) -> ParallelSearch {
         ParallelSearch {
             threads: self.threads,
-            reductions,
+            reductions: Reductions {
+                clients: self.reductions.clients && pass.renames_clients,
+                ..self.reductions
+            },
         }
     }
 
-    /// Searches on a cluster. Process 0 gets the outcome; the others get an empty one.
-    ///
-    /// # Errors
-    ///
-    /// As [`Engine::explore`], or if a peer is lost.
-    pub fn explore_together(
+    /// `search` returns `None` when another process has the findings.
+    fn compile_and(
         &self,
-        task: &Task,
-        limits: &Limits,
-        session: &ClusterSession,
-    ) -> Result<Outcome, Failure> {
-        let parallel = self.parallel(self.reductions);
-        self.compile_and_search(task, limits, |rules, limits| {
-            let found = parallel.explore_together(rules, limits, session)?;
-            let decide_open = |found| self.decide_open(rules, limits, found);
-            found.map(decide_open).transpose()
-        })
-    }
-
-    /// Like [`Engine::explore_and_rule_out`], on a cluster. It reports nothing as ruled out: only
-    /// process 0 would know, and all processes must run the same passes.
-    ///
-    /// # Errors
-    ///
-    /// As [`Fast::explore_together`].
-    pub fn rule_out_together(
-        &self,
-        task: &Task,
-        liveness: PropertySet,
-        limits: &Limits,
-        session: &ClusterSession,
-    ) -> Result<Outcome, Failure> {
-        let parallel = self.parallel(self.reductions);
-        self.compile_and_search(&task.with(liveness), limits, |rules, limits| {
-            parallel.rule_out_together(rules, limits, session)
-        })
-    }
-
-    /// Compiles and searches, again if promises turn out not to be derivable. `search` returns
-    /// `None` when another process has the result.
-    fn compile_and_search(
-        &self,
-        task: &Task,
-        limits: &Limits,
-        search: impl Fn(&Arc<dyn NextState>, &Limits) -> Result<Option<SearchResult>, Failure>,
-    ) -> Result<Outcome, Failure> {
-        let begin = Instant::now();
-        let limits = &limits.begun();
-        let mut options = Options {
+        pass: &Pass,
+        search: impl FnOnce(&Arc<dyn NextState>) -> Result<Option<Findings>, Failure>,
+    ) -> Result<Findings, Abort> {
+        let options = Options {
             merges_servers: self.reductions.servers,
+            derives_promises: pass.derives_promises,
             ..Options::default()
         };
-        loop {
-            let compiled = Compiled::new(&task.program, task.asked, options)
-                .map_err(|message| Failure::new(Cause::Model, message))?;
-            let compiled = Arc::new(compiled);
-            let rules: Arc<dyn NextState> = Arc::<Compiled>::clone(&compiled);
-            let found = search(&rules, limits).map_err(|failure| locate_error(task, failure));
-            if compiled.is_underived() {
-                options.derives_promises = false;
-                continue;
-            }
-            let bounds = compiled.cutoffs().reasons();
-            if compiled.cutoffs().contains(Cutoff::LiveIds) {
-                // New ids may have collided with live ones, so nothing that was found is valid.
-                return Ok(Outcome {
-                    bounds,
-                    ..outcome(SearchResult::nothing(task.asked))
-                });
-            }
-            let lagged = lagged(task, &compiled);
-            let found = found?.unwrap_or_else(|| SearchResult::nothing(task.asked));
-            let outcome = outcome(found);
-            let is_whole = outcome.cut_off.is_none() && lagged.is_none();
-            let coverage = is_whole.then(|| covered(task, &compiled));
-            return Ok(task.qualify(Outcome {
-                bounds,
-                coverage,
-                lagged,
-                time: begin.elapsed(),
-                ..outcome
-            }));
+        let compiled = Compiled::new(&pass.program, pass.asked, options)
+            .map_err(|message| Failure::new(Cause::Model, message))?;
+        let compiled = Arc::new(compiled);
+        let findings = search(&(Arc::<Compiled>::clone(&compiled) as Arc<dyn NextState>));
+        if let Some(reason) = restart_reason(pass, &compiled) {
+            return Err(reason.into());
         }
-    }
-
-    /// Decides open properties by searching again, locally, without client symmetry.
-    fn decide_open(
-        &self,
-        rules: &Arc<dyn NextState>,
-        limits: &Limits,
-        found: SearchResult,
-    ) -> Result<SearchResult, Failure> {
-        if found.open.is_empty() || rules.doubts() != 0 {
-            return Ok(found);
+        let findings = findings.map_err(|failure| locate_error(pass, failure))?;
+        let findings = findings.unwrap_or_default();
+        if pass.builds_lassos && findings.stop == Stop::Complete && !findings.open().is_empty() {
+            return Err(Restart::AsymmetricCycle.into());
         }
-        let reductions = Reductions {
-            clients: false,
-            ..self.reductions
-        };
-        self.parallel(reductions).explore(rules, limits)
+        Ok(with_observations(findings, pass, &compiled))
     }
 }
 
-/// Applies the limits to the work on the calling thread: compiling, decision diagrams and replaying an error.
-fn cancellable(
-    task: &Task,
-    limits: &Limits,
-    search: impl FnOnce() -> Result<Partial, Failure>,
-) -> Result<Partial, Failure> {
-    let begin = Instant::now();
-    let deadline = Deadline::new(limits, begin).with_grace();
-    deadline.run(search).unwrap_or_else(|limit| {
-        let outcome = Outcome {
-            asked: task.asked,
-            cut_off: Some(limit),
-            time: begin.elapsed(),
-            ..Outcome::default()
-        };
-        Ok((outcome, task.asked))
-    })
+/// The assumption of the compiler that has failed, if any.
+fn restart_reason(pass: &Pass, compiled: &Compiled) -> Option<Restart> {
+    if compiled.is_underived() {
+        Some(Restart::UnderivedPromise)
+    } else if compiled.cutoffs().contains(Cutoff::LiveIds) {
+        Some(Restart::TooManyIds)
+    } else {
+        inexact_class(pass, compiled).map(Restart::InexactRanks)
+    }
+}
+
+/// The first counter class for which the rank abstraction was inexact.
+fn inexact_class(pass: &Pass, compiled: &Compiled) -> Option<ClassId> {
+    if !compiled.has_lagged() {
+        return None;
+    }
+    let bounded = compiled.bounded(&pass.program);
+    let mut classes = (0..).zip(bounded.classes.iter().zip(&pass.program.classes));
+    classes.find_map(|(class, (after, before))| (after.ranks != before.ranks).then_some(class))
+}
+
+/// Adds the cutoffs and the coverage, which the compiled model records while it runs.
+fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -> Findings {
+    findings.cutoffs.extend(compiled.cutoffs().met());
+    findings.coverage = (findings.stop == Stop::Complete).then(|| {
+        let taken = compiled.coverage();
+        Coverage::new(&pass.program, |code, pc| {
+            let (when_true, when_false) = taken.sides(code, pc);
+            (taken.was_executed(code, pc), when_true, when_false)
+        })
+    });
+    findings
 }
 
 /// Replays a model error in the interpreter, which knows its source location.
-fn locate_error(task: &Task, failure: Failure) -> Failure {
+fn locate_error(pass: &Pass, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let product = Product::new(&task.program, task.asked);
+    let product = Product::new(&pass.program, pass.asked);
     let mut node = product.initial();
     for choice in &failure.choices {
         let event = product.events(&node).into_iter().nth(*choice);
@@ -258,42 +210,71 @@ fn locate_error(task: &Task, failure: Failure) -> Failure {
     }
 }
 
-/// The first counter class for which the rank abstraction was inexact.
-fn lagged(task: &Task, compiled: &Compiled) -> Option<ClassId> {
-    if !compiled.has_lagged() {
-        return None;
-    }
-    let bounded = compiled.bounded(&task.program);
-    let mut classes = (0..).zip(bounded.classes.iter().zip(&task.program.classes));
-    classes.find_map(|(class, (after, before))| (after.ranks != before.ranks).then_some(class))
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::Task;
+    use fencepost_loader::ModelFile;
+    use fencepost_semantics::property::Property;
 
-fn covered(task: &Task, compiled: &Compiled) -> Coverage {
-    let taken = compiled.coverage();
-    Coverage::new(&task.program, |code, pc| {
-        let (so, not_so) = taken.sides(code, pc);
-        (taken.was_executed(code, pc), so, not_so)
-    })
-}
+    const VOTE: &str = r#"
+name    = "vote"
+summary = "Two voters, and servers that are reached late"
 
-fn outcome(found: SearchResult) -> Outcome {
-    let of = |Choices { choices, loop_from }| Counterexample { choices, loop_from };
-    Outcome {
-        asked: found.asked,
-        states: found.states,
-        transitions: found.transitions,
-        depth: found.depth,
-        cut_off: found.cut_off,
-        violations: found
-            .violations
-            .into_iter()
-            .map(|(property, it)| (property, of(it)))
-            .collect(),
-        cheapest: found.cheapest,
-        reduced: found.reduced,
-        bounds: Vec::new(),
-        coverage: None,
-        lagged: None,
-        time: found.time,
+[service.vote]
+servers = 2
+quorum  = "majority"
+code = """
+state
+  owner: grant
+
+operation take
+  refuse unless owner is nobody
+  owner = caller for 3
+
+operation free
+  if owner is caller
+    owner = nobody
+"""
+
+[client.voter]
+copies = 2
+code = """
+wait any
+ask:  want
+      ok = vote.take from majority within 4
+      if ok
+        hold
+done: drop
+      send vote.free to all
+"""
+
+[network.vote]
+delay = [1, 2]
+"#;
+
+    #[test]
+    fn symbolic_and_explicit_searches_agree() {
+        let file = ModelFile::parse("vote.toml", VOTE).expect("no error");
+        let model = file.model(None, &[]).expect("a model");
+        let asked = [Property::GrantOverlap, Property::DoubleGrant];
+        let pass = Pass::new(&Task {
+            program: model.program,
+            asked: asked.into_iter().collect(),
+        });
+        let limits = Limits::default();
+        let fast = Fast {
+            reductions: Reductions::NONE,
+            ..Fast::default()
+        };
+        let symbolic = fast.prove_symbolically(&pass, &limits);
+        let symbolic = symbolic.expect("nothing is violated");
+        let explicit = crate::driver::run_pass(&fast, &pass, &limits).expect("no error");
+        let seen = |it: Findings| {
+            let counts = (it.statistics.states, it.statistics.transitions);
+            (it.unviolated, counts, it.coverage)
+        };
+        assert_eq!(symbolic.unviolated, pass.asked);
+        assert_eq!(seen(symbolic), seen(explicit));
     }
 }

@@ -14,25 +14,31 @@ use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};
 use super::memory::{self, MemoryGuard};
 use super::sequential::{self, Explored, Panicked};
-use super::{Cause, Counterexample, Engine, Failure, Limit, Limits, Outcome, Task};
+use crate::engine::{Abort, Engine, Pass, Restart, Until};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Counterexample, Findings, Statistics, Stop};
+use crate::limits::{Limit, Limits};
 
 /// Sequential search over the interpreter's states.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Reference;
 
 impl Engine for Reference {
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        if task.program.timing.is_some() {
-            return Ok(task.qualify(crate::zones::explore(task, limits)?));
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked));
+        let findings = search_space(&space, pass.asked, pass.until, limits);
+        if let Some(class) = space.lagged() {
+            return Err(Restart::InexactRanks(class).into());
         }
-        let space = InterpretedSpace::new(Product::new(&task.program, task.asked));
-        let mut outcome = walk(&space, task.asked, limits)?;
-        outcome.lagged = space.lagged();
-        outcome.bounds = space.checked.cutoffs.reasons();
-        if outcome.cut_off.is_none() {
-            outcome.coverage = Some(Coverage::of(&task.program, space.taken()));
+        let mut findings = findings?;
+        findings.cutoffs.extend(space.checked.cutoffs.met());
+        if findings.stop == Stop::Complete {
+            findings.coverage = Some(Coverage::of(&pass.program, space.taken()));
         }
-        Ok(task.qualify(outcome))
+        if !pass.builds_lassos {
+            findings.violations.retain(|it, _| !it.is_about_loops());
+        }
+        Ok(findings)
     }
 }
 
@@ -41,50 +47,58 @@ impl Engine for Reference {
 /// # Errors
 ///
 /// A run-time error of the model or a panic of the checker.
-pub fn walk<S: StateSpace>(
+pub fn search_space<S: StateSpace>(
     space: &S,
     asked: PropertySet,
+    until: Until,
     limits: &Limits,
-) -> Result<Outcome, Failure> {
+) -> Result<Findings, Failure> {
     let begin = Instant::now();
     let memory_guard = MemoryGuard::default();
     let stop = |progress| {
         let limit = limits.exceeded(begin, progress);
         limit.or_else(|| memory_guard.limit(|| 0))
     };
+    // After an inexact rank the search is repeated anyway.
+    let is_answered = |violated| {
+        until.is_met(asked, violated) || until != Until::Complete && space.lagged().is_some()
+    };
     let deadline = Deadline::new(limits, begin);
     let _scope = deadline.enter();
-    let found = sequential::explore(space, stop).map_err(|panicked| failure(&panicked))?;
-    let rebuilt = deadline
-        .with_grace()
-        .run(|| first_violations(space, &found, asked));
-    let (mut violations, mut cut_off) = match rebuilt {
-        Ok(violations) => (violations, found.cut_off),
-        Err(limit) => (BTreeMap::new(), Some(limit)),
+    let found = sequential::explore_until(space, stop, is_answered).map_err(|it| failure(&it))?;
+    let mut findings = Findings {
+        asked,
+        ..Findings::default()
     };
-    if cut_off.is_none() {
+    let rebuild = || first_violations(space, &found, asked);
+    let limit = match deadline.for_counterexamples().run(rebuild) {
+        Ok(violations) => {
+            findings.violations = violations;
+            found.cut_off
+        }
+        Err(limit) => Some(limit),
+    };
+    if let Some(limit) = limit {
+        findings.stop = Stop::Limit(limit);
+    } else if found.answered_at.is_none() {
         match cancel::catch(|| liveness(space, &found, begin, limits)).and_then(|it| it) {
-            Ok(more) => violations.extend(more),
-            Err(limit) => cut_off = Some(limit),
+            Ok(lassos) => {
+                findings.violations.extend(lassos);
+                findings.complete(PropertySet::EMPTY);
+            }
+            Err(limit) => findings.stop = Stop::Limit(limit),
         }
     }
-    Ok(Outcome {
-        asked,
-        states: found.len(),
+    let costs = (0..found.len()).map(|state| found.cost(state));
+    let costs = costs.filter(|cost| found.answered_at.is_none_or(|last| *cost <= last));
+    findings.statistics = Statistics {
+        states: costs.clone().count(),
         transitions: found.transitions,
-        depth: (0..found.len())
-            .map(|state| found.cost(state).steps as usize)
-            .max()
-            .unwrap_or(0),
-        cut_off,
-        violations,
-        cheapest: true,
-        reduced: false,
-        bounds: Vec::new(),
-        coverage: None,
-        lagged: None,
+        depth: costs.map(|cost| cost.steps as usize).max().unwrap_or(0),
+        is_reduced: false,
         time: begin.elapsed(),
-    })
+    };
+    Ok(findings)
 }
 
 /// The cheapest counterexample of each violated safety property.
@@ -93,9 +107,11 @@ fn first_violations<S: StateSpace>(
     found: &Explored<S::State>,
     asked: PropertySet,
 ) -> BTreeMap<Property, Counterexample> {
+    // After an early stop, a state that was not expanded may have a cheaper path.
+    let is_settled = |it: &usize| found.answered_at.is_none_or(|last| found.cost(*it) <= last);
     let cheapest = |property| {
         let violating = |number: &usize| space.violated(found.state(*number)).contains(property);
-        let number = found.best((0..found.len()).filter(violating))?;
+        let number = found.best((0..found.len()).filter(is_settled).filter(violating))?;
         let choices = found.choices(number);
         Some((
             property,
@@ -205,7 +221,7 @@ fn allowed_edges(condition: &AcceptanceCondition, edges: &[Edge], facts: &[u64])
     edges.iter().filter(may_be).copied().collect()
 }
 
-pub(super) fn failure(panicked: &Panicked) -> Failure {
+fn failure(panicked: &Panicked) -> Failure {
     let cause = if panicked.is_mistake {
         Cause::Model
     } else {

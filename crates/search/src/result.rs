@@ -1,9 +1,10 @@
-//! The result of a parallel or symbolic search, before the engine adds coverage and bounds.
+//! The released form of a parallel search's [`Findings`].
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::Limit;
+use crate::findings::{Counterexample, Findings};
+use crate::limits::Limit;
 pub use fencepost_semantics::property::{Property, PropertySet};
 
 /// The violations and statistics of a search.
@@ -33,19 +34,22 @@ pub struct SearchResult {
     pub time: Duration,
 }
 
-impl SearchResult {
-    pub(crate) fn nothing(asked: PropertySet) -> SearchResult {
+impl From<Findings> for SearchResult {
+    fn from(findings: Findings) -> SearchResult {
+        let (open, cut_off) = (findings.open(), findings.limit());
+        let path = |Counterexample { choices, loop_from }| Choices { choices, loop_from };
+        let violations = findings.violations.into_iter();
         SearchResult {
-            asked,
-            states: 0,
-            transitions: 0,
-            depth: 0,
-            cut_off: None,
-            violations: BTreeMap::new(),
-            cheapest: true,
-            reduced: false,
-            open: PropertySet::EMPTY,
-            time: Duration::ZERO,
+            asked: findings.asked,
+            states: findings.statistics.states,
+            transitions: findings.statistics.transitions,
+            depth: findings.statistics.depth,
+            cut_off,
+            violations: violations.map(|(key, it)| (key, path(it))).collect(),
+            cheapest: !findings.may_be_suboptimal,
+            reduced: findings.statistics.is_reduced,
+            open: cut_off.map_or(open, |_| PropertySet::EMPTY),
+            time: findings.statistics.time,
         }
     }
 }

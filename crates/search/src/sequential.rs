@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use fencepost_semantics::property::PropertySet;
 use fencepost_semantics::space::{StateSpace, Transition};
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
@@ -62,6 +63,8 @@ pub struct Explored<S> {
     pub transitions: usize,
     /// The limit that stopped the search, if any.
     pub cut_off: Option<Limit>,
+    /// The cost of the last states that were expanded, if the search then had its answer.
+    pub(crate) answered_at: Option<Cost>,
 }
 
 /// A run-time error of the model or a panic of the checker.
@@ -93,6 +96,7 @@ impl<S: Eq + Hash> Explored<S> {
             arrivals: Vec::new(),
             transitions: 0,
             cut_off: None,
+            answered_at: None,
         }
     }
 
@@ -195,8 +199,17 @@ pub fn explore<S: StateSpace>(
     space: &S,
     stop: impl Fn(Progress) -> Option<Limit>,
 ) -> Result<Explored<S::State>, Panicked> {
+    explore_until(space, stop, |_| false)
+}
+
+/// Like [`explore`], but ends after the states of one cost if `is_answered` accepts the properties violated so far.
+pub(crate) fn explore_until<S: StateSpace>(
+    space: &S,
+    stop: impl Fn(Progress) -> Option<Limit>,
+    is_answered: impl Fn(PropertySet) -> bool,
+) -> Result<Explored<S::State>, Panicked> {
     let mut found = Explored::new();
-    match cancel::catch(|| explore_into(&mut found, space, stop)) {
+    match cancel::catch(|| explore_into(&mut found, space, stop, is_answered)) {
         Ok(result) => result?,
         Err(limit) => found.cut_off = Some(limit),
     }
@@ -207,7 +220,9 @@ fn explore_into<S: StateSpace>(
     found: &mut Explored<S::State>,
     space: &S,
     stop: impl Fn(Progress) -> Option<Limit>,
+    is_answered: impl Fn(PropertySet) -> bool,
 ) -> Result<(), Panicked> {
+    let mut violated = PropertySet::EMPTY;
     let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
     let mut explored: usize = 0;
     let initial = guarded(|| space.initial(), Vec::new)?;
@@ -222,6 +237,7 @@ fn explore_into<S: StateSpace>(
             }
             explored += 1;
             let before = found.states[number].clone();
+            violated = violated.union(space.violated(&before));
             let successors = guarded(|| space.transitions(&before), || found.choices(number))?;
             let error = guarded(
                 || model_error(space, &before, &successors),
@@ -255,6 +271,10 @@ fn explore_into<S: StateSpace>(
             return Err(first);
         }
         if found.cut_off.is_some() {
+            break;
+        }
+        if is_answered(violated) {
+            found.answered_at = Some(cost);
             break;
         }
     }
@@ -328,7 +348,6 @@ mod tests {
     use super::*;
     use fencepost_language::program::ClassId;
     use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-    use fencepost_semantics::property::PropertySet;
 
     /// Counts to `end` by ones, or by twos at a cost of `fault` faults.
     struct Count {

@@ -8,7 +8,6 @@
 //! stops yielding successors. It yields them again afterwards, because stateright rebuilds paths by
 //! replay.
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
@@ -21,9 +20,12 @@ use stateright::{Checker, Model, Path};
 
 use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, MemoryGuard};
-use super::{
-    Cause, Counterexample, Engine, Failure, Limit, Limits, Outcome, Reference, Task, threads,
-};
+use crate::engine::{Abort, Engine, Pass, Restart};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Counterexample, Findings, Statistics, Stop};
+use crate::limits::{Limit, Limits};
+use crate::reference::Reference;
+use crate::threads;
 
 /// stateright's breadth-first search.
 #[derive(Clone, Copy, Debug)]
@@ -33,106 +35,95 @@ pub struct StaterightBfs {
 }
 
 impl Engine for StaterightBfs {
-    fn explore(&self, task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-        if task.asked.is_empty()
-            || task.program.timing.is_some()
-            || task.asked.iter().any(Property::is_about_loops)
-        {
-            return Reference.explore(task, limits);
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        if pass.safety().is_empty() || pass.builds_lassos && !pass.liveness().is_empty() {
+            return Reference.search(pass, limits);
         }
-        self.walk(task, PropertySet::EMPTY, limits)
-    }
-
-    /// Rules nothing out, since BFS does not detect cycles.
-    fn explore_and_rule_out(
-        &self,
-        task: &Task,
-        liveness: PropertySet,
-        limits: &Limits,
-    ) -> Result<(Outcome, PropertySet), Failure> {
-        if task.asked.is_empty() || task.program.timing.is_some() {
-            return Reference.explore_and_rule_out(task, liveness, limits);
+        threads::check(self.threads)?;
+        let begin = Instant::now();
+        let product = Product::new(&pass.program, pass.asked);
+        let problems = Arc::new(Problems {
+            traps: may_stop_time(&pass.program).then(Traps::default),
+            ..Problems::default()
+        });
+        let mut all = Findings {
+            asked: pass.asked,
+            may_be_suboptimal: true,
+            ..Findings::default()
+        };
+        for property in pass.safety().iter() {
+            let stop = StopCondition::new(limits, begin);
+            let model = ExhaustiveModel {
+                stop: Some(Arc::clone(&stop)),
+                problems: Arc::clone(&problems),
+                stops_at_violation: pass.until.is_met(pass.asked, pass.safety()),
+                ..ExhaustiveModel::of(product.clone(), property)
+            };
+            let next = self.search_one(&model, &stop)?;
+            if let Some(class) = problems.inexact_ranks.get() {
+                return Err(Restart::InexactRanks(*class).into());
+            }
+            if problems.error.get().is_some() {
+                // stateright has no path to the error; the reference engine finds one.
+                return Reference.search(pass, limits);
+            }
+            // All runs explore the same states, so only one is counted.
+            let counted = if all.stop == Stop::Complete {
+                &all
+            } else {
+                &next
+            };
+            let statistics = counted.statistics;
+            all.merge(next);
+            all.statistics = statistics;
+            if all.limit().is_some() {
+                break;
+            }
         }
-        let outcome = self.walk(task, liveness, limits)?;
-        Ok((outcome, PropertySet::EMPTY))
+        if all.stop == Stop::Answered {
+            // Breadth-first order ignores faults, so a model error may be cheaper than the violations and yet unseen.
+            Reference.search(pass, limits)?;
+        }
+        all.cutoffs.extend(product.cutoffs.met());
+        Ok(all)
     }
 }
 
 impl StaterightBfs {
-    /// Checks the safety properties in a product that also has the monitors of `watched`.
-    fn walk(&self, task: &Task, watched: PropertySet, limits: &Limits) -> Result<Outcome, Failure> {
-        threads::check(self.threads)?;
-        let begin = Instant::now();
-        let mut outcome = Outcome {
-            asked: task.asked,
-            states: 0,
-            transitions: 0,
-            depth: 0,
-            cut_off: None,
-            violations: BTreeMap::new(),
-            cheapest: false,
-            reduced: false,
-            bounds: Vec::new(),
-            coverage: None,
-            lagged: None,
-            time: begin.elapsed(),
-        };
-        let checked = Product::new(&task.program, task.asked.union(watched));
-        let findings = Arc::new(Findings {
-            traps: may_stop_time(&task.program).then(Traps::default),
-            ..Findings::default()
-        });
-        for property in task.asked.iter() {
-            let stop = StopCondition::new(limits, begin);
-            let model = ExhaustiveModel {
-                stop: Some(Arc::clone(&stop)),
-                findings: Arc::clone(&findings),
-                ..ExhaustiveModel::of(checked.clone(), property)
-            };
-            let counterexample = self.search(&model, &mut outcome)?;
-            outcome
-                .violations
-                .extend(counterexample.map(|found| (property, found)));
-            if findings.error.get().is_some() {
-                // stateright has no path to the error; the reference engine finds one.
-                return Ok(Reference.explore_and_rule_out(task, watched, limits)?.0);
-            }
-            outcome.lagged = findings.lagged.get().copied();
-            outcome.bounds = checked.cutoffs.reasons();
-            outcome.cut_off = stop.reached.get().copied();
-            if outcome.lagged.is_some() || outcome.cut_off.is_some() {
-                break;
-            }
-        }
-        outcome.time = begin.elapsed();
-        Ok(task.qualify(outcome))
-    }
-
-    fn search(
+    fn search_one(
         self,
         model: &ExhaustiveModel,
-        outcome: &mut Outcome,
-    ) -> Result<Option<Counterexample>, Failure> {
+        stop: &StopCondition,
+    ) -> Result<Findings, Failure> {
         let run = || {
             let checker = model.clone().checker();
             checker.threads(self.threads.max(1)).spawn_bfs().join()
         };
         let checker = super::sequential::guarded(run, Vec::new)
             .map_err(|panicked| Failure::new(Cause::World, panicked.message))?;
-        if let Some(stop) = &model.stop {
-            stop.is_finished.store(true, Ordering::Relaxed);
-        }
-        outcome.states = checker.unique_state_count();
-        outcome.transitions = checker.state_count() - 1; // Excludes the initial state.
-        outcome.depth = checker.max_depth() - 1;
+        stop.is_finished.store(true, Ordering::Relaxed);
         let rebuild = || {
             let path = checker.discovery(model.property.name());
-            path.map(|path| counterexample(model, path))
+            path.map(|path| (model.property, counterexample(model, path)))
         };
-        Ok(match &model.stop {
-            Some(stop) => stop.run(&stop.deadline().with_grace(), rebuild).flatten(),
-            None => rebuild(),
-        })
+        let violation = stop.run(&stop.deadline().for_counterexamples(), rebuild);
+        let mut findings = Findings {
+            asked: [model.property].into_iter().collect(),
+            violations: violation.flatten().into_iter().collect(),
+            statistics: Statistics {
+                states: checker.unique_state_count(),
+                transitions: checker.state_count() - 1, // Excludes the initial state.
+                depth: checker.max_depth() - 1,
+                ..Statistics::default()
+            },
+            ..Findings::default()
+        };
+        match stop.reached.get() {
+            Some(limit) => findings.stop = Stop::Limit(*limit),
+            None if model.stops_at_violation && !findings.violations.is_empty() => {}
+            None => findings.complete(PropertySet::EMPTY),
+        }
+        Ok(findings)
     }
 }
 
@@ -150,7 +141,7 @@ fn counterexample(model: &ExhaustiveModel, path: Path<ProductState, Event>) -> C
     }
 }
 
-/// A stateright model that is always explored completely. stateright stops once every property has
+/// A stateright model that is explored completely. stateright stops once every property has
 /// a discovery, so this adds an unsatisfiable `sometimes` property.
 #[derive(Clone, Debug)]
 pub struct ExhaustiveModel {
@@ -159,14 +150,16 @@ pub struct ExhaustiveModel {
     /// The safety property to check; it must be among those monitored.
     pub property: Property,
     stop: Option<Arc<StopCondition>>,
-    findings: Arc<Findings>,
+    problems: Arc<Problems>,
+    /// Set by the engine if it needs only the counterexample.
+    stops_at_violation: bool,
 }
 
-/// Findings that invalidate the search.
+/// What invalidates the search.
 #[derive(Debug, Default)]
-struct Findings {
+struct Problems {
     error: OnceLock<String>,
-    lagged: OnceLock<ClassId>,
+    inexact_ranks: OnceLock<ClassId>,
     /// `None` if stopped time is not looked for.
     traps: Option<Traps<ProductState>>,
 }
@@ -229,19 +222,20 @@ impl ExhaustiveModel {
             checked,
             property,
             stop: None,
-            findings: Arc::default(),
+            problems: Arc::default(),
+            stops_at_violation: false,
         }
     }
 
     /// The events of a node. Records a model error if time stops there.
     fn events(&self, node: &ProductState) -> Vec<Event> {
         let events = self.checked.events(node);
-        if let Some(traps) = &self.findings.traps
-            && self.findings.error.get().is_none()
+        if let Some(traps) = &self.problems.traps
+            && self.problems.error.get().is_none()
             && !events.iter().any(is_progress)
             && self.checked.is_trapped(node, traps)
         {
-            let _ = self.findings.error.set(trap::MESSAGE.into());
+            let _ = self.problems.error.set(trap::MESSAGE.into());
         }
         events
     }
@@ -281,14 +275,14 @@ impl Model for ExhaustiveModel {
             return None;
         }
         match self.checked.told(node, &event) {
-            Ok(told) => {
-                if let Some(class) = told.lagged {
-                    let _ = self.findings.lagged.set(class); // Keep the first.
+            Ok(step) => {
+                if let Some(class) = step.lagged {
+                    let _ = self.problems.inexact_ranks.set(class); // Keep the first.
                 }
-                Some(told.node)
+                Some(step.node)
             }
             Err(error) => {
-                let _ = self.findings.error.set(error.to_string());
+                let _ = self.problems.error.set(error.to_string());
                 None
             }
         }
@@ -297,9 +291,10 @@ impl Model for ExhaustiveModel {
     fn properties(&self) -> Vec<stateright::Property<ExhaustiveModel>> {
         let holds: fn(&ExhaustiveModel, &ProductState) -> bool =
             |model, node| !node.violated.contains(model.property);
-        vec![
-            stateright::Property::always(self.property.name(), holds),
-            stateright::Property::sometimes("never", |_, _| false),
-        ]
+        let mut properties = vec![stateright::Property::always(self.property.name(), holds)];
+        if !self.stops_at_violation {
+            properties.push(stateright::Property::sometimes("never", |_, _| false));
+        }
+        properties
     }
 }

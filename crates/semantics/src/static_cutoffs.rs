@@ -7,8 +7,8 @@ use fencepost_language::waiting_writes::has_disturbed_write;
 use crate::interpreter::cutoff::Cutoff;
 use crate::property::{Monitors, Property, PropertySet};
 
-/// The [`Cutoff::reason`] of each one that applies.
-pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
+/// Those that apply to a check of these properties.
+pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
     let guards = [
         (Cutoff::InstantRange, program.instants_overflow()),
         (Cutoff::Snapshots, program.compares_snapshots()),
@@ -49,7 +49,7 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<String> {
         ),
     ];
     let met = guards.into_iter().filter(|(_, is_met)| *is_met);
-    met.map(|(cutoff, _)| cutoff.reason().to_owned()).collect()
+    met.map(|(cutoff, _)| cutoff).collect()
 }
 
 /// Whether a crash can be charged to a bounded rule that another machine needs, although a later rule allows it too.

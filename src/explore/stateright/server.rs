@@ -11,7 +11,7 @@ use stateright::Model as _;
 
 use super::failure::Failure;
 use super::model::{Fencepost, MAX_PROPERTIES};
-use crate::check::Run;
+use crate::check::CheckResult;
 use crate::explore::content::Content;
 use crate::explore::http::{self, Response};
 
@@ -25,18 +25,17 @@ pub struct Stateright {
 }
 
 impl Stateright {
-    /// Serves the runs of one configuration on a free loopback port.
+    /// Serves the result of one configuration on a free loopback port.
     ///
     /// Three limits come from stateright. It cannot be stopped, so its threads run until the process
     /// exits. Its port has no `Host` check. It prefers files in `./ui` to its built-in page, so the
     /// working directory should have no such directory.
     ///
     /// # Errors
-    /// If no loopback port or thread is available, or there is no run or too many properties.
-    pub fn start(runs: &[Run]) -> io::Result<Stateright> {
+    /// If no loopback port or thread is available, or there is no search or too many properties.
+    pub fn serve(check: &CheckResult) -> io::Result<Stateright> {
         let invalid = |message: &str| io::Error::new(io::ErrorKind::InvalidInput, message);
-        let content =
-            Content::of_runs(runs).ok_or_else(|| invalid("there is no run to explore"))?;
+        let content = Content::of(check).ok_or_else(|| invalid("there is no search to explore"))?;
         if content.safety_properties().count() > MAX_PROPERTIES {
             return Err(invalid(&format!(
                 "the Explorer shows at most {MAX_PROPERTIES} safety properties; choose some with --property"

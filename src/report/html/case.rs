@@ -10,17 +10,18 @@ use fencepost_trace::{capital, time};
 use super::moves::marks;
 use super::parts::{cell, configuration_name, table};
 use crate::check::Status;
-use crate::report::{Case, Invocation, advice, finding, human};
+use crate::report::formats::text as report_text;
+use crate::report::{Invocation, Replayed, advice, finding};
 
 /// Wider drawings are printed as a text timeline instead.
 const WIDEST_ON_PAPER: f64 = 1500.0;
 
-pub(super) fn picture(case: &Case<'_>, id: &str) -> Picture {
+pub(super) fn picture(case: &Replayed<'_>, id: &str) -> Picture {
     svg::picture(&case.trace, &format!("-{id}"))
 }
 
 pub(super) fn section(
-    case: &Case<'_>,
+    case: &Replayed<'_>,
     id: &str,
     picture: &Picture,
     invocation: &Invocation,
@@ -38,20 +39,20 @@ pub(super) fn section(
     .concat()
 }
 
-fn heading(case: &Case<'_>) -> String {
+fn heading(case: &Replayed<'_>) -> String {
     format!(
         "<h2>{}</h2>\n<p class=\"hint\">{}</p>\n",
-        markup(&capital(&finding::title(case.run, case.row, &case.trace))),
-        markup(&configuration_name(case.run)),
+        markup(&capital(&finding::title(case.row, &case.trace))),
+        markup(&configuration_name(case.check)),
     )
 }
 
-fn story(case: &Case<'_>, invocation: &Invocation) -> String {
-    let meaning = human::meaning(case.run, case.row);
-    let advice = advice::of_finding(case.run, case.row);
+fn story(case: &Replayed<'_>, invocation: &Invocation) -> String {
+    let meaning = report_text::meaning(case.row);
+    let advice = advice::of_finding(case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", markup(advice)));
-    let beyond = matches!(case.row.standing, Status::Finding | Status::Note)
-        || case.run.info(case.row).is_goal();
+    let beyond =
+        matches!(case.row.status, Status::Finding | Status::Note) || case.row.info().is_goal();
     let beyond = if beyond { " beyond" } else { "" };
     format!(
         "<div class=\"story{beyond}\"><p><strong>{}.</strong></p>\n<p>{}</p>\n{}\
@@ -59,17 +60,17 @@ fn story(case: &Case<'_>, invocation: &Invocation) -> String {
         markup(&capital(&meaning)),
         markup(&case.explanation()),
         advice.unwrap_or_default(),
-        markup(&invocation.check(&case.run.job, case.row.property)),
+        markup(&invocation.recheck(&case.row.plan, case.row.id)),
     )
 }
 
-fn drawing(case: &Case<'_>, picture: &Picture) -> String {
+fn drawing(case: &Replayed<'_>, picture: &Picture) -> String {
     let wide = if picture.width > WIDEST_ON_PAPER {
         " wide"
     } else {
         ""
     };
-    let text = timeline::draw(&case.trace, case.row.property, timeline::Style::default());
+    let text = timeline::draw(&case.trace, case.row.marker(), timeline::Style::default());
     format!(
         "<div class=\"drawing{wide}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\
          <pre class=\"on-paper{wide}\">{}</pre>\n",
@@ -84,7 +85,7 @@ fn markup_lines(text: &str) -> String {
 }
 
 /// The script turns each list item into a button that shows the resulting state.
-fn steps(case: &Case<'_>) -> String {
+fn steps(case: &Replayed<'_>) -> String {
     let step = |episode: Range<usize>| {
         let step = &case.trace.steps[episode.end - 1];
         let marks = marks(case, step.violated);
@@ -111,7 +112,7 @@ fn steps(case: &Case<'_>) -> String {
     )
 }
 
-fn writes(case: &Case<'_>) -> String {
+fn writes(case: &Replayed<'_>) -> String {
     let (program, episodes) = (case.trace.program(), case.trace.episodes());
     let writes = case.trace.writes_at(
         episodes
@@ -167,7 +168,7 @@ fn writes(case: &Case<'_>) -> String {
     )
 }
 
-fn leases(case: &Case<'_>) -> String {
+fn leases(case: &Replayed<'_>) -> String {
     let rows: Vec<_> = audit::rows(&case.trace)
         .into_iter()
         .map(|[client, interval, token, end, servers]| {

@@ -6,7 +6,7 @@ use fencepost_trace::svg::Picture;
 use fencepost_trace::time;
 use serde::Serialize;
 
-use crate::report::Case;
+use crate::report::Replayed;
 
 #[derive(Serialize)]
 pub(super) struct Moves<'a> {
@@ -32,10 +32,10 @@ struct Move {
 }
 
 impl<'a> Moves<'a> {
-    pub(super) fn of(case: &Case<'_>, id: &'a str, picture: &Picture) -> Moves<'a> {
+    pub(super) fn of(case: &Replayed<'_>, id: &'a str, picture: &Picture) -> Moves<'a> {
         let (trace, episodes) = (&case.trace, case.trace.episodes());
         let violation = trace
-            .violation(case.row.property)
+            .violation(case.row.marker())
             .unwrap_or(trace.steps.len());
         let steps = episodes.iter().filter_map(|it| {
             Some(Move {
@@ -56,20 +56,23 @@ impl<'a> Moves<'a> {
 }
 
 /// "; violates lost-update; note: unlocked-write".
-fn judged(case: &Case<'_>, violated: PropertySet) -> String {
+fn judged(case: &Replayed<'_>, violated: PropertySet) -> String {
     labels(case, violated)
         .map(|(_, text)| format!("; {text}"))
         .collect()
 }
 
-pub(super) fn marks(case: &Case<'_>, violated: PropertySet) -> String {
+pub(super) fn marks(case: &Replayed<'_>, violated: PropertySet) -> String {
     labels(case, violated)
         .map(|(class, text)| format!("<strong class=\"mark {class}\">{text}</strong>"))
         .collect()
 }
 
 /// The CSS class and the text for each property.
-fn labels(case: &Case<'_>, violated: PropertySet) -> impl Iterator<Item = (&'static str, String)> {
+fn labels(
+    case: &Replayed<'_>,
+    violated: PropertySet,
+) -> impl Iterator<Item = (&'static str, String)> {
     violated.iter().map(
         |property| match PropertyInfo::of(case.trace.program(), property) {
             it if it.is_goal() => ("note", format!("reaches {}", it.id)),

@@ -3,13 +3,13 @@
 use fencepost_language::document::Override;
 use fencepost_trace::escape::markup;
 
-use crate::check::Run;
+use crate::check::CheckResult;
 
-pub(super) fn configuration_name(run: &Run) -> String {
-    let variant = run.job.variant.as_ref();
+pub(super) fn configuration_name(check: &CheckResult) -> String {
+    let variant = check.plan.variant.as_ref();
     let variant = variant.map(|name| format!("variant {name}"));
-    let set = run.job.overrides.iter().map(Override::argument);
-    let parts = std::iter::once(run.job.name.clone())
+    let set = check.plan.overrides.iter().map(Override::argument);
+    let parts = std::iter::once(check.plan.name.clone())
         .chain(variant)
         .chain(set);
     parts.collect::<Vec<_>>().join(", ")

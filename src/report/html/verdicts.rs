@@ -1,43 +1,37 @@
-//! The HTML section for one configuration: verdict table, assumptions and uncovered code.
+//! The HTML section for one check: verdict table, assumptions and uncovered code.
 
 use fencepost_trace::escape::markup;
 
 use super::parts::{cell, configuration_name, table};
-use crate::check::{Configuration, Row, Run, Status};
+use crate::check::{CheckResult, PropertyResult, Status};
 use crate::report::assumptions::Assumptions;
-use crate::report::{coverage, human, warning};
+use crate::report::file_names::Stems;
+use crate::report::formats::text;
+use crate::report::{coverage, warning};
 
 /// Takes the anchor of each row's counterexample from `ids`.
-pub(super) fn section<'a>(
-    configuration: Configuration,
-    ids: impl Iterator<Item = &'a String>,
-) -> String {
-    let (run, job) = (&configuration.runs[0], configuration.job());
-    let rows: Vec<_> = configuration
-        .rows()
-        .zip(ids)
-        .map(|((run, row), id)| line(run, row, id))
-        .collect();
-    let error = configuration
+pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
+    let rows: Vec<_> = check.rows().map(|row| line(row, &ids[&row.id])).collect();
+    let error = check
         .empty_check()
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
          <p class=\"hint\">{}. Assumptions: {}.</p>{}{}</section>\n",
-        markup(&configuration_name(run)),
-        markup(&human::result(configuration)),
-        markup(&job.summary),
-        markup(&run.job.model.line()),
+        markup(&configuration_name(check)),
+        markup(&text::result(check)),
+        markup(&check.plan.summary),
+        markup(&check.plan.model.line()),
         table("", &["Property", "Verdict", "Meaning"], &rows),
-        markup(&human::covered(configuration)),
-        markup(&Assumptions::of_configuration(configuration).to_string()),
+        markup(&text::covered(check)),
+        markup(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
-        never_taken(run),
+        never_taken(check),
     )
 }
 
-fn never_taken(run: &Run) -> String {
-    let lines = coverage::lines(run);
+fn never_taken(check: &CheckResult) -> String {
+    let lines = coverage::lines(check);
     if lines.is_empty() {
         return String::new();
     }
@@ -50,8 +44,8 @@ fn never_taken(run: &Run) -> String {
     )
 }
 
-fn line(run: &Run, row: &Row, id: &str) -> String {
-    let word = run.word(row);
+fn line(row: &PropertyResult, id: &str) -> String {
+    let word = row.word();
     let kind = word.split(' ').next().unwrap_or_default();
     let strong = format!("<strong class=\"verdict {kind}\">{word}</strong>");
     let verdict = match row.verdict.counterexample() {
@@ -60,21 +54,21 @@ fn line(run: &Run, row: &Row, id: &str) -> String {
     };
     format!(
         "<tr><th scope=\"row\">{}</th><td>{verdict}</td>{}</tr>",
-        run.name(row),
-        cell(&in_words(run, row), "")
+        row.name(),
+        cell(&in_words(row), "")
     )
 }
 
-fn in_words(run: &Run, row: &Row) -> String {
-    let meaning = human::meaning(run, row);
-    if let Some(warning) = warning::of_row(run, row) {
+fn in_words(row: &PropertyResult) -> String {
+    let meaning = text::meaning(row);
+    if let Some(warning) = warning::of_row(row) {
         return format!("{meaning} (warning: {warning})");
     }
-    match row.standing {
+    match row.status {
         Status::Unexpected(expected) => {
             format!(
                 "{meaning}; NOT AS EXPECTED: {}",
-                run.info(row).word(expected.verdict.word())
+                row.info().word(expected.verdict.word())
             )
         }
         Status::NoExpectation => format!("{meaning}; the model file has no expectation for it"),

@@ -6,10 +6,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use fencepost::search::Fast;
+use fencepost::search::{Engine, Outcome};
 use fencepost_loader::{Fencing, Model};
-use fencepost_search::fast::{Fast, Reductions};
+use fencepost_search::fast::Reductions;
 use fencepost_search::parallel::cluster::Cluster;
-use fencepost_search::{Cause, Engine, Failure, Limit, Limits, Outcome, Task};
+use fencepost_search::{Cause, Failure, Limit, Limits, Task};
 use fencepost_semantics::property::PropertySet;
 
 use super::hosts;

@@ -2,9 +2,10 @@
 
 mod relays;
 
+use fencepost::search::Fast;
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_search::parallel::cross_checked;
-use fencepost_search::{Fast, Limits, Reference, StaterightBfs};
+use fencepost_search::{Limits, Reference, StaterightBfs};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use crate::common::{asked_of, model, violable, violated};
@@ -43,10 +44,11 @@ loop
 fn violations(model: &Model) -> PropertySet {
     let limits = Limits::default();
     let asked = asked_of(model);
-    let plain = fencepost_search::explore(&Reference, model, asked, &limits).expect("no error");
-    let fast = cross_checked(|| fencepost_search::explore(&Fast::default(), model, asked, &limits))
-        .expect("no error");
-    let stateright = fencepost_search::explore(
+    let plain = fencepost::search::explore(&Reference, model, asked, &limits).expect("no error");
+    let fast =
+        cross_checked(|| fencepost::search::explore(&Fast::default(), model, asked, &limits))
+            .expect("no error");
+    let stateright = fencepost::search::explore(
         &StaterightBfs { threads: 1 },
         model,
         violable(model),
@@ -79,7 +81,7 @@ fn work_done_can_be_checked_alone() {
     let file = ModelFile::parse("redlock.toml", include_str!("redlock.toml"));
     let model = file.expect("no error").model(None, &[]);
     let asked = [Property::WorkDone].into_iter().collect();
-    let found = fencepost_search::explore(
+    let found = fencepost::search::explore(
         &Fast::default(),
         &model.expect("no error"),
         asked,
@@ -239,7 +241,7 @@ fn redlock_has_exclusive_grants_but_does_not_protect_the_data() {
             .model(None, &set.collect::<Vec<_>>());
         let model = model.expect("no error");
         let limits = Limits::default();
-        let fast = fencepost_search::explore(&Fast::default(), &model, violable(&model), &limits);
+        let fast = fencepost::search::explore(&Fast::default(), &model, violable(&model), &limits);
         let fast = fast.expect("no runtime error");
         assert!(fast.cut_off.is_none());
         violated(&fast)
@@ -264,7 +266,7 @@ fn each_property_has_the_same_verdict_when_checked_alone() {
     let model = file
         .model(Some("plain-delete"), &[])
         .expect("a variant of it");
-    let together = fencepost_search::explore(
+    let together = fencepost::search::explore(
         &Fast::default(),
         &model,
         asked_of(&model),
@@ -273,7 +275,7 @@ fn each_property_has_the_same_verdict_when_checked_alone() {
     let together = violated(&together.expect("no error"));
     for property in asked_of(&model).iter() {
         let alone = [property].into_iter().collect();
-        let alone = fencepost_search::explore(&Fast::default(), &model, alone, &Limits::default());
+        let alone = fencepost::search::explore(&Fast::default(), &model, alone, &Limits::default());
         let is_violated = violated(&alone.expect("no error")).contains(property);
         assert_eq!(
             is_violated,

@@ -1,8 +1,9 @@
 //! Fixtures for trace tests: small models and their counterexamples.
 
 use fencepost::catalogue;
+use fencepost::search::Fast;
 use fencepost_loader::{Fencing, Model, Override};
-use fencepost_search::{Counterexample, Fast, Limits};
+use fencepost_search::{Counterexample, Limits};
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
@@ -78,7 +79,7 @@ pub(crate) fn without_expiry() -> Model {
 /// The cheapest path that violates the property.
 pub(crate) fn counterexample(model: &Model, property: Property) -> Option<Counterexample> {
     let asked = [property].into_iter().collect();
-    let outcome = fencepost_search::explore(&Fast::default(), model, asked, &Limits::default());
+    let outcome = fencepost::search::explore(&Fast::default(), model, asked, &Limits::default());
     outcome
         .expect("no runtime error")
         .violations

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
-use fencepost_search::{Fast, Limits, Outcome, Verdict, explore_widened};
+use fencepost_search::{Fast, Findings, Limits};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_test_support::rng::Rng;
 
-use crate::{confirm, violations};
+use super::{check_program, confirm_all};
+use crate::violations;
 
 /// How much concrete exploration one program gets.
 #[derive(Clone, Copy)]
@@ -35,22 +36,24 @@ pub(super) fn asked(program: &Program) -> PropertySet {
 }
 
 /// Searches a program and compares every verdict with the oracle. `None` if it is too large or has an error.
-pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<Outcome>, String> {
+pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<Findings>, String> {
     let limits = Limits {
         states: Some(effort.states),
         ..Limits::default()
     };
-    let (outcome, program) =
-        match explore_widened(&Fast::default(), program, asked(program), &limits) {
+    let (findings, program) =
+        match check_program(&Fast::default(), program, asked(program), &limits) {
             Ok(found) => found,
             Err(failure) if failure.cause == fencepost_search::Cause::Model => return Ok(None),
             Err(failure) => return Err(failure.message),
         };
-    for (property, found) in &outcome.violations {
-        confirm(&program, *property, found)
-            .map_err(|why| format!("{} is not confirmed: {why}\n{found:?}", property.name()))?;
-    }
-    if outcome.cut_off.is_some() {
+    confirm_all(&program, &findings)?;
+    // A property that is not asked must be impossible to violate.
+    let claimed = Findings {
+        unviolated: Property::ALL.into_iter().collect(),
+        ..findings.clone()
+    };
+    if findings.limit().is_some() {
         return Ok(None);
     }
     let can_write = Property::WorkDone
@@ -59,15 +62,15 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<O
     for (property, execution) in concrete_violations(&program, effort) {
         // Not asked: `unlocked-write` if the lock is never granted, `work-done` if nobody can write.
         let is_trivial = (property.is_note() || property == Property::WorkDone && !can_write)
-            && !outcome.asked.contains(property);
-        if outcome.verdict(property, &[]) == Verdict::Proved && !is_trivial {
+            && !findings.asked.contains(property);
+        if claimed.verdict(property, &[]).is_proof() && !is_trivial {
             return Err(format!(
                 "{} is violated concretely\n{execution}",
                 property.name()
             ));
         }
     }
-    Ok(Some(outcome))
+    Ok(Some(findings))
 }
 
 pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {

@@ -3,28 +3,33 @@
 mod front_end;
 
 use fencepost_loader::Model;
-use fencepost_search::{Fast, Limits, Outcome, Verdict};
+use fencepost_search::{Fast, Findings, Limits, Verdict};
 use fencepost_semantics::property::{Level, Property};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::explore::asked;
 use super::protocols::Protocol;
-use super::{assert_most_were_compared, effort, model};
+use super::{assert_most_were_compared, check_program, effort, model};
 
-/// The outcome for all properties that apply. `None` if the model is too large or has an error.
-fn search(model: &Model, max_states: usize) -> Result<Option<Outcome>, String> {
+/// The findings for all properties that apply. `None` if the model is too large or has an error.
+fn search(model: &Model, max_states: usize) -> Result<Option<Findings>, String> {
     let limits = Limits {
         states: Some(max_states),
         ..Limits::default()
     };
-    match fencepost_search::explore(&Fast::default(), model, asked(&model.program), &limits) {
-        Ok(outcome) => Ok(outcome.cut_off.is_none().then_some(outcome)),
+    match check_program(
+        &Fast::default(),
+        &model.program,
+        asked(&model.program),
+        &limits,
+    ) {
+        Ok((findings, _)) => Ok(findings.limit().is_none().then_some(findings)),
         Err(failure) if failure.cause == fencepost_search::Cause::Model => Ok(None),
         Err(failure) => Err(failure.to_string()),
     }
 }
 
-fn outcome(text: &str) -> Result<Option<Outcome>, String> {
+fn findings(text: &str) -> Result<Option<Findings>, String> {
     search(&model(text)?, effort().states).map_err(|why| format!("{why}\n{text}"))
 }
 
@@ -37,10 +42,10 @@ fn law(
         let protocol = Protocol::new(seed);
         let (old, new) = (protocol.text(), change(protocol, &mut Rng::new(!seed)));
         assert_ne!(old, new);
-        let Some(before) = outcome(&old)? else {
+        let Some(before) = findings(&old)? else {
             return Ok(false);
         };
-        let Some(after) = outcome(&new)? else {
+        let Some(after) = findings(&new)? else {
             return Ok(false);
         };
         match before
@@ -67,7 +72,7 @@ fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
         protocol.text()
     };
     law(widen, |_, before, after| {
-        before.counterexample().is_none() || *after != Verdict::Proved
+        before.counterexample().is_none() || !after.is_proof()
     });
 }
 

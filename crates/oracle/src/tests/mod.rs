@@ -8,9 +8,15 @@ mod thresholds;
 mod timed;
 mod user_properties;
 
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
-use fencepost_search::{Engine, Fast, Limits, Reference, StaterightBfs, Task};
-use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_search::driver::run_pass;
+use fencepost_search::{
+    Engine, Failure, Fast, Findings, Limits, Pass, Reference, StaterightBfs, Task,
+};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::random_model::text;
@@ -22,6 +28,25 @@ use protocols::Protocol;
 fn model(text: &str) -> Result<Model, String> {
     let model = ModelFile::parse("test.toml", text).and_then(|file| file.model(None, &[]));
     model.map_err(|errors| format!("{}\n{text}", errors[0]))
+}
+
+/// The findings, and the program in which their counterexamples replay.
+fn check_program(
+    engine: &dyn Engine,
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<(Findings, Arc<Program>), Failure> {
+    let program = Arc::clone(program);
+    let checked = fencepost_search::check(engine, &Task { program, asked }, limits)?;
+    Ok((checked.findings, checked.program))
+}
+
+fn confirm_all(program: &Arc<Program>, findings: &Findings) -> Result<(), String> {
+    findings.violations.iter().try_for_each(|(property, it)| {
+        crate::confirm(program, *property, &it.choices, it.loop_from)
+            .map_err(|why| format!("{} is not confirmed: {why}\n{it:?}", property.name()))
+    })
 }
 
 fn effort() -> Effort {
@@ -64,15 +89,15 @@ fn small_models_get_their_known_verdicts() {
             };
             let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
             for engine in &engines[..scale(1, 2)] {
-                let (outcome, program) = fencepost_search::explore_widened(
+                let (findings, program) = check_program(
                     *engine,
                     &program,
                     [property].into_iter().collect(),
                     &Limits::default(),
                 )
                 .unwrap();
-                assert_eq!(outcome.verdict(property, &[]).word(), verdict, "{text}");
-                assert_eq!(super::confirm_all(&program, &outcome), Ok(()), "{text}");
+                assert_eq!(findings.verdict(property, &[]).word(), verdict, "{text}");
+                assert_eq!(confirm_all(&program, &findings), Ok(()), "{text}");
             }
             checked += 1;
         }
@@ -112,7 +137,9 @@ fn storing_an_absent_value_is_the_same_error_in_both_back_ends() {
             program: with_code(service, client).unwrap().program,
             asked: [Property::DuplicateEffect].into_iter().collect(),
         };
-        let failure = |engine: &dyn Engine| engine.explore(&task, &Limits::default()).unwrap_err();
+        let failure = |engine: &dyn Engine| {
+            fencepost_search::check(engine, &task, &Limits::default()).unwrap_err()
+        };
         let code = if client == "s.op" { "s.op" } else { "c" };
         assert!(
             failure(&Reference)
@@ -137,8 +164,8 @@ fn engines_apply_static_cutoffs_when_called_directly() {
             asked: [property].into_iter().collect(),
         };
         for engine in engines {
-            let outcome = engine.explore(&task, &Limits::default()).unwrap();
-            assert_eq!(outcome.verdict(property, &[]).word(), "unknown");
+            let findings = run_pass(engine, &Pass::new(&task), &Limits::default()).unwrap();
+            assert_eq!(findings.verdict(property, &[]).word(), "unknown");
         }
     }
 }
@@ -194,21 +221,17 @@ fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
     );
 
     let asked = [Property::StaleOverwrite].into_iter().collect();
-    let mut outcome =
-        fencepost_search::explore(&Fast::default(), &model, asked, &Limits::default()).unwrap();
-    assert_eq!(super::confirm_all(&model.program, &outcome), Ok(()));
-    outcome
+    let (mut findings, _) =
+        check_program(&Fast::default(), &model.program, asked, &Limits::default()).unwrap();
+    assert_eq!(confirm_all(&model.program, &findings), Ok(()));
+    findings
         .violations
         .get_mut(&Property::StaleOverwrite)
         .unwrap()
         .choices
         .pop();
-    assert_eq!(
-        super::confirm_all(&model.program, &outcome)
-            .unwrap_err()
-            .cause,
-        fencepost_search::Cause::World
-    );
+    let error = confirm_all(&model.program, &findings).unwrap_err();
+    assert!(error.contains("does not violate"), "{error}");
 }
 
 /// The catalogue's own test checks that the search gives the expected verdicts.
@@ -284,13 +307,13 @@ fn one_search_with_merged_notices_proves_nothing() {
     ))
     .unwrap()
     .program;
-    let task = fencepost_search::Task {
+    let task = Task {
         program,
         asked: [Property::DuplicateEffect].into_iter().collect(),
     };
-    let outcome = fencepost_search::Engine::explore(&Reference, &task, &Limits::default()).unwrap();
+    let findings = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
     assert_eq!(
-        outcome.verdict(Property::DuplicateEffect, &[]).word(),
+        findings.verdict(Property::DuplicateEffect, &[]).word(),
         "unknown"
     );
 }
@@ -307,7 +330,7 @@ fn both_back_ends_allow_255_alternatives_and_no_more() {
         };
         let engines: [&dyn Engine; 2] = [&Fast::default(), &Reference];
         for engine in engines {
-            let error = engine.explore(&task, &Limits::default()).err();
+            let error = fencepost_search::check(engine, &task, &Limits::default()).err();
             assert_eq!(
                 error.map(|it| it.message.contains("at most 255")),
                 (!is_allowed).then_some(true)

@@ -2,7 +2,7 @@
 
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Engine, Fast, Limits, Reference, explore_widened};
+use fencepost_search::{Cause, Engine, Fast, Limits, Reference};
 use fencepost_semantics::property::{Property, PropertyId, carrier};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_sharing;
@@ -10,6 +10,7 @@ use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::explore::compare;
 use super::{assert_most_were_compared, effort, model, with_code};
+use super::{check_program, confirm_all};
 
 const READ_WRITE: &str = "state
   writer: grant
@@ -70,10 +71,10 @@ fn expect(model: &Model, verdict: &str, properties: &str) {
         let found = id.not_asked(&program).map_or_else(
             || {
                 let asked = [property].into_iter().collect();
-                let (outcome, program) =
-                    explore_widened(&Fast::default(), &program, asked, &Limits::default()).unwrap();
-                assert_eq!(crate::confirm_all(&program, &outcome), Ok(()));
-                outcome.verdict(property, &[]).word()
+                let (findings, program) =
+                    check_program(&Fast::default(), &program, asked, &Limits::default()).unwrap();
+                assert_eq!(confirm_all(&program, &findings), Ok(()));
+                findings.verdict(property, &[]).word()
             },
             |_| "not asked",
         );
@@ -247,7 +248,7 @@ fn an_invalid_lock_index_is_a_model_error() {
         .unwrap();
         for engine in [&Fast::default() as &dyn Engine, &Reference] {
             let failure =
-                explore_widened(engine, &model.program, all(), &Limits::default()).unwrap_err();
+                check_program(engine, &model.program, all(), &Limits::default()).unwrap_err();
             assert_eq!(failure.cause, Cause::Model);
             assert!(failure.message.contains("index"), "{}", failure.message);
         }

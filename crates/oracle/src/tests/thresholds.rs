@@ -2,15 +2,17 @@
 //! takes 1 to 50 ms.
 
 use fencepost_loader::{ModelFile, Override};
-use fencepost_search::{Fast, Limits, Outcome, explore_widened};
+use fencepost_search::{Fast, Findings, Limits};
 use fencepost_semantics::property::{Property, PropertyId, carrier};
+
+use super::{check_program, confirm_all};
 
 const SINGLE: &str = include_str!("../../../../tests/timed/single.toml");
 const SESSION: &str = include_str!("../../../../tests/timed/session.toml");
 const ELECTION: &str = include_str!("../../../../tests/timed/election.toml");
 
-/// The outcome and the verdict. The oracle has confirmed the counterexample.
-fn check(text: &str, property: &str, settings: &[&str]) -> (Outcome, &'static str) {
+/// The findings and the verdict. The oracle has confirmed the counterexample.
+fn check(text: &str, property: &str, settings: &[&str]) -> (Findings, &'static str) {
     let settings: Vec<_> = settings
         .iter()
         .map(|it| Override::parse(it).unwrap())
@@ -23,16 +25,16 @@ fn check(text: &str, property: &str, settings: &[&str]) -> (Outcome, &'static st
         program = PropertyId::stated_in(&program)[0].select(&program).unwrap();
         carrier::of(&program).unwrap()
     });
-    let (outcome, program) = explore_widened(
+    let (findings, program) = check_program(
         &Fast::default(),
         &program,
         [property].into_iter().collect(),
         &Limits::default(),
     )
     .unwrap();
-    assert_eq!(crate::confirm_all(&program, &outcome), Ok(()));
-    let verdict = outcome.verdict(property, &[]).word();
-    (outcome, verdict)
+    assert_eq!(confirm_all(&program, &findings), Ok(()));
+    let verdict = findings.verdict(property, &[]).word();
+    (findings, verdict)
 }
 
 #[track_caller]
@@ -133,7 +135,12 @@ fn progress_is_judged_on_runs_in_which_time_diverges() {
 
 #[test]
 fn the_number_of_zones_does_not_depend_on_the_scale() {
-    let zones = |settings: &[&str]| check(ELECTION, "belief-overlap", settings).0.states;
+    let zones = |settings: &[&str]| {
+        check(ELECTION, "belief-overlap", settings)
+            .0
+            .statistics
+            .states
+    };
     let scaled = [
         "time.step=10s",
         "lease=15000s",
@@ -147,7 +154,7 @@ fn the_number_of_zones_does_not_depend_on_the_scale() {
 
 #[test]
 fn the_number_of_zones_does_not_depend_on_the_lease() {
-    let zones = |ttl| check(SINGLE, "belief-overlap", &[ttl]).0.states;
+    let zones = |ttl| check(SINGLE, "belief-overlap", &[ttl]).0.statistics.states;
     assert_eq!(zones("ttl=30s"), zones("ttl=1h"));
 }
 

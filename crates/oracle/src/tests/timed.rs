@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClassId, Program};
 use fencepost_language::timing::Nanos;
-use fencepost_search::{Cause, Limits, Outcome, Reference, Verdict, explore_widened, reference};
+use fencepost_search::{Cause, Findings, Limits, Reference, Until, reference};
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
@@ -17,6 +17,7 @@ use fencepost_test_support::{random_model, random_property};
 
 use super::explore::{Effort, compare};
 use super::protocols::Protocol;
+use super::{check_program, confirm_all};
 use super::{effort, model};
 
 const SECOND: Nanos = 1_000_000_000;
@@ -78,8 +79,12 @@ impl StateSpace for Grid {
     }
 }
 
+fn is_exact(findings: &Findings) -> bool {
+    findings.bounds.is_empty() && findings.cutoffs.is_empty() && findings.undecided.is_empty()
+}
+
 /// Compares the verdicts, on finer grids while one misses a violation. `false` if the grid has too many states.
-fn agrees_with_grid(program: &Arc<Program>, zones: &Outcome) -> Result<bool, String> {
+fn agrees_with_grid(program: &Arc<Program>, zones: &Findings) -> Result<bool, String> {
     let limits = Limits {
         states: Some(scale(1_000, 6_000)),
         ..Limits::default()
@@ -89,34 +94,35 @@ fn agrees_with_grid(program: &Arc<Program>, zones: &Outcome) -> Result<bool, Str
             product: Product::new(program, zones.asked),
             grid: SECOND / parts,
         };
-        let grid = reference::walk(&space, zones.asked, &limits).map_err(|it| it.message)?;
+        let grid = reference::search_space(&space, zones.asked, Until::Complete, &limits)
+            .map_err(|it| it.message)?;
         if let Some(property) = grid
             .violations
             .keys()
-            .find(|it| zones.verdict(**it, &[]) == Verdict::Proved)
+            .find(|it| zones.verdict(**it, &[]).is_proof())
         {
             return Err(format!("{property:?} is proved, but violated on the grid"));
         }
-        if grid.cut_off.is_some() || grid.violations.keys().eq(zones.violations.keys()) {
-            return Ok(grid.cut_off.is_none());
+        if grid.limit().is_some() || grid.violations.keys().eq(zones.violations.keys()) {
+            return Ok(grid.limit().is_none());
         }
     }
     Err("no grid gives the same verdicts".into())
 }
 
 /// Only a search without liveness is reduced by symmetry. It must find the same violations.
-fn agrees_on_safety(program: &Arc<Program>, all: &Outcome) -> Result<(), String> {
+fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String> {
     let safety: PropertySet = all.asked.iter().filter(|it| !it.is_about_loops()).collect();
     let limits = Limits {
         states: Some(scale(2_000, 10_000)),
         ..Limits::default()
     };
     let (reduced, program) =
-        explore_widened(&Reference, program, safety, &limits).map_err(|it| it.message)?;
-    crate::confirm_all(&program, &reduced).map_err(|it| it.message)?;
+        check_program(&Reference, program, safety, &limits).map_err(|it| it.message)?;
+    confirm_all(&program, &reduced)?;
     let differs = |it: &_| reduced.verdict(*it, &[]).word() != all.verdict(*it, &[]).word();
     match safety.iter().find(differs) {
-        Some(property) if reduced.is_whole() && all.is_whole() => {
+        Some(property) if reduced.limit().is_none() && all.limit().is_none() => {
             Err(format!("symmetry changes the verdict of {property:?}"))
         }
         _ => Ok(()),
@@ -140,10 +146,10 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
             ..effort()
         };
         let result = compare(&model.program, effort).and_then(|zones| match zones {
-            Some(zones) if zones.bounds.is_empty() => agrees_on_safety(&model.program, &zones)
+            Some(zones) if is_exact(&zones) => agrees_on_safety(&model.program, &zones)
                 .and_then(|()| agrees_with_grid(&model.program, &zones)),
             Some(zones) => {
-                println!("seed {seed}: {:?}", zones.bounds);
+                println!("seed {seed}: {:?} {:?}", zones.cutoffs, zones.undecided);
                 Ok(false)
             }
             None => Ok(false),
@@ -172,10 +178,9 @@ fn zones_agree_with_a_grid_on_single_properties() {
             states: Some(scale(200, 1_000)),
             ..Limits::default()
         };
-        let compare = |(asked, program)| match explore_widened(&Reference, &program, asked, &limits)
-        {
-            Ok((zones, program)) if zones.is_whole() && zones.bounds.is_empty() => {
-                crate::confirm_all(&program, &zones).map_err(|it| it.message)?;
+        let compare = |(asked, program)| match check_program(&Reference, &program, asked, &limits) {
+            Ok((zones, program)) if zones.limit().is_none() && is_exact(&zones) => {
+                confirm_all(&program, &zones)?;
                 agrees_with_grid(&program, &zones).map(usize::from)
             }
             Err(failure) if failure.cause != Cause::Model => Err(failure.message),

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
-use fencepost_search::{Cause, Engine, Fast, Limits, Outcome, Reference, Verdict, explore_widened};
+use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::{Property, PropertyId, carrier};
 use fencepost_test_support::random_property;
@@ -12,7 +12,7 @@ use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::explore::concrete_violations;
 use super::{assert_most_were_compared, effort, model};
-use crate::confirm_all;
+use super::{check_program, confirm_all};
 
 /// A holder releases its lease of 3 ticks after 2.
 const LEASE: &str = "name = 'lease'
@@ -62,8 +62,8 @@ fn selected(text: &str) -> Arc<Program> {
     PropertyId::stated_in(&program)[0].select(&program).unwrap()
 }
 
-fn search(program: &Arc<Program>) -> (Outcome, Arc<Program>) {
-    explore_widened(
+fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
+    check_program(
         &Fast::default(),
         program,
         carrier::asked(program),
@@ -75,10 +75,10 @@ fn search(program: &Arc<Program>) -> (Outcome, Arc<Program>) {
 /// Asserts `proved`, the reason for a vacuous proof, or `found` with the values of the evidence.
 #[track_caller]
 fn assert_result(text: &str, expected: &str) {
-    let (outcome, program) = search(&selected(text));
-    confirm_all(&program, &outcome).unwrap();
+    let (findings, program) = search(&selected(text));
+    confirm_all(&program, &findings).unwrap();
     lockstep(&program, carrier::asked(&program), whole(), 60).unwrap();
-    let result = match outcome.verdict(carrier::of(&program).unwrap(), &[]) {
+    let result = match findings.verdict(carrier::of(&program).unwrap(), &[]) {
         Verdict::Violated(path) => {
             let values = Evidence::of(&program, &path.choices).unwrap().values;
             values
@@ -87,7 +87,7 @@ fn assert_result(text: &str, expected: &str) {
                     format!("{all}, {name} = {value}")
                 })
         }
-        verdict => outcome
+        verdict => findings
             .selected_vacuity(&program)
             .unwrap_or(verdict.word())
             .to_owned(),
@@ -311,7 +311,7 @@ fn an_undefined_condition_is_a_model_error() {
             &format!("always = '{premise} implies B.token <= lock.last'"),
         ));
         for engine in [&Fast::default() as &dyn Engine, &Reference] {
-            let failure = explore_widened(
+            let failure = check_program(
                 engine,
                 &program,
                 carrier::asked(&program),
@@ -331,14 +331,18 @@ fn an_undefined_condition_is_a_model_error() {
 fn a_property_does_not_change_the_search_for_others() {
     let summary = |text: &str| {
         let asked = [Property::TokenOrder].into_iter().collect();
-        let outcome = fencepost_search::explore(
+        let (findings, _) = check_program(
             &Fast::default(),
-            &model(text).unwrap(),
+            &model(text).unwrap().program,
             asked,
             &Limits::default(),
         )
         .unwrap();
-        (outcome.states, outcome.transitions, outcome.coverage)
+        (
+            findings.statistics.states,
+            findings.statistics.transitions,
+            findings.coverage,
+        )
     };
     assert_eq!(
         summary(LEASE),
@@ -355,8 +359,8 @@ fn the_oracle_rejects_a_path_that_ends_one_step_early() {
         "always = 'not A at give'",
         "whenever = 'A holds'\neventually = 'A at give'\nwithin = 1",
     ] {
-        let (mut outcome, program) = search(&selected(&with_property(LEASE, table)));
-        outcome
+        let (mut findings, program) = search(&selected(&with_property(LEASE, table)));
+        findings
             .violations
             .values_mut()
             .next()
@@ -364,10 +368,9 @@ fn the_oracle_rejects_a_path_that_ends_one_step_early() {
             .choices
             .pop();
         assert!(
-            confirm_all(&program, &outcome)
+            confirm_all(&program, &findings)
                 .unwrap_err()
-                .message
-                .contains("`p`")
+                .contains("does not violate")
         );
     }
 }
@@ -379,7 +382,7 @@ fn the_oracle_agrees_on_random_properties() {
         ..Limits::default()
     };
     let compare = |program: Arc<Program>| {
-        let (outcome, program) = match explore_widened(
+        let (findings, program) = match check_program(
             &Fast::default(),
             &program,
             carrier::asked(&program),
@@ -388,10 +391,10 @@ fn the_oracle_agrees_on_random_properties() {
             Err(failure) if failure.cause == Cause::Model => return Ok(false),
             result => result.map_err(|it| it.message)?,
         };
-        confirm_all(&program, &outcome).map_err(|it| it.message)?;
+        confirm_all(&program, &findings)?;
         let carrier = carrier::of(&program).unwrap();
-        match outcome.verdict(carrier, &[]) {
-            Verdict::Proved => concrete_violations(&program, effort())
+        match findings.verdict(carrier, &[]) {
+            Verdict::Proved | Verdict::ProvedWithin(_) => concrete_violations(&program, effort())
                 .remove(&carrier)
                 .map_or(Ok(true), Err),
             Verdict::Violated(path) => Evidence::of(&program, &path.choices)

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_promela::{Head, promela};
-use fencepost_search::{Cause, Engine, Limits, Task};
+use fencepost_search::driver::run_pass;
+use fencepost_search::{Abort, Cause, Engine, Limits, Pass, Restart, Task};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use tempfile::TempDir;
@@ -105,33 +106,30 @@ pub(crate) fn compare(
         states: Some(max_states),
         ..Limits::default()
     };
-    let (expected, states) = match engine.explore(&task, &limits) {
-        Ok(outcome) => {
-            if let Some(class) = outcome.lagged {
-                let mut bounded = program.clone();
-                bounded.classes[usize::from(class)].ranks = false;
-                return compare(&bounded, asked, engine, max_states);
-            }
-            if outcome.cut_off.is_some() {
-                return Ok(None);
-            }
+    let (expected, states) = match run_pass(engine, &Pass::new(&task), &limits) {
+        Ok(findings) if findings.limit().is_some() => return Ok(None),
+        Ok(findings) => {
             let fatal = [Cutoff::InstantRange, Cutoff::NoticeQueue, Cutoff::Jobs];
-            let summary = match fatal.into_iter().any(|it| outcome.has_met(it)) {
+            let violated = findings.violations.into_keys();
+            let summary = match fatal.iter().any(|it| findings.cutoffs.contains(it)) {
                 true => Summary::Error,
                 false => Summary::Complete {
-                    states: outcome.states,
-                    transitions: outcome.transitions,
-                    violated: outcome
-                        .violations
-                        .into_keys()
-                        .filter(|it| !it.is_about_loops())
-                        .collect(),
+                    states: findings.statistics.states,
+                    transitions: findings.statistics.transitions,
+                    violated: violated.filter(|it| !it.is_about_loops()).collect(),
                 },
             };
-            (summary, outcome.states)
+            (summary, findings.statistics.states)
         }
-        Err(failure) if failure.cause == Cause::Model => (Summary::Error, max_states),
-        Err(failure) => return Err(failure.to_string()),
+        Err(Abort::Restart(Restart::InexactRanks(class))) => {
+            let mut bounded = program.clone();
+            bounded.classes[usize::from(class)].ranks = false;
+            return compare(&bounded, asked, engine, max_states);
+        }
+        Err(Abort::Failure(failure)) if failure.cause == Cause::Model => {
+            (Summary::Error, max_states)
+        }
+        Err(abort) => return Err(format!("{abort:?}")),
     };
     let spin = Spin::new(program, asked);
     let actual = summarise(&spin.verify("", states), program);

@@ -23,7 +23,8 @@ use super::paths::{Goal, Path, to_goals};
 use super::space::{Finder, Space};
 use super::stored_successors::StoredSuccessors;
 use crate::Limit;
-use crate::result::{Choices, Property};
+use crate::findings::Counterexample;
+use crate::result::Property;
 use crate::sequential::{Cost, cheapest_path};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,9 +45,9 @@ pub(super) struct Lasso {
     loop_from: usize,
 }
 
-impl From<Lasso> for Choices {
-    fn from(lasso: Lasso) -> Choices {
-        Choices {
+impl From<Lasso> for Counterexample {
+    fn from(lasso: Lasso) -> Counterexample {
+        Counterexample {
             choices: lasso.choices,
             loop_from: Some(lasso.loop_from),
         }

@@ -13,6 +13,7 @@ use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::plan::Plan;
 use super::store::Store;
+use crate::engine::Until;
 use crate::reductions::Reductions;
 use crate::result::Property;
 
@@ -33,8 +34,8 @@ pub(crate) struct Job {
     /// The bit set of violated properties; `violable` names its bits.
     pub(super) violated: Option<Field>,
     pub(super) violable: Vec<Property>,
-    /// Whether the search ends with the first level that has a violation or refutes a speculation of the compiler.
-    pub(super) stops_early: bool,
+    /// Unless it must be complete, the search also ends with a level that refutes a speculation of the compiler.
+    pub(super) until: Until,
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,
     /// Set when a peer is lost and the search must abort.

@@ -13,6 +13,7 @@ pub mod cluster;
 mod columns;
 mod compact_set;
 mod components;
+mod conclude;
 mod cross_check;
 mod cycles;
 mod dataflow;
@@ -47,7 +48,6 @@ mod tree;
 mod unpacked;
 mod zeno;
 
-use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -57,8 +57,7 @@ use timely::{CommunicationConfig, WorkerConfig};
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
-pub(crate) use self::cycles::LivenessMode;
-use self::cycles::{CycleVerdict, Family};
+use self::cycles::LivenessMode;
 use self::dataflow::{Handover, Start, Summary, WorkerResult};
 use self::job::Job;
 use self::locality::Locality;
@@ -66,14 +65,13 @@ use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
 pub(crate) use self::sample::slot_values;
-use self::space::Space;
 use self::store::Store;
 pub use super::reductions::Reductions;
-use super::result::{PropertySet, SearchResult};
-use super::sequential::{Cost, guarded};
+use super::result::SearchResult;
+use super::sequential::guarded;
 use fencepost_semantics::next_state::NextState;
 
-use super::{Cause, Failure, Limit, Limits, threads};
+use super::{Cause, Failure, Findings, Limits, Pass, Until, threads};
 
 /// The parallel explicit-state search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -93,6 +91,30 @@ impl Default for ParallelSearch {
     }
 }
 
+/// What a search is looking for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Goal {
+    until: Until,
+    mode: LivenessMode,
+}
+
+impl Goal {
+    pub(crate) fn of(pass: &Pass) -> Goal {
+        Goal {
+            until: pass.until,
+            mode: match pass.builds_lassos {
+                true => LivenessMode::FindLassos,
+                false => LivenessMode::RuleOut,
+            },
+        }
+    }
+
+    fn complete(mode: LivenessMode) -> Goal {
+        let until = Until::Complete;
+        Goal { until, mode }
+    }
+}
+
 impl ParallelSearch {
     /// Explores every state, within the limits.
     ///
@@ -104,7 +126,8 @@ impl ParallelSearch {
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, LivenessMode::FindLassos, false)
+        let goal = Goal::complete(LivenessMode::FindLassos);
+        self.search(rules, limits, goal).map(Into::into)
     }
 
     /// Like [`ParallelSearch::explore`], but leaves a liveness property open instead of building
@@ -118,23 +141,25 @@ impl ParallelSearch {
         rules: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
-        self.search(rules, limits, LivenessMode::RuleOut, false)
+        let goal = Goal::complete(LivenessMode::RuleOut);
+        self.search(rules, limits, goal).map(Into::into)
     }
 
-    /// A search that `stops_early` reports [`Limit::States`] after the cheapest violation. Its counterexamples are minimal.
     pub(crate) fn search(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
-        mode: LivenessMode,
-        stops_early: bool,
-    ) -> Result<SearchResult, Failure> {
+        goal: Goal,
+    ) -> Result<Findings, Failure> {
         let threads = self.threads.max(1);
         let job = Job::new(rules, limits, self.reductions, threads, Arc::default())?;
-        let job = Arc::new(Job { stops_early, ..job });
+        let job = Arc::new(Job {
+            until: goal.until,
+            ..job
+        });
         threads::check(threads)?;
         let (stores, summaries) = job.run_with_handover()?;
-        job.build_result(stores, summaries, threads, mode)
+        job.conclude(stores, &summaries, goal.mode)
     }
 }
 
@@ -175,7 +200,7 @@ impl Job {
             locality: Locality::new(&**rules, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
-            stops_early: false,
+            until: Until::Complete,
             merges_clients: reductions.clients && symmetry::merges_clients(&**rules),
             rules: Arc::clone(rules),
             packing: Arc::new(packing),
@@ -209,7 +234,12 @@ impl Job {
                 states: 0, // The new owners count them.
                 ..first.summary
             });
-            let handover = Arc::new(Handover::new(first.store, waiting, &self.budget));
+            let handover = Arc::new(Handover::new(
+                first.store,
+                waiting,
+                first.violated,
+                &self.budget,
+            ));
             outputs = self.run_locally(vec![Start::With(handover); self.threads])?;
         }
         let outputs = outputs
@@ -271,156 +301,4 @@ impl Job {
         let results: Vec<_> = results.collect::<Result<_, _>>()?;
         results.into_iter().map(|r| r.ok_or_else(lost)).collect()
     }
-
-    /// Merges the workers' results and builds the counterexamples.
-    fn build_result(
-        self: &Arc<Job>,
-        stores: Vec<Store>,
-        summaries: Vec<Summary>,
-        threads: usize,
-        mode: LivenessMode,
-    ) -> Result<SearchResult, Failure> {
-        let conclude = || self.conclude(stores, &summaries, threads, mode);
-        let answered = guarded(conclude, Vec::new);
-        answered.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
-    }
-
-    fn conclude(
-        self: &Arc<Job>,
-        stores: Vec<Store>,
-        summaries: &[Summary],
-        threads: usize,
-        mode: LivenessMode,
-    ) -> Result<SearchResult, Failure> {
-        let count = |of: fn(&Summary) -> u64| -> usize {
-            usize::try_from(summaries.iter().map(of).sum::<u64>()).unwrap_or(usize::MAX)
-        };
-        let states = count(|summary| summary.states);
-        let limit = summaries.iter().find_map(|summary| summary.cut_off);
-        let mut found = SearchResult {
-            asked: self.rules.asked(),
-            states,
-            transitions: count(|summary| summary.transitions),
-            depth: summaries
-                .iter()
-                .map(|summary| summary.depth as usize)
-                .max()
-                .unwrap_or(0),
-            cut_off: limit.or_else(|| self.budget.too_many(states)),
-            violations: BTreeMap::new(),
-            cheapest: true,
-            reduced: self.reductions != Reductions::NONE,
-            open: PropertySet::EMPTY,
-            time: self.budget.elapsed(),
-        };
-        match Space::new(self, stores) {
-            Some(space) => {
-                let deadline = self.budget.deadline().with_grace();
-                let rebuilt = deadline.run(|| {
-                    paths::to_error(&space, summaries, threads).map_or(Ok(()), Err)?;
-                    self.find_violations(&space, summaries, threads, &mut found)?;
-                    self.find_lassos(&space, threads, mode, &mut found)
-                });
-                match rebuilt {
-                    Ok(result) => result?,
-                    Err(limit) => found.cut_off = Some(limit),
-                }
-            }
-            None => found.cut_off = Some(Limit::States(states)),
-        }
-        found.cheapest = found.cut_off.is_none();
-        found.time = self.budget.elapsed();
-        Ok(found)
-    }
-
-    fn find_violations(
-        &self,
-        space: &Space,
-        summaries: &[Summary],
-        threads: usize,
-        found: &mut SearchResult,
-    ) -> Result<(), Failure> {
-        let first = first(summaries, self.violable.len());
-        if self.budget.is_over().is_some() {
-            // The grace period may not suffice for all of them, so the shortest go first.
-            let mut goals: Vec<_> = first.clone().into_iter().collect();
-            goals.sort_by_key(|(_, cost)| cost.steps);
-            for goal in goals {
-                let path = paths::to_violations(space, &BTreeMap::from([goal]), threads);
-                found.violations.extend(path);
-            }
-        } else if !first.is_empty() {
-            found.violations = paths::to_violations(space, &first, threads);
-        }
-        let mut violated = first.keys().map(|bit| self.violable[*bit]);
-        match violated.all(|property| found.violations.contains_key(&property)) {
-            false if found.cut_off.is_none() => self.lost(),
-            _ => Ok(()),
-        }
-    }
-
-    /// Finds the best lasso of each liveness property, with one family of loops per thread.
-    fn find_lassos(
-        &self,
-        space: &Space,
-        threads: usize,
-        mode: LivenessMode,
-        found: &mut SearchResult,
-    ) -> Result<(), Failure> {
-        let threads = threads.max(1);
-        let mut families = Family::all(self.rules.loops());
-        if families.is_empty() || found.cut_off.is_some() {
-            return Ok(());
-        }
-        let recurrent = match graph::recurrent_states(space, threads) {
-            Ok(recurrent) => recurrent,
-            Err(limit) => {
-                found.cut_off = Some(limit);
-                return Ok(());
-            }
-        };
-        let mut lassos = Vec::new();
-        while !families.is_empty() && found.cut_off.is_none() {
-            let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
-            let results = threads::each(&batch, |family| {
-                family.find(space, &recurrent, threads, mode)
-            });
-            for (property, result) in batch.iter().map(Family::property).zip(results) {
-                match result {
-                    Ok(CycleVerdict::None) => {}
-                    Ok(CycleVerdict::Found(lasso)) => lassos.push((property, lasso)),
-                    Ok(CycleVerdict::Lost) if !self.merges_clients => self.lost()?,
-                    Ok(CycleVerdict::Open | CycleVerdict::Lost) => found.open.insert(property),
-                    Err(limit) => found.cut_off = Some(limit),
-                }
-            }
-            families.retain(|family| !found.open.contains(family.property()));
-        }
-        lassos.retain(|(property, _)| !found.open.contains(*property));
-        lassos.sort();
-        for (property, lasso) in lassos {
-            found.violations.entry(property).or_insert(lasso.into());
-        }
-        Ok(())
-    }
-
-    /// A violation without a counterexample is an internal error, unless the search is void anyway.
-    fn lost(&self) -> Result<(), Failure> {
-        if self.rules.doubts() != 0 {
-            return Ok(());
-        }
-        let message = "a property is violated, but its counterexample could not be rebuilt";
-        Err(Failure::new(Cause::World, message))
-    }
-}
-
-/// The cost of the cheapest violation of each property that has one, by the bit of the property.
-fn first(summaries: &[Summary], properties: usize) -> BTreeMap<usize, Cost> {
-    let of = |bit: usize| {
-        let costs = summaries
-            .iter()
-            .filter_map(|summary| summary.first.get(bit).copied().flatten());
-        costs.min().map(|cost| (bit, cost))
-    };
-    (0..properties).filter_map(of).collect()
 }

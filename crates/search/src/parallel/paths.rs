@@ -14,7 +14,8 @@ use super::expand::after;
 use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
-use crate::result::{Choices, Property};
+use crate::findings::Counterexample;
+use crate::result::Property;
 use crate::sequential::Cost;
 use crate::{Cause, Failure, cancel, threads};
 
@@ -41,7 +42,7 @@ pub(super) fn to_violations(
     space: &Space,
     first: &BTreeMap<usize, Cost>,
     threads: usize,
-) -> BTreeMap<Property, Choices> {
+) -> BTreeMap<Property, Counterexample> {
     let violated = |number| {
         let state = space.job.violated.zip(space.state(number));
         state.map_or(0, |(field, state)| field.of(&state))
@@ -55,7 +56,7 @@ pub(super) fn to_violations(
         .collect();
     let paths = to_goals(space, &goals, threads).into_iter();
     let found = first.keys().zip(paths).filter_map(|(bit, path)| {
-        let choices = Choices {
+        let choices = Counterexample {
             choices: path?.choices,
             loop_from: None,
         };

@@ -12,8 +12,9 @@ use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
 
 use super::*;
+use crate::Limit;
 use crate::result::{Property, PropertySet};
-use crate::sequential;
+use crate::sequential::{self, Cost};
 
 /// A guarded command of one client on one server.
 #[derive(Clone, Debug)]
@@ -800,8 +801,14 @@ fn all_engines_agree_on_properties_with_several_loops() {
     for seed in 0..100 {
         let system: Arc<dyn NextState> = Arc::new(with_many_loops(seed));
         let naive = Naive(Arc::clone(&system));
-        let plain = crate::reference::walk(&naive, PropertySet::EMPTY, &limits).unwrap();
-        if plain.cut_off.is_some() {
+        let plain = crate::reference::search_space(
+            &naive,
+            PropertySet::EMPTY,
+            crate::Until::Complete,
+            &limits,
+        )
+        .unwrap();
+        if plain.limit().is_some() {
             continue;
         }
         let violated: PropertySet = plain.violations.keys().copied().collect();
@@ -819,7 +826,7 @@ fn all_engines_agree_on_properties_with_several_loops() {
             }
         }
         let symbolic = crate::symbolic::explore(&*system, &Limits::default()).unwrap();
-        assert_eq!(symbolic.open, violated, "seed {seed}");
+        assert_eq!(symbolic.open(), violated, "seed {seed}");
         verdicts.extend(
             system
                 .loops()

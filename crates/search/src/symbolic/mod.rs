@@ -26,7 +26,7 @@ use self::mdd::{Diagrams, END, NONE, Set};
 use self::normalise::Normaliser;
 use self::relation::{Relation, size};
 use self::tick::TickImage;
-use super::result::SearchResult;
+use super::findings::{Findings, Statistics};
 use super::{Limits, Progress, memory};
 
 /// The search gives up above both this many edges and `EDGES_PER_STATE`.
@@ -52,22 +52,27 @@ struct SymbolicSearch<'a> {
 }
 
 /// `None` unless all safety properties were proved. Unproved liveness properties are left open.
-pub(crate) fn explore(rules: &dyn NextState, limits: &Limits) -> Option<SearchResult> {
+pub(crate) fn explore(rules: &dyn NextState, limits: &Limits) -> Option<Findings> {
     let mut search = SymbolicSearch::new(rules, limits)?;
     let (all, transitions) = search.explore()?;
     if search.has_zero_time_cycle(all)? {
         return None; // The explicit search decides whether the cycle can be left.
     }
     rules.note_live_ids(search.names.most_live_ids());
-    let mut found = SearchResult::nothing(rules.asked());
-    found.open = search.open_properties(all)?;
+    let open = search.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
-    Some(SearchResult {
-        states: number(search.size(all)),
-        transitions: number(transitions),
-        time: search.begin.elapsed(),
-        ..found
-    })
+    let mut findings = Findings {
+        asked: rules.asked(),
+        statistics: Statistics {
+            states: number(search.size(all)),
+            transitions: number(transitions),
+            time: search.begin.elapsed(),
+            ..Statistics::default()
+        },
+        ..Findings::default()
+    };
+    findings.complete(open);
+    Some(findings)
 }
 
 impl<'a> SymbolicSearch<'a> {

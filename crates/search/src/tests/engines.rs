@@ -14,9 +14,9 @@ use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
 
-use super::each_random_program;
+use super::{each_random_program, findings};
 use crate::fast::{Fast, Reductions};
-use crate::{Cause, Engine, Failure, Limits, Outcome, Reference, StaterightBfs, explore_program};
+use crate::{Cause, Engine, Failure, Findings, Limits, Reference, StaterightBfs, Stop};
 
 /// Larger programs are skipped.
 const MAX_STATES: usize = 2_500;
@@ -31,8 +31,7 @@ pub(super) fn agree_on(
     asked: PropertySet,
     max_states: usize,
 ) -> Result<usize, String> {
-    let explored =
-        |engine: &dyn Engine, limits: &Limits| explore_program(engine, program, asked, limits);
+    let explored = |engine: &dyn Engine, limits: &Limits| findings(engine, program, asked, limits);
     let limits = Limits {
         states: Some(max_states),
         ..Limits::default()
@@ -40,7 +39,7 @@ pub(super) fn agree_on(
     let reference = explored(&Reference, &limits);
     if reference
         .as_ref()
-        .is_ok_and(|reference| reference.cut_off.is_some())
+        .is_ok_and(|reference| reference.limit().is_some())
     {
         return Ok(0);
     }
@@ -55,10 +54,10 @@ pub(super) fn agree_on(
     }
     let bfs = explored(&StaterightBfs { threads: 1 }, &Limits::default());
     same_verdicts(&reference, &bfs).map_err(|why| format!("stateright: {why}"))?;
-    Ok(reference.map_or(1, |reference| reference.states))
+    Ok(reference.map_or(1, |reference| reference.statistics.states))
 }
 
-type Explored = Result<Outcome, Failure>;
+type Explored = Result<Findings, Failure>;
 
 fn same(one: &Explored, other: &Explored, counts: bool) -> Result<(), String> {
     let (one, other) = match (one, other) {
@@ -67,18 +66,20 @@ fn same(one: &Explored, other: &Explored, counts: bool) -> Result<(), String> {
         _ => return both_fail(one, other),
     };
     equal("violations", &one.violations, &other.violations)?;
+    equal("unviolated", &one.unviolated, &other.unviolated)?;
     equal("bounds", &one.bounds, &other.bounds)?;
+    equal("cutoffs", &one.cutoffs, &other.cutoffs)?;
     // The compiled engine covers the lines of a step up to a full notice queue. The interpreter discards the step.
-    if !one
-        .bounds
-        .iter()
-        .any(|it| it == Cutoff::NoticeQueue.reason())
-    {
+    if !one.cutoffs.contains(&Cutoff::NoticeQueue) {
         equal("coverage", &one.coverage, &other.coverage)?;
     }
     if counts {
-        equal("states", &one.states, &other.states)?;
-        equal("transitions", &one.transitions, &other.transitions)?;
+        equal("states", &one.statistics.states, &other.statistics.states)?;
+        equal(
+            "transitions",
+            &one.statistics.transitions,
+            &other.statistics.transitions,
+        )?;
     }
     Ok(())
 }
@@ -88,10 +89,17 @@ fn same_verdicts(one: &Explored, other: &Explored) -> Result<(), String> {
     let (Ok(one), Ok(other)) = (one, other) else {
         return both_fail(one, other);
     };
-    let violated = |outcome: &Outcome| outcome.violations.keys().copied().collect::<Vec<_>>();
+    let violated = |findings: &Findings| findings.violations.keys().copied().collect::<Vec<_>>();
     equal("verdicts", &violated(one), &violated(other))?;
-    equal("states", &one.states, &other.states)?;
-    equal("transitions", &one.transitions, &other.transitions)
+    if one.stop == Stop::Answered {
+        return Ok(()); // It stops at other states.
+    }
+    equal("states", &one.statistics.states, &other.statistics.states)?;
+    equal(
+        "transitions",
+        &one.statistics.transitions,
+        &other.statistics.transitions,
+    )
 }
 
 fn both_fail(one: &Explored, other: &Explored) -> Result<(), String> {

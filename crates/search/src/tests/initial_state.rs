@@ -6,7 +6,7 @@ use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::Property;
 
 use super::engines::agree;
-use crate::{Limits, Outcome, Reference};
+use crate::{Findings, Limits, Reference};
 
 fn model(text: &str) -> Model {
     let file = ModelFile::parse("beginning.toml", text);
@@ -15,14 +15,14 @@ fn model(text: &str) -> Model {
 }
 
 /// The reference outcome, after checking that all engines agree.
-fn explored(text: &str) -> (Model, Outcome) {
+fn explored(text: &str) -> (Model, Findings) {
     let model = model(text);
     lockstep(&model.program, all(), whole(), 100_000).expect("the compiled model agrees");
     assert!(
         agree(&model.program).expect("engines agree") > 0,
         "too large"
     );
-    let found = crate::explore(&Reference, &model, all(), &Limits::default());
+    let found = super::findings(&Reference, &model.program, all(), &Limits::default());
     (model, found.expect("no error"))
 }
 
@@ -46,11 +46,15 @@ fn each_initial_value_adds_a_copy_of_the_space() {
         let (_, any) = explored(&asked_for(&format!("{declared} = any"), condition));
         let each = values.iter().map(|value| {
             let (_, one) = explored(&asked_for(&format!("{declared} = {value}"), condition));
-            (one.states, one.transitions)
+            (one.statistics.states, one.statistics.transitions)
         });
         let (states, transitions) = each.fold((0, 0), |all, one| (all.0 + one.0, all.1 + one.1));
-        assert_eq!(any.states, 1 + states, "{declared}");
-        assert_eq!(any.transitions, values.len() + transitions, "{declared}");
+        assert_eq!(any.statistics.states, 1 + states, "{declared}");
+        assert_eq!(
+            any.statistics.transitions,
+            values.len() + transitions,
+            "{declared}"
+        );
     }
 }
 

@@ -14,13 +14,26 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
+use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::{catalogue, random_model};
+
+use crate::{Engine, Failure, Findings, Limits, Task};
 
 pub(crate) fn load(text: &str) -> Result<Arc<Program>, String> {
     let model = ModelFile::parse("test.toml", text).and_then(|file| file.model(None, &[]));
     model
         .map(|it| it.program)
         .map_err(|errors| errors[0].to_string())
+}
+
+fn findings(
+    engine: &dyn Engine,
+    program: &Arc<Program>,
+    asked: PropertySet,
+    limits: &Limits,
+) -> Result<Findings, Failure> {
+    let program = Arc::clone(program);
+    Ok(crate::check(engine, &Task { program, asked }, limits)?.findings)
 }
 
 /// Runs a check on the random tick program of each seed.

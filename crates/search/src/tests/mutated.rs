@@ -8,7 +8,7 @@ use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
-use crate::{Cause, Fast, Limits, explore};
+use crate::{Cause, Fast, Limits};
 
 /// The corpus: catalogue models, their expansions, and documentation samples.
 fn texts() -> Vec<String> {
@@ -122,7 +122,7 @@ fn load_and_search(text: &str) -> Result<bool, String> {
         ..Limits::default()
     };
     let asked: PropertySet = Property::ALL.into_iter().collect();
-    match explore(&Fast::default(), &model, asked, &limits) {
+    match super::findings(&Fast::default(), &model.program, asked, &limits) {
         Err(failure) if failure.cause != Cause::Model => Err(failure.to_string()),
         _ => Ok(true),
     }

@@ -40,10 +40,12 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let (Some(summary), Some(found)) = (summary, found) else {
         return Ok(0);
     };
-    if (found.states, found.transitions) != (summary.states, summary.transitions) {
+    if (found.statistics.states, found.statistics.transitions)
+        != (summary.states, summary.transitions)
+    {
         return Err(format!(
             "{} states and {} transitions instead of {summary:?}",
-            found.states, found.transitions
+            found.statistics.states, found.statistics.transitions
         ));
     }
     let parallel = ParallelSearch {
@@ -53,9 +55,9 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let system: Arc<dyn NextState> = Arc::new(system);
     let result = parallel.rule_out(&system, &Limits::default());
     let open = result.map_err(|failure| format!("{failure:?}"))?.open;
-    match open == found.open {
+    match open == found.open() {
         true => Ok(summary.states),
-        false => Err(format!("{:?} is open instead of {open:?}", found.open)),
+        false => Err(format!("{:?} is open instead of {open:?}", found.open())),
     }
 }
 
@@ -136,7 +138,7 @@ fn decision_diagrams_decide_work_done() {
         let program = leased_writer(ttl, pace);
         let system = compiled(&program, properties(|it| it == Property::WorkDone)).unwrap();
         let found = symbolic::explore(&system, &Limits::default()).unwrap();
-        assert_eq!(found.open.is_empty(), holds, "ttl {ttl} {pace}");
+        assert_eq!(found.open().is_empty(), holds, "ttl {ttl} {pace}");
         assert!(agrees(&program).unwrap() > 1);
     }
 }
@@ -148,5 +150,5 @@ fn decision_diagrams_assume_that_slow_threads_are_scheduled_fairly() {
     let system = compiled(&program, properties(|it| it == Property::StuckLock)).unwrap();
     assert!(!system.loops().is_empty());
     let found = symbolic::explore(&system, &Limits::default()).unwrap();
-    assert!(found.open.is_empty());
+    assert!(found.open().is_empty());
 }

@@ -11,7 +11,7 @@ use fencepost_test_support::random_property;
 use fencepost_test_support::rng::{each_seed, seeds};
 
 use super::engines::agree_on;
-use crate::{Fast, Limits, explore_program, symbolic};
+use crate::{Fast, Limits, symbolic};
 
 /// Whether the program was small enough to compare.
 fn agree(program: &Arc<Program>) -> Result<bool, String> {
@@ -21,8 +21,11 @@ fn agree(program: &Arc<Program>) -> Result<bool, String> {
         return Ok(false);
     }
     if let Some(found) = symbolic::explore(&Compiled::new(program, asked, whole())?, &limits) {
-        let explicit = explore_program(&Fast::default(), program, asked, &limits).unwrap();
-        if explicit.bounds.is_empty() && found.open.is_empty() != explicit.violations.is_empty() {
+        let explicit = super::findings(&Fast::default(), program, asked, &limits).unwrap();
+        if explicit.bounds.is_empty()
+            && explicit.cutoffs.is_empty()
+            && found.open().is_empty() != explicit.violations.is_empty()
+        {
             return Err("the symbolic verdict differs".to_owned());
         }
     }

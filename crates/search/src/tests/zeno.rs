@@ -13,7 +13,7 @@ use fencepost_test_support::rng::seeds;
 use indexmap::IndexSet;
 
 use super::each_random_program;
-use crate::{Engine, Fast, Limits, Reference, Task, reference, symbolic};
+use crate::{Fast, Limits, Pass, Reference, Task, Until, driver, reference, symbolic};
 
 /// Whether some state has no fault-free path to a tick or a cut. `None` for large or failing programs.
 fn stops_time(system: &dyn NextState) -> Option<bool> {
@@ -48,13 +48,19 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
     let Some(expected) = stops_time(&system) else {
         return Ok(None);
     };
-    let task = Task {
+    let pass = Pass::new(&Task {
         program: Arc::clone(program),
         asked,
-    };
-    let interpreted = Reference.explore(&task, &limits).err();
-    let fast = Fast::default().explore(&task, &limits).err();
-    let compiled = reference::walk(&SlotSpace { rules: &system }, asked, &limits).err();
+    });
+    let interpreted = driver::run_pass(&Reference, &pass, &limits).err();
+    let fast = driver::run_pass(&Fast::default(), &pass, &limits).err();
+    let compiled = reference::search_space(
+        &SlotSpace { rules: &system },
+        asked,
+        Until::Complete,
+        &limits,
+    )
+    .err();
     if interpreted.is_some() != expected || compiled.is_some() != expected || fast != interpreted {
         return Err(format!(
             "expected {expected}: {interpreted:?}, {fast:?}, {compiled:?}"

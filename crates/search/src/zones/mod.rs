@@ -10,10 +10,10 @@ mod dbm;
 mod guided;
 mod liveness;
 mod loops;
-mod pass;
 mod paths;
 mod reach;
 mod relaxed;
+mod round;
 mod safety;
 mod states;
 mod successor;
@@ -28,19 +28,13 @@ use fencepost_language::program::Program;
 use fencepost_language::timing::{MAX_DURATION, Nanos};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::true_time;
-use fencepost_semantics::property::Property;
 
-use self::pass::{Pass, Strategy};
+use self::round::{Round, Strategy};
 use crate::cancel::Deadline;
-use crate::{Cause, Failure, Limits, Outcome, Task};
-
-/// Why a property is unknown after a complete search.
-pub(crate) const UNCONFIRMED: &str = "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try without clock drift and jumps, or with durations further from the threshold";
-
-/// The entry of [`Outcome::bounds`] that makes one property unknown.
-pub(crate) fn unconfirmed(property: Property) -> String {
-    format!("{UNCONFIRMED} ({})", property.name())
-}
+use crate::engine::{Abort, Engine, Pass, Restart};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Findings, Stop};
+use crate::limits::Limits;
 
 /// The result of looking for a counterexample.
 enum Answer<T> {
@@ -67,44 +61,45 @@ fn fits(program: &Program) -> bool {
     phases.all(|it| true_time(longest, it.rate).1.max(longest) <= 10 * MAX_DURATION)
 }
 
-/// Checks all properties of a timed program. The counts are the sums over the passes.
-pub(crate) fn explore(task: &Task, limits: &Limits) -> Result<Outcome, Failure> {
-    let (begin, program) = (Instant::now(), &task.program);
-    if !fits(program) {
-        let message = "slow clocks and backward jumps can stretch a duration beyond 10 years; use shorter durations";
-        return Err(Failure::new(Cause::Model, message));
-    }
-    let deadline = Deadline::new(limits, begin);
-    let mut outcome = Outcome {
-        asked: task.asked,
-        cheapest: true,
-        ..Outcome::default()
-    };
-    let mut open = task.asked;
-    let mut strategy = Strategy::new(program);
-    loop {
-        let mut pass = Pass::new(Product::new(program, open), &mut strategy, &mut outcome);
-        let result = deadline.run(|| pass.run());
-        let Pass {
-            automaton, reach, ..
-        } = pass;
-        outcome.states += reach.zones;
-        outcome.transitions += reach.taken().count();
-        outcome.lagged = automaton.lagged;
-        match result {
-            Err(limit) => outcome.cut_off = Some(limit),
-            Ok(_) if outcome.lagged.is_some() => {}
-            Ok(decided) => {
-                let decided = decided?;
-                open = open.iter().filter(|it| !decided.contains(*it)).collect();
-            }
+/// The zone engine. It checks all properties at once, and the counts are the sums over its rounds.
+pub(crate) struct Zones;
+
+impl Engine for Zones {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let program = &pass.program;
+        if !fits(program) {
+            let message = "slow clocks and backward jumps can stretch a duration beyond 10 years; use shorter durations";
+            return Err(Failure::new(Cause::Model, message).into());
         }
-        if open.is_empty() || !outcome.is_whole() {
-            outcome.bounds.extend(automaton.product.cutoffs.reasons());
-            return Ok(Outcome {
-                time: begin.elapsed(),
-                ..outcome
-            });
+        let deadline = Deadline::new(limits, Instant::now());
+        let mut findings = Findings {
+            asked: pass.asked,
+            ..Findings::default()
+        };
+        let mut strategy = Strategy::new(program);
+        loop {
+            let product = Product::new(program, findings.open());
+            let mut round = Round::new(product, &mut strategy, &mut findings);
+            let result = deadline.run(|| round.run());
+            let Round {
+                automaton, reach, ..
+            } = round;
+            if let Some(class) = automaton.lagged {
+                return Err(Restart::InexactRanks(class).into());
+            }
+            findings.statistics.states += reach.zones;
+            findings.statistics.transitions += reach.taken().count();
+            match result {
+                Ok(result) => result?,
+                Err(limit) => findings.stop = Stop::Limit(limit),
+            }
+            if findings.open().is_empty() || findings.limit().is_some() {
+                findings.cutoffs.extend(automaton.product.cutoffs.met());
+                if !pass.builds_lassos {
+                    findings.violations.retain(|it, _| !it.is_about_loops());
+                }
+                return Ok(findings);
+            }
         }
     }
 }

@@ -9,8 +9,8 @@ use fencepost_semantics::property::PropertySet;
 
 use super::automaton::{Automaton, INITIAL};
 use super::loops::Loops;
-use super::pass::is_error;
 use super::reach::{Join, Reach};
+use super::round::is_error;
 use super::successor::Abstraction;
 
 /// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing.
@@ -78,7 +78,7 @@ mod tests {
     use super::Relaxation::{Unpaced, Untimed};
     use crate::cancel::Deadline;
     use crate::zones::symmetry::interchangeable;
-    use crate::{Limits, Reference, explore_widened};
+    use crate::{Checked, Limits, Reference, Task, check};
 
     #[test]
     fn only_properties_that_need_no_timing_are_proved() {
@@ -124,8 +124,13 @@ mod tests {
             let asked = Property::ALL
                 .into_iter()
                 .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none());
-            let Ok((outcome, program)) =
-                explore_widened(&Reference, &model.program, asked.collect(), &limits)
+            let task = Task {
+                program: model.program.clone(),
+                asked: asked.collect(),
+            };
+            let Ok(Checked {
+                program, findings, ..
+            }) = check(&Reference, &task, &limits)
             else {
                 return Ok(0);
             };
@@ -137,9 +142,9 @@ mod tests {
                     deadline.run(|| it.prove(&program, asked, &alike).is_ok()) == Ok(true)
                 })
             };
-            match outcome.violations.keys().find(is_proved) {
+            match findings.violations.keys().find(is_proved) {
                 Some(property) => Err(format!("{property:?}\n{text}")),
-                None => Ok(outcome.violations.len()),
+                None => Ok(findings.violations.len()),
             }
         });
         assert!(4 * violations.iter().sum::<usize>() >= violations.len());

@@ -5,7 +5,7 @@
 use std::sync::atomic::{AtomicU16, Ordering};
 
 /// Why some executions were not explored, or not checked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Cutoff {
     /// A counter reached its bound.
     CounterBound,
@@ -121,6 +121,11 @@ impl Cutoff {
 #[derive(Debug, Default)]
 pub struct Cutoffs(AtomicU16);
 
+// Each cutoff needs a bit and its place in `ALL`. The last one stays last, so that this notices a new one.
+const _: () = assert!(
+    Cutoff::ALL.len() == Cutoff::LiveIds as usize + 1 && Cutoff::ALL.len() <= u16::BITS as usize
+);
+
 impl Cutoffs {
     /// Records a cutoff.
     pub fn note(&self, cutoff: Cutoff) {
@@ -142,9 +147,13 @@ impl Cutoffs {
         self.0.fetch_or(bits, Ordering::Relaxed);
     }
 
-    /// The set as it is stored in the search's `Outcome::bounds`.
+    /// The recorded cutoffs.
+    pub fn met(&self) -> impl Iterator<Item = Cutoff> {
+        Cutoff::ALL.into_iter().filter(|it| self.contains(*it))
+    }
+
+    /// The [`Cutoff::reason`] of each recorded cutoff.
     pub fn reasons(&self) -> Vec<String> {
-        let met = Cutoff::ALL.into_iter().filter(|it| self.contains(*it));
-        met.map(|it| it.reason().to_owned()).collect()
+        self.met().map(|it| it.reason().to_owned()).collect()
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::{Model, ModelFile};
-use fencepost_search::{Limits, Reference};
+use fencepost_search::{Limits, Reference, Task};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertySet};
 
@@ -60,8 +60,12 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
     .collect();
     let program: &Arc<Program> = &model.program;
     lockstep(program, asked, whole(), 100_000).unwrap_or_else(|wrong| panic!("{clock}: {wrong}"));
-    let found =
-        fencepost_search::explore(&Reference, &model, asked, &Limits::default()).expect("no error");
+    let task = Task {
+        program: model.program.clone(),
+        asked,
+    };
+    let found = fencepost_search::check(&Reference, &task, &Limits::default());
+    let found = found.expect("no error").findings;
     let checked = Product::new(program, asked);
     let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();
     let violations = found.violations.iter();

@@ -6,7 +6,7 @@ mod explanations;
 mod json;
 
 use fencepost_loader::ModelFile;
-use fencepost_search::{Fast, Limits};
+use fencepost_search::{Fast, Limits, Task};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 
@@ -20,8 +20,12 @@ fn violation(text: &str, property: Property) -> Trace {
     let file = file.unwrap_or_else(|found| panic!("{}\n{text}", found[0]));
     let model = file.model(None, &[]).expect("a valid model");
     let asked = [property].into_iter().collect();
-    let found = fencepost_search::explore(&Fast::default(), &model, asked, &Limits::default())
-        .expect("no error");
+    let task = Task {
+        program: model.program.clone(),
+        asked,
+    };
+    let found = fencepost_search::check(&Fast::default(), &task, &Limits::default());
+    let found = found.expect("no error").findings;
     let example = &found.violations[&property];
     let trace = Trace::of_choices(
         &Product::new(&model.program, asked),

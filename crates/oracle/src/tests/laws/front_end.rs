@@ -177,7 +177,8 @@ fn compare_with_dead_reads(text: &str, seed: u64, max_states: usize) -> Result<b
         {
             continue;
         }
-        let [before, after] = verdicts.map(|it| it.word());
+        // It can also make ranks inexact, which bounds a proof.
+        let [before, after] = verdicts.map(|it| if it.is_proof() { "proved" } else { it.word() });
         if before != after {
             return Err(with_text(format!(
                 "{} changes from {before} to {after}",

@@ -32,9 +32,9 @@ pub use self::session::ClusterSession;
 use fencepost_semantics::next_state::NextState;
 
 use super::gather::{Gathered, gather};
-use super::{Job, LivenessMode, ParallelSearch};
+use super::{Goal, Job, LivenessMode, ParallelSearch};
 use crate::result::SearchResult;
-use crate::{Cause, Failure, Limits};
+use crate::{Cause, Failure, Findings, Limits};
 
 impl ParallelSearch {
     /// Searches on a cluster, with the session's thread count. Process 0 gets the result, the
@@ -49,7 +49,10 @@ impl ParallelSearch {
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Option<SearchResult>, Failure> {
-        self.search_together(rules, limits, session, LivenessMode::FindLassos)
+        let goal = Goal::complete(LivenessMode::FindLassos);
+        Ok(self
+            .search_together(rules, limits, session, goal)?
+            .map(Into::into))
     }
 
     /// Like [`ParallelSearch::rule_out`], on a cluster.
@@ -63,28 +66,29 @@ impl ParallelSearch {
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Option<SearchResult>, Failure> {
-        self.search_together(rules, limits, session, LivenessMode::RuleOut)
+        let goal = Goal::complete(LivenessMode::RuleOut);
+        Ok(self
+            .search_together(rules, limits, session, goal)?
+            .map(Into::into))
     }
 
-    fn search_together(
+    pub(crate) fn search_together(
         &self,
         rules: &Arc<dyn NextState>,
         limits: &Limits,
         session: &ClusterSession,
-        mode: LivenessMode,
-    ) -> Result<Option<SearchResult>, Failure> {
+        goal: Goal,
+    ) -> Result<Option<Findings>, Failure> {
         let limits = Limits {
             interrupt: Some(Arc::clone(&session.peers.interrupt)),
             ..limits.clone()
         };
         let is_aborted = Arc::clone(&session.peers.is_aborted);
-        let job = Arc::new(Job::new(
-            rules,
-            &limits,
-            self.reductions,
-            session.threads,
-            is_aborted,
-        )?);
+        let job = Job::new(rules, &limits, self.reductions, session.threads, is_aborted)?;
+        let job = Arc::new(Job {
+            until: goal.until,
+            ..job
+        });
         let subject = Subject {
             digest: digest(&job),
             reductions: handshake::word(self.reductions),
@@ -103,7 +107,7 @@ impl ParallelSearch {
         if !session.reports() {
             return Ok(None);
         }
-        conclude(&job, gathered, session.threads, mode).map(Some)
+        conclude(&job, gathered, goal.mode).map(Some)
     }
 }
 
@@ -173,9 +177,8 @@ fn wait_until_sent(guard: impl Send + 'static, peers: &Peers) {
 fn conclude(
     job: &Arc<Job>,
     gathered: Vec<Gathered>,
-    threads: usize,
     mode: LivenessMode,
-) -> Result<SearchResult, Failure> {
+) -> Result<Findings, Failure> {
     let mut summaries = Vec::new();
     let mut stores = BTreeMap::new();
     for worker in gathered {
@@ -189,5 +192,5 @@ fn conclude(
     }
     let all = 0..summaries.len();
     let stores = all.map(|worker| stores.remove(&worker).unwrap_or_else(|| job.store()));
-    job.build_result(stores.collect(), summaries, threads, mode)
+    job.conclude(stores.collect(), &summaries, mode)
 }

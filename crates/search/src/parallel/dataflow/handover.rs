@@ -29,6 +29,8 @@ pub(super) const LARGE_LEVEL: usize = if cfg!(debug_assertions) { 8 } else { 128
 pub(in crate::parallel) struct Handover {
     pub(super) store: Store,
     pub(super) waiting: Frontier,
+    /// The safety properties found violated so far, one bit each.
+    pub(super) violated: u32,
     budget: Arc<Budget>,
 }
 
@@ -46,11 +48,13 @@ impl Handover {
     pub(in crate::parallel) fn new(
         store: Store,
         waiting: Frontier,
+        violated: u32,
         budget: &Arc<Budget>,
     ) -> Handover {
         Handover {
             store,
             waiting,
+            violated,
             budget: Arc::clone(budget),
         }
     }

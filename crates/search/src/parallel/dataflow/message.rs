@@ -25,6 +25,8 @@ pub(super) enum Stop {
     Now,
     /// A state of this level failed. Finishing the level makes the reported error deterministic.
     After(CostTime),
+    /// This level violates these safety properties, one bit each. It is the last if they complete the answer.
+    Violated(CostTime, u32),
 }
 
 pub(super) const MESSAGE_BYTES: usize = 1 << 14;

@@ -19,7 +19,7 @@ use crate::parallel::timestamp::CostTime;
 use crate::parallel::tree::{Root, Unfolded};
 use crate::parallel::zeno::TimeCheck;
 use crate::sequential::Cost;
-use crate::{Limit, Progress, cancel};
+use crate::{Progress, Until, cancel};
 
 pub(super) struct SearchWorker {
     expander: Expander,
@@ -30,6 +30,7 @@ pub(super) struct SearchWorker {
     batch: Unfolded,
     /// When the last batch was expanded.
     pub(super) last_batch: Instant,
+    expanded: u64,
     transitions: u64,
     /// Cost of the cheapest violation of each safety property.
     first: Vec<Option<Cost>>,
@@ -37,8 +38,10 @@ pub(super) struct SearchWorker {
     stop_after: Option<CostTime>,
     stopped: bool,
     has_sent_stop: bool,
-    /// Whether this worker has ended a search that [stops early](Job::stops_early).
-    has_stopped_early: bool,
+    /// The bits of the safety properties that any worker has found violated in a closed level.
+    violated: u32,
+    /// Whether the search has its answer ([`Job::until`]), or must be repeated.
+    is_answered: bool,
     /// Whether it runs alone and hands over at the first large level.
     is_first: bool,
     /// The frontier to hand over, if any.
@@ -59,13 +62,15 @@ impl SearchWorker {
             sink,
             level: None,
             last_batch: Instant::now(),
+            expanded: 0,
             transitions: 0,
             first: vec![None; properties],
             failed_states: Vec::new(),
             stop_after: None,
             stopped: false,
             has_sent_stop: false,
-            has_stopped_early: false,
+            violated: 0,
+            is_answered: false,
             is_first: false,
             waiting: None,
         }
@@ -73,7 +78,10 @@ impl SearchWorker {
 
     pub(super) fn begin(&mut self, begin: Capability<CostTime>, how: &Start) {
         match how {
-            Start::With(handover) => return self.sink.take_over(&begin, handover),
+            Start::With(handover) => {
+                self.violated = handover.violated;
+                return self.sink.take_over(&begin, handover);
+            }
             Start::Alone => self.is_first = true,
             Start::Together => {}
         }
@@ -85,17 +93,30 @@ impl SearchWorker {
         *found = message.found.max(*found);
         match message.stop {
             Some(Stop::Now) => self.stopped = true,
-            Some(Stop::After(timestamp)) => {
-                self.stop_after = Some(
-                    self.stop_after
-                        .map_or(timestamp, |other| other.min(timestamp)),
-                );
-            }
+            Some(Stop::After(level)) => self.stop_after(level),
+            Some(Stop::Violated(level, bits)) => self.note_violations(level, bits),
             None => {}
         }
         if !self.stopped && !message.states.is_empty() {
             self.sink
                 .receive(capability, message.faults, message.states);
+        }
+    }
+
+    fn stop_after(&mut self, level: CostTime) {
+        self.stop_after = Some(self.stop_after.map_or(level, |other| other.min(level)));
+    }
+
+    /// No worker opens a level before all news of the earlier ones has arrived, so all stop after the same one.
+    fn note_violations(&mut self, level: CostTime, bits: u32) {
+        self.violated |= bits;
+        let job = &self.sink.job;
+        let violable = job.violable.iter().enumerate();
+        let violated = violable.filter(|(bit, _)| self.violated >> bit & 1 == 1);
+        let violated = violated.map(|(_, property)| *property).collect();
+        if job.until.is_met(job.rules.asked(), violated) {
+            self.is_answered = true;
+            self.stop_after(level);
         }
     }
 
@@ -159,6 +180,7 @@ impl SearchWorker {
             level.queue.take(&mut roots, &self.sink.job.budget);
             left = left.saturating_sub(roots.len());
             self.sink.waiting -= roots.len();
+            self.expanded += roots.len() as u64;
             self.load(&roots, cost);
             if let Err(limit) = cancel::catch(|| self.expand_batch(&level.capability)) {
                 self.sink.limit = Some(limit);
@@ -234,17 +256,23 @@ impl SearchWorker {
         }
     }
 
-    /// Flushes the outboxes and, after an error or an early stop, announces that this level is the last.
+    /// Flushes the outboxes, and announces new violations, or that an error or a failed assumption ends the search.
     fn close(&mut self, level: &Level, output: Output<'_, '_>) {
-        let job = &self.sink.job;
-        if job.stops_early && (self.first.iter().any(Option::is_some) || job.rules.doubts() != 0) {
-            self.has_stopped_early = true;
-            self.stop_after = Some(*level.capability.time());
-        }
-        let is_last = self.has_stopped_early || !self.failed_states.is_empty();
-        let sends_stop = is_last && !self.has_sent_stop;
-        self.has_sent_stop |= sends_stop;
-        let stop = sends_stop.then(|| Stop::After(*level.capability.time()));
+        let (job, time) = (&self.sink.job, *level.capability.time());
+        let may_stop = job.until != Until::Complete;
+        let is_void = may_stop && job.rules.doubts() != 0;
+        let bits = self.first.iter().enumerate();
+        let bits = bits.fold(0, |all, (bit, it)| all | u32::from(it.is_some()) << bit);
+        let stop = if is_void || !self.failed_states.is_empty() {
+            self.is_answered |= is_void;
+            self.stop_after(time);
+            (!std::mem::replace(&mut self.has_sent_stop, true)).then_some(Stop::After(time))
+        } else if may_stop && bits & !self.violated != 0 {
+            self.note_violations(time, bits);
+            Some(Stop::Violated(time, bits))
+        } else {
+            None
+        };
         self.sink.send(&level.capability, 1, stop, output);
     }
 
@@ -291,18 +319,21 @@ impl SearchWorker {
         let summary = Summary {
             worker,
             states: store.len(),
+            expanded: self.expanded,
             transitions: self.transitions,
             depth,
             first: self.first,
             failed_states: self.failed_states,
             doubts: 0,
             executed: Vec::new(),
-            cut_off: limit.or(self.has_stopped_early.then_some(Limit::States(0))),
+            cut_off: limit,
+            is_answered: self.is_answered,
         };
         WorkerResult {
             store,
             summary,
             waiting: self.waiting,
+            violated: self.violated,
         }
     }
 }

@@ -13,12 +13,16 @@ pub(in crate::parallel) struct WorkerResult {
     pub(in crate::parallel) summary: Summary,
     /// The frontier to hand over, if any.
     pub(in crate::parallel) waiting: Option<Frontier>,
+    /// The safety properties that any worker found violated, one bit each.
+    pub(in crate::parallel) violated: u32,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(in crate::parallel) struct Summary {
     pub(in crate::parallel) worker: usize,
     pub(in crate::parallel) states: u64,
+    /// The states whose successors it computed.
+    pub(in crate::parallel) expanded: u64,
     pub(in crate::parallel) transitions: u64,
     pub(in crate::parallel) depth: u32,
     /// Cost of the cheapest violation of each safety property.
@@ -31,6 +35,8 @@ pub(in crate::parallel) struct Summary {
     #[serde(with = "serde_bytes")]
     pub(in crate::parallel) executed: Vec<u8>,
     pub(in crate::parallel) cut_off: Option<Limit>,
+    /// Whether it stopped because the search had its answer, or must be repeated.
+    pub(in crate::parallel) is_answered: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

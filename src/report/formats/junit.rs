@@ -5,19 +5,19 @@ use std::time::Duration;
 use fencepost_trace::escape::printable;
 use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
 
-use super::verdict::sentence;
-use super::{Invocation, finding, wrapped};
-use crate::check::{Configuration, Row, Run, RuntimeError, Status};
+use crate::check::{CheckPlan, CheckResult, PropertyResult, RuntimeError, Status};
+use crate::report::verdict::sentence;
+use crate::report::{Invocation, finding, wrapped};
 
 /// Renders the report, with a trailing newline.
 ///
 /// # Errors
 /// If XML serialisation fails.
-pub fn report(runs: &[Run], invocation: &Invocation) -> Result<String, SerializeError> {
+pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
     let mut report = Report::new("fencepost");
-    report.set_time(runs.iter().map(|run| run.outcome.time).sum());
-    for runs in runs.chunk_by(|one, next| one.job.origin == next.job.origin) {
-        report.add_test_suite(suite(runs, invocation));
+    report.set_time(checks.iter().map(|it| it.statistics().time).sum());
+    for checks in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
+        report.add_test_suite(suite(checks, invocation));
     }
     Ok(without_skipped(&report.to_string()?))
 }
@@ -27,103 +27,106 @@ fn without_skipped(xml: &str) -> String {
     xml.replacen(" skipped=\"0\"", "", 1)
 }
 
-fn suite(runs: &[Run], invocation: &Invocation) -> TestSuite {
-    let name = runs.first().map_or("", |run| &run.job.name);
+fn suite(checks: &[CheckResult], invocation: &Invocation) -> TestSuite {
+    let name = checks.first().map_or("", |check| &check.plan.name);
     let mut suite = TestSuite::new(clean(name));
-    suite.set_time(runs.iter().map(|run| run.outcome.time).sum());
-    for run in runs {
-        let cases = run.rows.iter().map(|row| case(run, row, invocation));
+    suite.set_time(checks.iter().map(|it| it.statistics().time).sum());
+    for check in checks {
+        let cases = check.rows().map(|row| case(row, invocation));
         suite.add_test_cases(cases);
         suite.add_test_cases(
-            run.mistake
+            check
+                .error
                 .as_ref()
-                .map(|runtime_error| model_error(run, runtime_error)),
+                .map(|runtime_error| model_error(check, runtime_error)),
         );
     }
-    suite.add_test_cases(Configuration::all(runs).filter_map(empty_check));
+    suite.add_test_cases(checks.iter().filter_map(empty_check));
     suite
 }
 
-fn empty_check(configuration: Configuration) -> Option<TestCase> {
-    let run = &configuration.runs[0];
+fn empty_check(check: &CheckResult) -> Option<TestCase> {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
     status.set_type("empty check");
-    status.set_message(configuration.empty_check()?);
+    status.set_message(check.empty_check()?);
     let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&configuration_name(run)));
+    case.set_classname(clean(&configuration_name(&check.plan)));
     Some(case)
 }
 
-fn model_error(run: &Run, runtime_error: &RuntimeError) -> TestCase {
+fn model_error(check: &CheckResult, runtime_error: &RuntimeError) -> TestCase {
     let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
     status.set_type("mistake");
     status.set_message(clean(runtime_error.error.title()));
     status.set_description(clean(&runtime_error.render(false)));
     let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&configuration_name(run)));
+    case.set_classname(clean(&configuration_name(&check.plan)));
     case
 }
 
 /// The time of a search is split evenly among its properties.
-fn case(run: &Run, row: &Row, invocation: &Invocation) -> TestCase {
-    let mut case = TestCase::new(run.name(row), status(run, row, invocation));
-    case.set_classname(clean(&configuration_name(run)));
-    let share = u32::try_from(run.rows.len()).unwrap_or(u32::MAX).max(1);
+fn case(row: &PropertyResult, invocation: &Invocation) -> TestCase {
+    let mut case = TestCase::new(row.name(), status(row, invocation));
+    case.set_classname(clean(&configuration_name(&row.plan)));
+    let share = u32::try_from(row.search.properties().count())
+        .unwrap_or(u32::MAX)
+        .max(1);
     case.set_time(
-        run.outcome
+        row.search
+            .findings
+            .statistics
             .time
             .checked_div(share)
             .unwrap_or(Duration::ZERO),
     );
     if let TestCaseStatus::Success { .. } = case.status {
-        case.set_system_out(clean(&format!("{}\n", sentence(run, row))));
+        case.set_system_out(clean(&format!("{}\n", sentence(row))));
     }
     case
 }
 
 /// "study-guide.fenced", followed by overrides. CI systems group by the dots.
-fn configuration_name(run: &Run) -> String {
-    let variant = run.job.variant.as_ref().map(|name| format!(".{name}"));
-    let set: String = run
-        .job
+fn configuration_name(plan: &CheckPlan) -> String {
+    let variant = plan.variant.as_ref().map(|name| format!(".{name}"));
+    let set: String = plan
         .overrides
         .iter()
         .map(|set| format!(" {}", set.argument()))
         .collect();
     format!(
         "{}{}{set}",
-        run.job.name,
+        plan.name,
         variant.as_deref().unwrap_or_default()
     )
 }
 
-fn status(run: &Run, row: &Row, invocation: &Invocation) -> TestCaseStatus {
-    let kind = match row.standing {
+fn status(row: &PropertyResult, invocation: &Invocation) -> TestCaseStatus {
+    let kind = match row.status {
         Status::Good | Status::Finding | Status::Note => return TestCaseStatus::success(),
         Status::Violated | Status::Unexpected(_) | Status::NoExpectation => NonSuccessKind::Failure,
         Status::Unknown => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
-    status.set_type(run.word(row));
-    status.set_message(clean(&sentence(run, row)));
-    status.set_description(clean(&details(run, row, invocation)));
+    status.set_type(row.word());
+    status.set_message(clean(&sentence(row)));
+    status.set_description(clean(&details(row, invocation)));
     status
 }
 
-fn details(run: &Run, row: &Row, invocation: &Invocation) -> String {
-    let line = match row.standing {
+fn details(row: &PropertyResult, invocation: &Invocation) -> String {
+    let line = match row.status {
         Status::Unexpected(expected) => format!(":{}", expected.line),
-        Status::NoExpectation => format!(":{}", run.job.line),
+        Status::NoExpectation => format!(":{}", row.plan.line),
         _ => String::new(),
     };
-    let story = finding::story(run, row).map(|story| format!("\n{story}"));
+    let story = finding::story(row).map(|story| format!("\n{story}"));
     format!(
         "{}{line}: {}\n{}\n{}\nShow it again:  {}\n",
-        run.job.origin,
-        sentence(run, row),
-        wrapped(&run.job.model.line(), "", ""),
+        row.plan.origin,
+        sentence(row),
+        wrapped(&row.plan.model.line(), "", ""),
         story.unwrap_or_default(),
-        invocation.check(&run.job, row.property)
+        invocation.recheck(&row.plan, row.id)
     )
 }
 

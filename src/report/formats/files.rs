@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use super::file_names::stems;
-use super::{Case, Invocation, TraceFormat, html, json, trace_format};
-use crate::check::{Conclusion, Run};
+use super::json;
+use crate::check::{CheckResult, Conclusion};
+use crate::report::file_names::stems;
+use crate::report::{Invocation, Replayed, TraceFormat, html, trace_format};
 
 /// File name of the HTML report.
 pub const PAGE: &str = "index.html";
@@ -41,25 +42,25 @@ pub struct File {
 /// # Errors
 /// If JSON serialisation fails.
 pub fn everything(
-    runs: &[Run],
+    checks: &[CheckResult],
     conclusion: Conclusion,
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
     let mut files = vec![
         File {
             name: PAGE.to_string(),
-            content: html::page(runs, invocation)?,
+            content: html::page::render(checks, invocation)?,
         },
         File {
             name: REPORT.to_string(),
-            content: json::report(runs, conclusion, invocation)?,
+            content: json::report(checks, conclusion, invocation)?,
         },
     ];
     for format in TraceFormat::ALL
         .into_iter()
         .filter(|format| *format != TraceFormat::Html)
     {
-        files.extend(in_form(format, runs, invocation)?);
+        files.extend(in_form(format, checks, invocation)?);
     }
     Ok(files)
 }
@@ -70,23 +71,21 @@ pub fn everything(
 /// If JSON serialisation fails.
 pub fn in_form(
     format: TraceFormat,
-    runs: &[Run],
+    checks: &[CheckResult],
     invocation: &Invocation,
 ) -> serde_json::Result<Vec<File>> {
     if format == TraceFormat::Html {
-        let content = html::page(runs, invocation)?;
+        let content = html::page::render(checks, invocation)?;
         let name = PAGE.to_string();
         return Ok(vec![File { name, content }]);
     }
-    let file = |(run, row): (&Run, _), stem: String| {
-        let case = Case::of(run, row)?;
-        let name = format!("{stem}{}", format.extension());
-        Some(trace_format::draw(format, &case, invocation).map(|content| File { name, content }))
-    };
     let mut files = Vec::new();
-    for (run, names) in runs.iter().zip(stems(runs)) {
-        for (row, stem) in run.rows.iter().zip(names) {
-            files.extend(file((run, row), stem).transpose()?);
+    for (check, stems) in checks.iter().zip(stems(checks)) {
+        for case in check.rows().filter_map(|row| Replayed::of(check, row)) {
+            files.push(File {
+                name: format!("{}{}", stems[&case.row.id], format.extension()),
+                content: trace_format::draw(format, &case, invocation)?,
+            });
         }
     }
     Ok(files)

@@ -5,9 +5,9 @@ use std::path::{Component, Path, PathBuf};
 use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
 
-use super::verdict::sentence;
-use super::{Invocation, explanation, finding};
-use crate::check::{Configuration, Row, Run, Status};
+use crate::check::{CheckResult, PropertyResult, Status};
+use crate::report::verdict::sentence;
+use crate::report::{Invocation, explanation, finding};
 
 /// The runner truncates a message to this many UTF-16 code units.
 const MAX_MESSAGE: usize = 4096;
@@ -16,60 +16,57 @@ const MAX_MESSAGE: usize = 4096;
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
-pub fn report(runs: &[Run], base: &Path, invocation: &Invocation) -> String {
-    let rows = runs
+pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> String {
+    let errors = checks
         .iter()
-        .flat_map(|run| run.rows.iter().map(move |row| (run, row)));
-    let errors = runs
-        .iter()
-        .filter_map(|run| runtime_error(run, base, invocation));
-    let rows = rows.filter_map(|(run, row)| annotation(run, row, base, invocation));
-    let empty = Configuration::all(runs).filter_map(|it| empty_check(it, base));
+        .filter_map(|it| runtime_error(it, base, invocation));
+    let rows = checks.iter().flat_map(CheckResult::rows);
+    let rows = rows.filter_map(|row| annotation(row, base, invocation));
+    let empty = checks.iter().filter_map(|it| empty_check(it, base));
     errors.chain(empty).chain(rows).collect()
 }
 
-fn empty_check(configuration: Configuration, base: &Path) -> Option<String> {
-    let message = configuration.empty_check()?;
-    let run = &configuration.runs[0];
+fn empty_check(check: &CheckResult, base: &Path) -> Option<String> {
+    let message = check.empty_check()?;
     Some(format!(
         "::error file={},line={},col={},title={}::{}\n",
-        value(&path_from(base, path_of(&run.job.origin))),
-        run.job.line,
-        run.job.column,
-        value(&run.job.name),
+        value(&path_from(base, path_of(&check.plan.origin))),
+        check.plan.line,
+        check.plan.column,
+        value(&check.plan.name),
         data(message)
     ))
 }
 
-fn runtime_error(run: &Run, base: &Path, invocation: &Invocation) -> Option<String> {
-    let runtime_error = run.mistake.as_ref()?;
+fn runtime_error(check: &CheckResult, base: &Path, invocation: &Invocation) -> Option<String> {
+    let runtime_error = check.error.as_ref()?;
     let place = runtime_error.error.line_and_column();
-    let (line, column) = place.unwrap_or((run.job.line, run.job.column));
-    let origin = runtime_error.error.origin().unwrap_or(&run.job.origin);
-    let variant = run.job.variant.as_ref().map(|name| format!(", {name}"));
+    let (line, column) = place.unwrap_or((check.plan.line, check.plan.column));
+    let origin = runtime_error.error.origin().unwrap_or(&check.plan.origin);
+    let variant = check.plan.variant.as_ref().map(|name| format!(", {name}"));
     let variant = variant.unwrap_or_default();
     Some(format!(
         "::error file={},line={line},col={column},title={}::{}\n",
         value(&path_from(base, path_of(origin))),
-        value(&format!("{}{variant}: model error", run.job.name)),
+        value(&format!("{}{variant}: model error", check.plan.name)),
         data(&with_command(
             &runtime_error.render(false),
-            &invocation.repeat("check", &run.job)
+            &invocation.repeat("check", &check.plan, &check.plan.properties)
         ))
     ))
 }
 
-fn annotation(run: &Run, row: &Row, base: &Path, invocation: &Invocation) -> Option<String> {
-    let command = match row.standing {
+fn annotation(row: &PropertyResult, base: &Path, invocation: &Invocation) -> Option<String> {
+    let command = match row.status {
         Status::Violated | Status::Unexpected(_) | Status::NoExpectation => "error",
         Status::Unknown => "warning",
-        Status::Note if run.is_warning(row) => "warning",
+        Status::Note if row.is_warning() => "warning",
         Status::Good | Status::Finding | Status::Note => return None,
     };
-    let (origin, line, column) = place(run, row);
+    let (origin, line, column) = place(row);
     let file = path_from(base, path_of(origin));
-    let title = title_of(run, row);
-    let message = message(run, row, invocation);
+    let title = title_of(row);
+    let message = message(row, invocation);
     Some(format!(
         "::{command} file={},line={line},col={column},title={}::{}\n",
         value(&file),
@@ -79,32 +76,34 @@ fn annotation(run: &Run, row: &Row, base: &Path, invocation: &Invocation) -> Opt
 }
 
 /// The unmet expectation, or else the violated condition, or else the variant.
-fn place<'a>(run: &'a Run, row: &Row) -> (&'a str, usize, usize) {
-    let job = &run.job;
-    let place = match (row.standing, row.verdict.counterexample()) {
-        (Status::Unexpected(expected), _) => Some((&*job.origin, expected.line, expected.column)),
-        (Status::Violated, Some(found)) => explanation::condition(&job.model, &run.trace(found)),
+fn place(row: &PropertyResult) -> (&str, usize, usize) {
+    let plan = &row.plan;
+    let place = match row.status {
+        Status::Unexpected(expected) => Some((&*plan.origin, expected.line, expected.column)),
+        Status::Violated => row
+            .trace()
+            .and_then(|it| explanation::condition(row.model(), &it)),
         _ => None,
     };
-    place.unwrap_or((&job.origin, job.line, job.column))
+    place.unwrap_or((&plan.origin, plan.line, plan.column))
 }
 
 /// "study-guide, fenced: lost-update is violated"
-fn title_of(run: &Run, row: &Row) -> String {
-    let variant = run.job.variant.as_ref().map(|name| format!(", {name}"));
+fn title_of(row: &PropertyResult) -> String {
+    let variant = row.plan.variant.as_ref().map(|name| format!(", {name}"));
     format!(
         "{}{}: {} is {}",
-        run.job.name,
+        row.plan.name,
         variant.unwrap_or_default(),
-        run.name(row),
-        run.word(row)
+        row.name(),
+        row.word()
     )
 }
 
-fn message(run: &Run, row: &Row, invocation: &Invocation) -> String {
-    let explanation = finding::explanation(run, row).map(|text| format!("\n\n{text}"));
-    let text = format!("{}.{}", sentence(run, row), explanation.unwrap_or_default());
-    with_command(&text, &invocation.check(&run.job, row.property))
+fn message(row: &PropertyResult, invocation: &Invocation) -> String {
+    let explanation = finding::explanation(row).map(|text| format!("\n\n{text}"));
+    let text = format!("{}.{}", sentence(row), explanation.unwrap_or_default());
+    with_command(&text, &invocation.recheck(&row.plan, row.id))
 }
 
 /// Appends the command, and shortens the text so that both fit. The command is never cut.

@@ -6,10 +6,10 @@ use fencepost_semantics::property::{Level, PropertyId};
 use fencepost_trace::view::{self, LeaseView, StepWithTime};
 use serde::Serialize;
 
-use super::assumptions::Assumptions;
-use super::{Case, Invocation, coverage, warning};
-use crate::check::{Conclusion, Configuration, PassCriterion, Row, Run, RuntimeError, Status};
+use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
 use crate::explore;
+use crate::report::assumptions::Assumptions;
+use crate::report::{Invocation, Replayed, coverage, warning};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -19,7 +19,7 @@ pub const FORMAT: u32 = 1;
 /// # Errors
 /// If JSON serialisation fails.
 pub fn report(
-    runs: &[Run],
+    checks: &[CheckResult],
     conclusion: Conclusion,
     invocation: &Invocation,
 ) -> Result<String, serde_json::Error> {
@@ -27,9 +27,7 @@ pub fn report(
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),
         exit_code: conclusion.exit_code(),
-        runs: Configuration::all(runs)
-            .map(|it| run_view(it, invocation))
-            .collect(),
+        runs: checks.iter().map(|it| run_view(it, invocation)).collect(),
     };
     serde_json::to_string_pretty(&report).map(|text| text + "\n")
 }
@@ -111,59 +109,59 @@ struct CounterexampleView<'a> {
     explorer: String,
 }
 
-fn run_view<'a>(configuration: Configuration<'a>, invocation: &Invocation) -> RunView<'a> {
-    let run = &configuration.runs[0];
+fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> {
+    let statistics = check.statistics();
     RunView {
-        model: &run.job.name,
-        origin: &run.job.origin,
-        variant: run.job.variant.as_deref(),
-        set: run
-            .job
+        model: &check.plan.name,
+        origin: &check.plan.origin,
+        variant: check.plan.variant.as_deref(),
+        set: check
+            .plan
             .overrides
             .iter()
             .map(fencepost_language::document::Override::argument)
             .collect(),
-        world: run.job.model.line(),
-        bounds: configuration.bounds(),
-        assumptions: Assumptions::of_configuration(configuration),
-        judged_by: match run.job.judge {
-            PassCriterion::Expectations(_) => "expectations",
-            PassCriterion::Properties { .. } => "properties",
+        world: check.plan.model.line(),
+        bounds: check.bounds(),
+        assumptions: Assumptions::of_configuration(check),
+        judged_by: match check.plan.criterion {
+            Criterion::Expectations(_) => "expectations",
+            Criterion::Deciding(_) => "properties",
         },
-        time_unit: fencepost_trace::time::unit(&run.job.model.program),
-        states: configuration.states(),
-        transitions: configuration.transitions(),
-        depth: configuration.depth(),
-        seconds: configuration.seconds(),
-        complete: configuration.cut_off().is_none() && configuration.error().is_none(),
-        cut_off: configuration.cut_off().map(|limit| limit.to_string()),
-        mistake: configuration.error().map(error_view),
-        empty_check: configuration.empty_check(),
-        never_taken: coverage::lines(run),
-        properties: configuration
+        time_unit: fencepost_trace::time::unit(&check.plan.model.program),
+        states: statistics.states,
+        transitions: statistics.transitions,
+        depth: statistics.depth,
+        seconds: statistics.time.as_secs_f64(),
+        complete: check.cut_off().is_none() && check.error.is_none(),
+        cut_off: check.cut_off().map(|limit| limit.to_string()),
+        mistake: check.error.as_ref().map(error_view),
+        empty_check: check.empty_check(),
+        never_taken: coverage::lines(check),
+        properties: check
             .rows()
-            .map(|(run, row)| property_view(run, row, invocation))
+            .map(|row| property_view(check, row, invocation))
             .collect(),
     }
 }
 
-fn error_view(mistake: &RuntimeError) -> ErrorView<'_> {
-    let place = mistake.error.line_and_column();
+fn error_view(error: &RuntimeError) -> ErrorView<'_> {
+    let place = error.error.line_and_column();
     ErrorView {
-        message: mistake.error.title(),
-        file: mistake.error.origin(),
+        message: error.error.title(),
+        file: error.error.origin(),
         line: place.map(|(line, _)| line),
         column: place.map(|(_, column)| column),
-        path: &mistake.path,
+        path: &error.path,
     }
 }
 
-fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> PropertyView<'a> {
-    let (property, info) = (row.property, run.info(row));
-    let expected = match &run.job.judge {
-        PassCriterion::Expectations(expected) => expected.get(&property),
-        PassCriterion::Properties { .. } => None,
-    };
+fn property_view<'a>(
+    check: &'a CheckResult,
+    row: &'a PropertyResult,
+    invocation: &Invocation,
+) -> PropertyView<'a> {
+    let (info, expected) = (row.info(), row.plan.expectation(row.id));
     PropertyView {
         name: info.name(),
         level: match info.id {
@@ -176,25 +174,23 @@ fn property_view<'a>(run: &'a Run, row: &'a Row, invocation: &Invocation) -> Pro
             PropertyId::Starvation => "progress",
             _ => "user",
         },
-        verdict: run.word(row),
-        standing: standing(row.standing),
+        verdict: row.word(),
+        standing: standing(row.status),
         expected: expected
-            .map(|expected| run.info(row).word(expected.verdict.word()))
+            .map(|expected| row.info().word(expected.verdict.word()))
             .or_else(|| {
-                (matches!(run.job.judge, PassCriterion::Expectations(_))
-                    && run.job.model.expected_unknown.contains(property))
-                .then_some("unknown")
+                (row.plan.checks_expectations() && row.plan.expected_unknown.contains(&row.id))
+                    .then_some("unknown")
             }),
         expected_line: expected.map(|expected| expected.line),
         promise: info.promise(),
         violation: info.violation(),
-        hollow: run.vacuity(row),
-        warning: warning::of_row(run, row),
-        undecided: run
-            .outcome
-            .undecided(property)
+        hollow: row.vacuity(),
+        warning: warning::of_row(row),
+        undecided: row
+            .obstacle()
             .filter(|_| row.verdict.counterexample().is_none()),
-        counterexample: Case::of(run, row).map(|case| counterexample_view(&case, invocation)),
+        counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
     }
 }
 
@@ -210,8 +206,8 @@ fn standing(standing: Status) -> &'static str {
     }
 }
 
-fn counterexample_view<'a>(case: &Case<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
-    let [explorer, _] = explore::links(invocation.explorer, case.run, case.row, case.found);
+fn counterexample_view<'a>(case: &Replayed<'a>, invocation: &Invocation) -> CounterexampleView<'a> {
+    let [explorer, _] = explore::links(invocation.explorer, case.row, case.found);
     CounterexampleView {
         explanation: case.explanation(),
         values: case
@@ -223,7 +219,7 @@ fn counterexample_view<'a>(case: &Case<'a>, invocation: &Invocation) -> Countere
         choices: &case.found.choices,
         steps: view::steps_with_times(&case.trace),
         leases: view::leases(&case.trace),
-        command: invocation.check(&case.run.job, case.row.property),
+        command: invocation.recheck(&case.row.plan, case.row.id),
         explorer,
     }
 }

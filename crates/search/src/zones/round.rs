@@ -1,10 +1,12 @@
-//! One pass of the zone engine, with the monitors of the properties that are still open.
+//! One round of the zone engine, with the monitors of the properties that are still open.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::interpreter::{Product, may_stop_time};
 use fencepost_semantics::property::{Property, PropertySet};
@@ -19,8 +21,9 @@ use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, symmetry, unconfirmed};
-use crate::{Cause, Counterexample, Coverage, Failure, Outcome};
+use super::{Answer, liveness, symmetry};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Counterexample, Findings, Undecided};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;
@@ -29,7 +32,7 @@ const COUNTED_FAULTS: u32 = 6;
 /// and whenever the number has doubled.
 const FIRST_PROBE: usize = 1_000;
 
-/// What a pass takes over from the previous one.
+/// What a round takes over from the previous one.
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
     alike: Interchangeable,
@@ -46,7 +49,7 @@ impl Strategy {
     }
 }
 
-pub(super) struct Pass<'a> {
+pub(super) struct Round<'a> {
     pub(super) automaton: Automaton,
     /// The over-approximation.
     pub(super) reach: Reach,
@@ -54,53 +57,54 @@ pub(super) struct Pass<'a> {
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
-    outcome: &'a mut Outcome,
+    findings: &'a mut Findings,
 }
 
-impl<'a> Pass<'a> {
+impl<'a> Round<'a> {
     pub(super) fn new(
         product: Product,
         strategy: &'a mut Strategy,
-        outcome: &'a mut Outcome,
+        findings: &'a mut Findings,
     ) -> Self {
-        Pass {
+        Round {
             automaton: Automaton::new(product, &strategy.alike),
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             facts: Facts::new(),
             suspects: BTreeMap::new(),
             strategy,
-            outcome,
+            findings,
         }
     }
 
-    /// Returns the properties that it has finished with. The others need another pass.
-    pub(super) fn run(&mut self) -> Result<PropertySet, Failure> {
+    /// The properties that it leaves open need another round.
+    pub(super) fn run(&mut self) -> Result<(), Failure> {
         let initial = self.reach.abstraction.initial(&mut self.automaton, 0);
         self.reach.add(&self.automaton, INITIAL, initial);
-        if let Some(decided) = self.approximate()? {
-            return Ok(decided);
+        if self.approximate()?.is_break() {
+            return Ok(());
         }
         if !self.decide()? {
             self.strategy.alike = Interchangeable::default();
-            return Ok(self.violated());
+            return Ok(());
         }
-        self.outcome.coverage = Some(Coverage::of(
+        self.findings.coverage = Some(Coverage::of(
             self.automaton.program(),
             &self.automaton.coverage,
         ));
-        Ok(self.automaton.product.asked)
+        self.findings.complete(PropertySet::EMPTY);
+        Ok(())
     }
 
-    /// The properties of this pass that have a counterexample.
+    /// The properties of this round that have a counterexample.
     fn violated(&self) -> PropertySet {
         let asked = self.automaton.product.asked.iter();
         asked
-            .filter(|it| self.outcome.violations.contains_key(it))
+            .filter(|it| self.findings.violations.contains_key(it))
             .collect()
     }
 
-    /// Tries to decide properties before the over-approximation is complete. Returns them if that ends the pass.
-    fn probe(&mut self, faults: u32) -> Result<Option<PropertySet>, Failure> {
+    /// Tries to decide properties before the over-approximation is complete. That may end the round.
+    fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             self.decide_safety(property, &|goal, automaton| {
@@ -115,24 +119,28 @@ impl<'a> Pass<'a> {
             })?;
         }
         let (asked, violated) = (self.automaton.product.asked, self.violated());
-        // Beliefs mostly follow from the threads' positions, so a new pass without them would be no smaller.
-        let ends_pass = |it| it != Property::BeliefOverlap || violated == asked;
-        if violated.iter().any(ends_pass) {
-            return Ok(Some(violated));
+        // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
+        let ends_round = |it| it != Property::BeliefOverlap || violated == asked;
+        if violated.iter().any(ends_round) {
+            return Ok(Break(()));
         }
         let open = asked
             .iter()
             .filter(|it| !it.is_about_loops() && !violated.contains(*it));
         let safety: PropertySet = open.collect();
-        let is_proved = self.suspects.is_empty() && self.prove_relaxed(safety, faults);
-        Ok(is_proved.then(|| safety.union(violated)))
+        if !(self.suspects.is_empty() && self.prove_relaxed(safety, faults)) {
+            return Ok(Continue(()));
+        }
+        let liveness = asked.iter().filter(|it| it.is_about_loops());
+        self.findings.complete(liveness.collect());
+        Ok(Break(()))
     }
 
-    /// Tries the relaxations that promise a smaller search. One that succeeds replaces the pass's own search.
+    /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
     fn prove_relaxed(&mut self, safety: PropertySet, faults: u32) -> bool {
         let program = self.automaton.product.world.program.clone();
-        let has_failed = !self.outcome.violations.is_empty();
-        // What pauses break, the first one usually does. After one violation, this pass is likely to find more.
+        let has_failed = !self.findings.violations.is_empty();
+        // What pauses break, the first one usually does. After one violation, this round is likely to find more.
         let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
         let mut pauses = program.adversary.pauses.iter();
         let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
@@ -154,10 +162,10 @@ impl<'a> Pass<'a> {
             }
             match relaxation.prove(&program, safety, &self.strategy.alike) {
                 Ok(search) => {
-                    self.outcome.states += self.reach.zones;
-                    self.outcome.transitions += self.reach.taken().count();
+                    self.findings.statistics.states += self.reach.zones;
+                    self.findings.statistics.transitions += self.reach.taken().count();
                     (self.automaton, self.reach) = search;
-                    self.outcome.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
+                    self.findings.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
                     return true;
                 }
                 Err(failed) => *failures = failures.union(failed),
@@ -166,9 +174,9 @@ impl<'a> Pass<'a> {
         false
     }
 
-    /// Computes the over-approximation. A large one stops as soon as some properties are decided, and returns them,
+    /// Computes the over-approximation. A large one stops as soon as some properties are decided,
     /// because it is smaller without their monitors. It also stops when the rank abstraction fails.
-    fn approximate(&mut self) -> Result<Option<PropertySet>, Failure> {
+    fn approximate(&mut self) -> Result<ControlFlow<()>, Failure> {
         let mut next_probe = FIRST_PROBE;
         for faults in 0..=COUNTED_FAULTS + 1 {
             let loops = if faults > COUNTED_FAULTS {
@@ -189,11 +197,11 @@ impl<'a> Pass<'a> {
                     next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
                 }
                 if self.automaton.lagged.is_some() {
-                    return Ok(Some(PropertySet::EMPTY));
+                    return Ok(Break(()));
                 }
                 if self.reach.zones >= next_probe {
-                    if let Some(decided) = self.probe(faults)? {
-                        return Ok(Some(decided));
+                    if self.probe(faults)?.is_break() {
+                        return Ok(Break(()));
                     }
                     next_probe = 2 * self.reach.zones;
                 }
@@ -207,10 +215,10 @@ impl<'a> Pass<'a> {
                     .expand(&mut self.automaton, at, &zone, &|_, edge| edge.faults > 0);
             }
         }
-        Ok(None)
+        Ok(Continue(()))
     }
 
-    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a pass without
+    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round without
     /// symmetry reduction.
     fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.automaton.product.asked;
@@ -222,13 +230,18 @@ impl<'a> Pass<'a> {
                 let affected = asked
                     .iter()
                     .filter(|it| property.is_none_or(|own| own == *it));
-                self.outcome.bounds.extend(affected.map(unconfirmed));
+                let affected = affected.map(|it| (it, Undecided::Unconfirmed));
+                self.findings.undecided.extend(affected);
             }
         }
         for property in asked.iter().filter(|it| it.is_about_loops()) {
             match liveness::decide(&mut self.automaton, property, &self.reach, &self.facts) {
                 Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
-                Answer::Undecided => self.outcome.bounds.push(unconfirmed(property)),
+                Answer::Undecided => {
+                    self.findings
+                        .undecided
+                        .insert(property, Undecided::Unconfirmed);
+                }
                 Answer::Impossible => {}
             }
         }
@@ -249,7 +262,7 @@ impl<'a> Pass<'a> {
         let violated = self.automaton.states.rest(at).violated;
         for property in violated
             .iter()
-            .filter(|it| !self.outcome.violations.contains_key(it))
+            .filter(|it| !self.findings.violations.contains_key(it))
             .map(Some)
             .chain(is_error(&self.automaton, at).then_some(None))
         {
@@ -300,8 +313,8 @@ impl<'a> Pass<'a> {
 
     fn record(&mut self, property: Property, counterexample: Counterexample, is_cheapest: bool) {
         self.suspects.remove(&Some(property));
-        self.outcome.violations.insert(property, counterexample);
-        self.outcome.cheapest &= is_cheapest;
+        self.findings.violations.insert(property, counterexample);
+        self.findings.may_be_suboptimal |= !is_cheapest;
     }
 }
 

@@ -1,0 +1,313 @@
+//! The driver: chooses the engine, runs the passes, restarts where an abstraction is inexact, and merges the findings.
+//!
+//! Every search of every command goes through [`check`]. ARCHITECTURE.md lists each reason for a further search.
+
+mod split;
+#[cfg(test)]
+mod tests;
+
+use std::mem;
+use std::sync::Arc;
+use std::time::Instant;
+
+use fencepost_language::program::{ClassId, Program};
+use fencepost_language::properties::PropertyKind;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::static_cutoffs::known_in_advance;
+
+use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
+use crate::failure::{Cause, Failure};
+use crate::findings::{Bound, Findings, Undecided};
+use crate::limits::Limits;
+use crate::reference::Reference;
+use crate::zones::Zones;
+
+/// The message for a defect of an engine.
+pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
+
+/// The result of [`check`].
+#[derive(Clone, Debug)]
+pub struct Checked {
+    /// The program that was searched last, in which the counterexamples replay.
+    pub program: Arc<Program>,
+    /// What the searches of that program established.
+    pub findings: Findings,
+    /// Counterexamples from before a restart, if a limit kept them from being found again.
+    pub earlier: Vec<Checked>,
+}
+
+/// Decides the properties of a task, as far as the limits allow. It stops once every property has a counterexample.
+///
+/// # Errors
+/// A run-time error of the model or a panic of the checker, with the path to it, or an error of the cluster.
+pub fn check(engine: &dyn Engine, task: &Task, limits: &Limits) -> Result<Checked, Failure> {
+    check_until(engine, task, Until::AllViolated, limits)
+}
+
+/// Like [`check`], with another condition for stopping.
+///
+/// # Errors
+/// As [`check`].
+pub fn check_until(
+    engine: &dyn Engine,
+    task: &Task,
+    until: Until,
+    limits: &Limits,
+) -> Result<Checked, Failure> {
+    let pass = Pass {
+        until,
+        ..Pass::new(task)
+    };
+    Driver::new(engine, pass, limits).run(Driver::confirm_merged_notices)
+}
+
+/// Runs one pass over the program as it is, without the restarts that would change the program or the engine.
+///
+/// # Errors
+/// As [`check`], or the reason for such a restart.
+pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+    let mut driver = Driver::new(engine, pass.clone(), limits);
+    let findings = driver.search_or_split(pass)?;
+    let findings = driver.qualify(findings);
+    Ok(driver.finish(findings).findings)
+}
+
+struct Driver<'a> {
+    engine: &'a dyn Engine,
+    limits: Limits,
+    begin: Instant,
+    /// The current program and options, with all asked properties.
+    task: Pass,
+    /// The bounds that restarts have put on the program.
+    bounds: Vec<Bound>,
+    /// Whether a restart has replaced the program by one without merged notices.
+    is_unmerged: bool,
+    /// Every counterexample so far in the current program, for the case that a limit stops a later search.
+    counterexamples: Findings,
+    /// The same for earlier programs.
+    earlier: Vec<Checked>,
+}
+
+impl<'a> Driver<'a> {
+    fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
+        // The compiled model does not record which of several values a snapshot is of.
+        let engine: &dyn Engine = match &task.program {
+            program if program.timing.is_some() => &Zones,
+            program if program.has_ambiguous_snapshots() => &Reference,
+            _ => engine,
+        };
+        Driver {
+            engine,
+            limits: limits.begun(),
+            begin: Instant::now(),
+            task,
+            bounds: Vec::new(),
+            is_unmerged: false,
+            counterexamples: Findings::default(),
+            earlier: Vec::new(),
+        }
+    }
+
+    /// Runs all passes and then `confirm`, from the start after each restart.
+    fn run(
+        mut self,
+        confirm: fn(&Self, Findings) -> Result<Findings, Abort>,
+    ) -> Result<Checked, Failure> {
+        loop {
+            let findings = self.all_passes().map(|it| self.qualify(it));
+            match findings.and_then(|it| confirm(&self, it)) {
+                Ok(findings) => return Ok(self.finish(findings)),
+                Err(Abort::Restart(reason)) => self.restart(reason)?,
+                // The path to this error does not replay in the caller's program.
+                Err(Abort::Failure(failure))
+                    if self.is_unmerged && failure.cause == Cause::Model =>
+                {
+                    return Err(Failure::new(Cause::Model, failure.message));
+                }
+                Err(Abort::Failure(failure)) => return Err(failure),
+            }
+        }
+    }
+
+    /// One pass with all monitors, then one for each liveness property that it leaves open.
+    ///
+    /// A lasso is built without other monitors. Their state would have to repeat too, which would make the lasso
+    /// longer and dependent on what else is checked. Only the states of the first pass are counted.
+    fn all_passes(&mut self) -> Result<Findings, Abort> {
+        let (safety, liveness) = (self.task.safety(), self.task.liveness());
+        let is_timed = self.task.program.timing.is_some();
+        let mut all: Option<Findings> = None;
+        if is_timed || !safety.is_empty() || liveness.is_empty() {
+            let first = Pass {
+                builds_lassos: is_timed || liveness.is_empty(),
+                ..self.task.clone()
+            };
+            all = Some(self.search_or_split(&first)?);
+        }
+        for property in liveness.iter().filter(|_| !is_timed) {
+            if all
+                .as_ref()
+                .is_some_and(|it| it.unviolated.contains(property))
+            {
+                continue;
+            }
+            let pass = self.task.asking([property].into_iter().collect());
+            let next = self.search_or_split(&pass)?;
+            match &mut all {
+                Some(all) => all.merge(next.uncounted()),
+                None => all = Some(next),
+            }
+        }
+        Ok(all.unwrap_or_default())
+    }
+
+    /// The only call of an engine. It handles the restarts that concern just this pass.
+    fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let mut pass = pass.clone();
+        loop {
+            if !self.engine.is_distributed()
+                && let Some(limit) = limits.is_over(self.begin)
+            {
+                return Ok(Findings::stopped(pass.asked, limit));
+            }
+            pass.derives_promises = self.task.derives_promises;
+            match self.engine.search(&pass, limits) {
+                Err(Abort::Restart(Restart::UnderivedPromise)) if pass.derives_promises => {
+                    self.task.derives_promises = false;
+                }
+                Err(Abort::Restart(Restart::AsymmetricCycle)) if pass.renames_clients => {
+                    (pass.renames_clients, pass.is_local) = (false, true);
+                }
+                Err(abort) => return Err(abort),
+                Ok(findings) => {
+                    self.counterexamples.merge(Findings {
+                        violations: findings.violations.clone(),
+                        may_be_suboptimal: true,
+                        ..Findings::default()
+                    });
+                    return Ok(findings);
+                }
+            }
+        }
+    }
+
+    /// Changes the engine or the program so that the reason cannot recur.
+    fn restart(&mut self, reason: Restart) -> Result<(), Failure> {
+        let program = match reason {
+            Restart::TooManyIds => {
+                self.engine = &Reference;
+                return Ok(());
+            }
+            Restart::InexactRanks(class) => self.with_bounded_counters(class),
+            Restart::MergedNotices => {
+                // Only the reporting process of a cluster gets here.
+                (self.is_unmerged, self.task.is_local) = (true, true);
+                self.task.program.without_merged_notices()
+            }
+            Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
+        };
+        let recurred = || Failure::new(Cause::World, REPEATED_RESTART);
+        let program = Arc::new(program.ok_or_else(recurred)?);
+        self.task.derives_promises = true;
+        self.earlier.push(Checked {
+            program: mem::replace(&mut self.task.program, program),
+            findings: mem::take(&mut self.counterexamples),
+            earlier: Vec::new(),
+        });
+        Ok(())
+    }
+
+    fn with_bounded_counters(&mut self, class: ClassId) -> Option<Program> {
+        let mut program = Program::clone(&self.task.program);
+        let class = program.classes.get_mut(usize::from(class))?;
+        let bound = Bound::Counters(class.members.clone(), class.bound.into());
+        self.bounds.push(bound);
+        mem::take(&mut class.ranks).then_some(program)
+    }
+
+    /// Adds what follows from the program itself: its bounds and cutoffs, and the doubt about merged notices.
+    fn qualify(&self, mut findings: Findings) -> Findings {
+        let Pass { program, asked, .. } = &self.task;
+        findings.asked = *asked;
+        findings.bounds.extend(self.bounds.iter().cloned());
+        findings.cutoffs.extend(known_in_advance(program, *asked));
+        let selected = program.selected_property();
+        let has_deadline =
+            selected.is_some_and(|it| matches!(it.kind, PropertyKind::Response(Some(_))));
+        let bounds = [Cutoff::InFlightBound, Cutoff::CounterBound];
+        if has_deadline && bounds.iter().any(|it| findings.cutoffs.contains(it)) {
+            findings.cutoffs.insert(Cutoff::Deadline);
+        }
+        if program.without_merged_notices().is_some() {
+            let doubtful = findings.unviolated.iter();
+            let doubtful = doubtful.map(|it| (it, Undecided::MergedNotices));
+            findings.undecided.extend(doubtful);
+        }
+        findings
+    }
+
+    /// Confirms the proofs of a program that merges notices, in one that may handle each notice any number of times.
+    fn confirm_merged_notices(&self, mut findings: Findings) -> Result<Findings, Abort> {
+        let is_doubtful = |it: &_| findings.obstacle(*it) == Some(Undecided::MergedNotices);
+        let doubtful: PropertySet = findings.asked.iter().filter(is_doubtful).collect();
+        if !doubtful.is_empty() && findings.limit().is_none() {
+            let wider = self.task.program.with_repeated_handlers();
+            let pass = Pass {
+                program: Arc::new(wider.ok_or(Restart::MergedNotices)?),
+                is_local: true,
+                ..self.task.asking(doubtful)
+            };
+            let wider = match Driver::new(self.engine, pass, &self.limits).run(|_, it| Ok(it)) {
+                Ok(wider) => wider.findings,
+                Err(failure) if failure.cause != Cause::Model => return Err(failure.into()),
+                // Whatever the over-approximation finds may be spurious.
+                Err(_) => return Err(Restart::MergedNotices.into()),
+            };
+            let is_confirmed = doubtful.iter().all(|it| wider.unviolated.contains(it))
+                && wider.bounds.is_empty()
+                && wider.cutoffs.is_subset(&findings.cutoffs);
+            match wider.limit() {
+                Some(limit) if wider.violations.is_empty() => {
+                    findings.merge(Findings::stopped(doubtful, limit));
+                }
+                None if is_confirmed => {}
+                _ => return Err(Restart::MergedNotices.into()),
+            }
+        }
+        // Each of these is now confirmed, or unknown because of a limit or a cutoff.
+        let undecided = &mut findings.undecided;
+        undecided.retain(|_, it| *it != Undecided::MergedNotices);
+        Ok(findings)
+    }
+
+    fn finish(mut self, mut findings: Findings) -> Checked {
+        if findings.limit().is_some() {
+            let lost = &mut self.counterexamples.violations;
+            lost.retain(|it, _| !findings.violations.contains_key(it));
+            if !lost.is_empty() {
+                findings.merge(self.counterexamples);
+            }
+        } else {
+            self.earlier.clear();
+        }
+        if findings.cutoffs.contains(&Cutoff::ClockDrift) {
+            // These paths were found as if `now` did not drift.
+            findings.violations.clear();
+            self.earlier.clear();
+        }
+        let mut known: PropertySet = findings.violations.keys().copied().collect();
+        self.earlier.retain_mut(|Checked { findings, .. }| {
+            findings.violations.retain(|it, _| !known.contains(*it));
+            findings.asked = findings.violations.keys().copied().collect();
+            known = known.union(findings.asked);
+            !findings.asked.is_empty()
+        });
+        findings.statistics.time = self.begin.elapsed();
+        Checked {
+            program: self.task.program,
+            findings,
+            earlier: self.earlier,
+        }
+    }
+}

@@ -1,0 +1,244 @@
+//! Early stops, restarts, and limits that strike between two searches.
+
+use std::cell::Cell;
+
+use fencepost_loader::{ModelFile, Override};
+use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_test_support::catalogue;
+
+use super::*;
+use crate::fast::Reductions;
+use crate::{Fast, Limit, StaterightBfs, Stop, Verdict};
+
+/// The study guide with one server and short leases.
+fn study_guide(asked: &[Property]) -> Task {
+    let file = ModelFile::parse("study-guide", catalogue::text("study-guide")).unwrap();
+    let settings = ["resource.fencing=off", "lock.ttl=3", "lock.servers=1"];
+    let settings = settings.map(|it| Override::parse(it).unwrap());
+    Task {
+        program: file.program(None, &settings).unwrap(),
+        asked: asked.iter().copied().collect(),
+    }
+}
+
+fn assertions(text: &str) -> Task {
+    let file = ModelFile::parse("test.toml", text).unwrap();
+    let program = PropertyId::Assertions
+        .select(&file.program(None, &[]).unwrap())
+        .unwrap();
+    Task {
+        asked: carrier::asked(&program),
+        program,
+    }
+}
+
+fn unreduced(threads: usize) -> Fast {
+    Fast {
+        threads,
+        reductions: Reductions::NONE,
+    }
+}
+
+fn findings(engine: &dyn Engine, task: &Task) -> Findings {
+    check(engine, task, &Limits::default()).unwrap().findings
+}
+
+#[test]
+fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_counts_everywhere() {
+    let task = study_guide(&[
+        Property::UnlockedWrite,
+        Property::BeliefOverlap,
+        Property::LostUpdate,
+    ]);
+    let complete = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
+    assert_eq!(
+        (complete.stop, complete.violations.len()),
+        (Stop::Complete, 3)
+    );
+    let counts = |it: &Findings| {
+        (
+            it.statistics.states,
+            it.statistics.transitions,
+            it.statistics.depth,
+        )
+    };
+    let expected = counts(&findings(&Reference, &task));
+    assert!(expected.0 < complete.statistics.states);
+    let engines: [&dyn Engine; 4] = [&Reference, &unreduced(1), &unreduced(2), &unreduced(3)];
+    for engine in engines {
+        let early = findings(engine, &task);
+        assert_eq!((early.stop, counts(&early)), (Stop::Answered, expected));
+        assert_eq!(early.violations, complete.violations);
+        assert!(early.unviolated.is_empty() && !early.may_be_suboptimal);
+    }
+}
+
+#[test]
+fn a_search_continues_while_any_property_has_no_counterexample() {
+    for open in [Property::GrantOverlap, Property::StuckLock] {
+        let task = study_guide(&[Property::LostUpdate, open]);
+        let engines: [&dyn Engine; 4] = [
+            &Reference,
+            &unreduced(2),
+            &Fast::default(),
+            &StaterightBfs { threads: 1 },
+        ];
+        for engine in engines {
+            let found = findings(engine, &task);
+            assert_eq!(found.stop, Stop::Complete);
+            assert_eq!(found.verdict(open, &[]), Verdict::Proved);
+            assert!(found.violations.contains_key(&Property::LostUpdate));
+        }
+    }
+}
+
+#[test]
+fn an_assertion_that_fails_at_once_ends_a_search_of_a_billion_states() {
+    let text = "name = 'meter'
+[service.meter]
+code = '''
+state
+  n: 0..200 per client
+operation add
+  refuse if n[caller] is 200
+  n[caller] = n[caller] + 1
+  assert n[caller] is not 2
+'''
+[client.worker]
+copies = 4
+pace = 'any'
+code = '''
+loop
+  add: meter.add
+'''";
+    let task = assertions(text);
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    for engine in engines {
+        let found = findings(engine, &task);
+        assert_eq!((found.stop, found.violations.len()), (Stop::Answered, 1));
+    }
+}
+
+/// The default engine, except that `script` may replace the result of each search, by its number.
+struct Scripted<F> {
+    searches: Cell<usize>,
+    script: F,
+}
+
+fn scripted<F>(script: F) -> Scripted<F>
+where
+    F: Fn(usize, &Pass) -> Option<Result<Findings, Abort>>,
+{
+    let searches = Cell::new(0);
+    Scripted { searches, script }
+}
+
+impl<F: Fn(usize, &Pass) -> Option<Result<Findings, Abort>>> Engine for Scripted<F> {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let number = self.searches.replace(self.searches.get() + 1);
+        (self.script)(number, pass).unwrap_or_else(|| Fast::default().search(pass, limits))
+    }
+
+    fn allows_splitting(&self) -> bool {
+        true
+    }
+}
+
+fn interrupted(pass: &Pass) -> Option<Result<Findings, Abort>> {
+    Some(Ok(Findings::stopped(pass.asked, Limit::Interrupted)))
+}
+
+#[test]
+fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
+    let task = study_guide(&Property::ALL);
+    let counter = scripted(|_, _| None);
+    let all = findings(&counter, &task);
+    assert!(counter.searches.get() > 3, "the search is split");
+    let mut before = 0;
+    for last in 1..counter.searches.get() {
+        let engine = scripted(|number, pass| interrupted(pass).filter(|_| number >= last));
+        let found = findings(&engine, &task);
+        assert!(
+            found.violations.len() >= before,
+            "lost after {last} searches"
+        );
+        before = found.violations.len();
+        assert!(
+            Property::ALL
+                .iter()
+                .all(|it| !found.verdict(*it, &[]).is_proof())
+        );
+    }
+    assert_eq!(before, all.violations.len());
+}
+
+#[test]
+fn a_counterexample_survives_a_restart_that_a_limit_ends() {
+    let task = study_guide(&[Property::UnlockedWrite, Property::StuckLock]);
+    let engine = scripted(|number, pass| match number {
+        0 => {
+            let mut found = Reference.search(pass, &Limits::default()).unwrap();
+            found.unviolated = PropertySet::EMPTY;
+            Some(Ok(found))
+        }
+        1 => Some(Err(Restart::InexactRanks(0).into())),
+        _ => interrupted(pass),
+    });
+    let checked = check(&engine, &task, &Limits::default()).unwrap();
+    assert!(!Arc::ptr_eq(&checked.program, &task.program));
+    let [earlier] = &checked.earlier[..] else {
+        panic!("there was one restart");
+    };
+    assert!(Arc::ptr_eq(&earlier.program, &task.program));
+    assert!(
+        earlier
+            .findings
+            .violations
+            .contains_key(&Property::UnlockedWrite)
+    );
+}
+
+#[test]
+fn a_restart_that_changes_nothing_is_an_internal_error() {
+    let task = study_guide(&[Property::GrantOverlap]);
+    for reason in [
+        Restart::UnderivedPromise,
+        Restart::AsymmetricCycle,
+        Restart::InexactRanks(0),
+        Restart::MergedNotices,
+    ] {
+        let engine = scripted(|_, _| Some(Err(reason.into())));
+        let failure = check(&engine, &task, &Limits::default()).unwrap_err();
+        assert_eq!(failure, Failure::new(Cause::World, REPEATED_RESTART));
+    }
+}
+
+#[test]
+fn a_model_error_that_is_cheaper_than_the_last_violation_is_reported_by_every_engine() {
+    let text = "name = 'meter'
+[service.meter]
+code = '''
+state
+  n: 0..3
+  broken: yes/no
+operation add
+  assert not broken
+  n = n + 1
+fault damage
+  broken = yes
+'''
+[client.worker]
+copies = 1
+code = '''
+loop
+  add: meter.add
+'''
+[adversary]
+meter.damage = 1";
+    let task = assertions(text);
+    let engines: [&dyn Engine; 3] = [&Fast::default(), &Reference, &StaterightBfs { threads: 1 }];
+    for engine in engines {
+        let failure = check(engine, &task, &Limits::default()).unwrap_err();
+        assert!(failure.message.contains("outside the bounds"), "{failure}");
+    }
+}

@@ -1,0 +1,250 @@
+//! [`Findings`]: what one search, or several searches of one program, established.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::time::Duration;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::coverage::{Coverage, Trigger};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Property, PropertySet, carrier};
+use fencepost_semantics::vacuity;
+
+use crate::limits::Limit;
+
+/// The evidence behind verdicts. The default value has none, so it proves nothing.
+#[derive(Clone, Debug, Default)]
+pub struct Findings {
+    /// The properties that were checked.
+    pub asked: PropertySet,
+    /// A counterexample for each violated property.
+    pub violations: BTreeMap<Property, Counterexample>,
+    /// Whether some counterexample may not have the fewest faults and steps.
+    pub may_be_suboptimal: bool,
+    /// The properties that a complete search found no violation of. Only these can be proved.
+    pub unviolated: PropertySet,
+    /// The properties that are in neither set, where the cause is known.
+    pub undecided: BTreeMap<Property, Undecided>,
+    /// The ways in which executions were left out, or not judged.
+    pub cutoffs: BTreeSet<Cutoff>,
+    /// The bounds that the search imposed, beyond those of the model.
+    pub bounds: Vec<Bound>,
+    /// Why the search ended.
+    pub stop: Stop,
+    /// Code coverage, after a complete search.
+    pub coverage: Option<Coverage>,
+    /// The size of the search.
+    pub statistics: Statistics,
+}
+
+/// A path from the initial state that violates a property.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Counterexample {
+    /// The index of each transition among those of its state, as in Explorer URLs. Unless the path
+    /// is a lasso, the last one violates the property.
+    pub choices: Vec<usize>,
+    /// For a lasso, the position where the cycle starts.
+    pub loop_from: Option<usize>,
+}
+
+/// Why a search ended.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Stop {
+    /// It had the counterexamples that it was looking for.
+    #[default]
+    Answered,
+    /// No state was left to visit.
+    Complete,
+    /// It reached a limit.
+    Limit(Limit),
+}
+
+/// Why a property is neither proved nor violated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Undecided {
+    /// A limit stopped the search.
+    Limit(Limit),
+    /// The search met a cutoff that affects the property.
+    Cutoff(Cutoff),
+    /// The zone engine can neither confirm nor exclude a violation.
+    Unconfirmed,
+    /// A violation was found, but a limit stopped the reconstruction of its path.
+    NotRebuilt,
+    /// Notices were merged, and no search has shown that to be exact.
+    MergedNotices,
+    /// No complete search has checked the property.
+    NotSearched,
+}
+
+impl Undecided {
+    /// What happened and the way out, unless the cause is just a limit.
+    #[must_use]
+    pub fn reason(self) -> Option<&'static str> {
+        Some(match self {
+            Undecided::Limit(_) => return None,
+            Undecided::Cutoff(cutoff) => cutoff.reason(),
+            Undecided::Unconfirmed => {
+                "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try without clock drift and jumps, or with durations further from the threshold"
+            }
+            Undecided::NotRebuilt => {
+                "a violation was found, but the search was stopped before its path could be rebuilt; raise the limit"
+            }
+            Undecided::MergedNotices => {
+                "notices were merged; use `search::explore`, which confirms such proofs"
+            }
+            Undecided::NotSearched => "no complete search has checked this property",
+        })
+    }
+}
+
+impl fmt::Display for Undecided {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Undecided::Limit(limit) => write!(f, "{limit} stopped the search"),
+            other => f.write_str(other.reason().unwrap_or_default()),
+        }
+    }
+}
+
+/// A restriction of the executions that a proof covers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Bound {
+    /// These counters are real numbers up to a maximum, because their ranks were inexact.
+    Counters(Vec<String>, i64),
+    /// A bound that a library user's engine describes.
+    Other(String),
+}
+
+impl fmt::Display for Bound {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Bound::Counters(names, max) => write!(f, "{} counts up to {max}", names.join(", ")),
+            Bound::Other(text) => f.write_str(text),
+        }
+    }
+}
+
+/// The size of a search. It influences no verdict.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Statistics {
+    /// Distinct states. After [`Stop::Answered`], those that cost no more than the last violation.
+    pub states: usize,
+    /// Transitions taken, including those to visited states.
+    pub transitions: usize,
+    /// Length of the longest cheapest path; 0 after a symbolic search.
+    pub depth: usize,
+    /// Whether symmetry reduction was on.
+    pub is_reduced: bool,
+    /// How long the search took.
+    pub time: Duration,
+}
+
+impl Statistics {
+    /// The size of two searches together.
+    #[must_use]
+    pub fn plus(self, other: Statistics) -> Statistics {
+        Statistics {
+            states: self.states.saturating_add(other.states),
+            transitions: self.transitions.saturating_add(other.transitions),
+            depth: self.depth.max(other.depth),
+            is_reduced: self.is_reduced || other.is_reduced,
+            time: self.time + other.time,
+        }
+    }
+}
+
+impl Findings {
+    /// The findings of a search that a limit stopped before it found anything.
+    #[must_use]
+    pub fn stopped(asked: PropertySet, limit: Limit) -> Findings {
+        Findings {
+            asked,
+            stop: Stop::Limit(limit),
+            ..Findings::default()
+        }
+    }
+
+    /// Adds the findings of another search of the same program. Of two counterexamples, the earlier one stays.
+    pub fn merge(&mut self, other: Findings) {
+        let Findings {
+            asked,
+            violations,
+            may_be_suboptimal,
+            unviolated,
+            undecided,
+            cutoffs,
+            bounds,
+            stop,
+            coverage,
+            statistics,
+        } = other;
+        self.asked = self.asked.union(asked);
+        for (property, counterexample) in violations {
+            self.violations.entry(property).or_insert(counterexample);
+        }
+        self.may_be_suboptimal |= may_be_suboptimal;
+        self.unviolated = self.unviolated.union(unviolated);
+        self.undecided.extend(undecided);
+        self.cutoffs.extend(cutoffs);
+        self.bounds.retain(|it| !bounds.contains(it));
+        self.bounds.extend(bounds);
+        self.stop = match (self.stop, stop) {
+            (Stop::Limit(limit), _) | (_, Stop::Limit(limit)) => Stop::Limit(limit),
+            (Stop::Complete, _) | (_, Stop::Complete) => Stop::Complete,
+            (Stop::Answered, Stop::Answered) => Stop::Answered,
+        };
+        self.coverage = self.coverage.take().or(coverage);
+        self.statistics = self.statistics.plus(statistics);
+    }
+
+    /// The same evidence, for a search whose states and coverage another search reports.
+    pub(crate) fn uncounted(self) -> Findings {
+        Findings {
+            statistics: Statistics::default(),
+            coverage: None,
+            ..self
+        }
+    }
+
+    /// Records that no state is left, so that every asked property is unviolated unless it is `suspected`, violated
+    /// or undecided.
+    pub(crate) fn complete(&mut self, suspected: PropertySet) {
+        let unviolated = self.open().iter().filter(|it| !suspected.contains(*it));
+        self.unviolated = self.unviolated.union(unviolated.collect());
+        self.stop = Stop::Complete;
+    }
+
+    /// The asked properties about which nothing is known yet.
+    #[must_use]
+    pub fn open(&self) -> PropertySet {
+        let is_open = |it: &Property| {
+            !self.violations.contains_key(it)
+                && !self.unviolated.contains(*it)
+                && !self.undecided.contains_key(it)
+        };
+        self.asked.iter().filter(is_open).collect()
+    }
+
+    /// The limit that stopped the search, if any.
+    #[must_use]
+    pub fn limit(&self) -> Option<Limit> {
+        match self.stop {
+            Stop::Limit(limit) => Some(limit),
+            Stop::Answered | Stop::Complete => None,
+        }
+    }
+
+    /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
+    #[must_use]
+    pub fn vacuity(&self, property: Property) -> Option<&'static str> {
+        let (trigger, never) = Trigger::needed_by(property);
+        (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
+    }
+
+    /// As [`Findings::vacuity`], for the property that a program is specialised for.
+    #[must_use]
+    pub fn selected_vacuity(&self, program: &Program) -> Option<&'static str> {
+        let built_in = self.vacuity(carrier::of(program)?)?;
+        Some(vacuity::requirement(program).map_or(built_in, |(_, reason)| reason))
+    }
+}

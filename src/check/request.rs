@@ -1,0 +1,163 @@
+//! Expands a model file and command-line options into one [`CheckPlan`] per configuration.
+
+use std::collections::BTreeSet;
+
+use fencepost_language::document::{Override, SpecError};
+use fencepost_loader::{Model, ModelFile, Settings, Variant};
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::plan::{CheckPlan, Criterion};
+use super::plan_error::RequestError;
+
+/// What to check in one model file.
+#[derive(Debug)]
+pub struct Request<'a> {
+    file: &'a ModelFile,
+    overrides: &'a [Override],
+    by_name: &'a [PropertyId],
+}
+
+impl<'a> Request<'a> {
+    /// Without `by_name`, every applicable property is checked, but `starvation` only where it is expected.
+    #[must_use]
+    pub fn new(
+        file: &'a ModelFile,
+        overrides: &'a [Override],
+        by_name: &'a [PropertyId],
+    ) -> Request<'a> {
+        Request {
+            file,
+            overrides,
+            by_name,
+        }
+    }
+
+    /// Plans the check of every variant against its expectations, skipping those to which no named property
+    /// applies. With a variant or overrides, or if the file has no variants, plans one
+    /// [configuration](Request::plan).
+    ///
+    /// # Errors
+    /// If an override is invalid, the variant does not exist, or a named property is unknown or applies nowhere.
+    pub fn plans(&self, variant: Option<&str>) -> Result<Vec<CheckPlan>, RequestError> {
+        if variant.is_some() || !self.overrides.is_empty() || self.file.variants.is_empty() {
+            return Ok(vec![self.plan(variant)?]);
+        }
+        let variants = self.file.variants.iter();
+        let models: Vec<_> = variants
+            .clone()
+            .map(|it| self.file.model(Some(&it.name), &[]))
+            .collect::<Result<_, _>>()?;
+        for id in self.by_name {
+            if models
+                .iter()
+                .all(|model| id.declaration(&model.program).is_none())
+            {
+                self.check_name(&models[0], *id)?;
+            }
+        }
+        let mut plans = Vec::new();
+        for (variant, model) in variants.zip(&models) {
+            let expectations = variant.expectations.iter();
+            let expectations = expectations.filter_map(|(id, it)| Some((*id, it.expected?)));
+            plans.push(CheckPlan {
+                settings: self.file.settings(Some(&variant.name), &[])?,
+                criterion: Criterion::Expectations(expectations.collect()),
+                ..self.plan_for(Some(variant), model.clone())
+            });
+        }
+        plans.retain(|it| !(it.asked_by_name && it.properties.is_empty()));
+        if plans.is_empty() {
+            models
+                .iter()
+                .rev()
+                .try_for_each(|model| self.check_applicable(model))?;
+        }
+        Ok(plans)
+    }
+
+    /// Plans a single configuration, which passes if no deciding property is violated.
+    ///
+    /// # Errors
+    /// As [`Request::plans`]. Every named property must apply.
+    pub fn plan(&self, variant: Option<&str>) -> Result<CheckPlan, RequestError> {
+        let model = self.file.model(variant, self.overrides)?;
+        self.check_applicable(&model)?;
+        let variant = variant.map(|name| self.file.variant(name)).transpose()?;
+        Ok(self.plan_for(variant, model))
+    }
+
+    fn check_name(&self, model: &Model, id: PropertyId) -> Result<(), SpecError> {
+        model.check_name(id, |title| SpecError::new(title).in_file(&self.file.origin))
+    }
+
+    fn check_applicable(&self, model: &Model) -> Result<(), RequestError> {
+        for id in self.by_name {
+            self.check_name(model, *id)?;
+            if let Some(reason) = model.why_inapplicable(*id) {
+                return Err(RequestError::NotApplicable(
+                    self.file.name.clone(),
+                    *id,
+                    reason,
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// The built-in properties first, then the others.
+    fn properties(&self, variant: Option<&Variant>, model: &Model) -> Vec<PropertyId> {
+        let is_expected =
+            |id: &PropertyId| variant.is_some_and(|it| it.expectations.contains_key(id));
+        let is_wanted = |id: &PropertyId| match self.by_name {
+            [] => *id != PropertyId::Starvation || is_expected(id),
+            named => named.contains(id),
+        };
+        let mut all: Vec<_> = match self.by_name {
+            [] => Property::ALL.map(PropertyId::from).into(),
+            named => named
+                .iter()
+                .copied()
+                .filter(|it| it.built_in().is_some())
+                .collect(),
+        };
+        all.push(PropertyId::Starvation);
+        all.extend(PropertyId::stated_in(&model.program));
+        let checked = all
+            .iter()
+            .filter(|id| is_wanted(id) && model.why_inapplicable(**id).is_none());
+        checked.copied().collect()
+    }
+
+    fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
+        let (properties, asked_by_name) =
+            (self.properties(variant, &model), !self.by_name.is_empty());
+        let decides = |id: &PropertyId| {
+            id.built_in()
+                .is_none_or(|it| !it.is_note() && (asked_by_name || model.decides(it)))
+        };
+        let expecting = |has_verdict: bool| -> BTreeSet<PropertyId> {
+            let unchanged = variant.filter(|_| self.overrides.is_empty());
+            let all = unchanged.into_iter().flat_map(|it| &it.expectations);
+            let those = all.filter(|(_, it)| it.expected.is_some() == has_verdict);
+            those.map(|(id, _)| *id).collect()
+        };
+        let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
+        CheckPlan {
+            name: self.file.name.clone(),
+            summary: self.file.summary.clone(),
+            origin: self.file.origin.clone(),
+            argument: self.file.argument().to_string(),
+            variant: variant.map(|it| it.name.clone()),
+            line,
+            column,
+            overrides: self.overrides.to_vec(),
+            settings: Settings::default(),
+            criterion: Criterion::Deciding(properties.iter().copied().filter(decides).collect()),
+            expected: expecting(true),
+            expected_unknown: expecting(false),
+            model,
+            properties,
+            asked_by_name,
+        }
+    }
+}

@@ -1,0 +1,214 @@
+//! [`CheckResult`]: the verdicts of one configuration, by property.
+
+use std::sync::Arc;
+
+use fencepost_loader::Model;
+use fencepost_search::{Limit, Statistics, Verdict};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
+use fencepost_trace::Trace;
+use indexmap::{IndexMap, IndexSet};
+
+use super::plan::CheckPlan;
+use super::runtime_error::RuntimeError;
+use super::search::{Query, Search};
+use super::status::{Conclusion, Status};
+
+/// The result of a [`CheckPlan`].
+#[derive(Debug)]
+pub struct CheckResult {
+    pub(crate) plan: Arc<CheckPlan>,
+    pub(crate) searches: Vec<Arc<Search>>,
+    /// In report order.
+    pub(crate) properties: IndexMap<PropertyId, PropertyResult>,
+    /// A model error. There are then no searches and no properties.
+    pub(crate) error: Option<RuntimeError>,
+}
+
+/// The result for one property.
+#[derive(Debug)]
+pub struct PropertyResult {
+    pub(crate) id: PropertyId,
+    pub(crate) verdict: Verdict,
+    pub(crate) status: Status,
+    pub(crate) plan: Arc<CheckPlan>,
+    /// The search that decided it.
+    pub(crate) search: Arc<Search>,
+}
+
+impl CheckResult {
+    pub(super) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> CheckResult {
+        let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
+        let results = searches.iter().flat_map(|search| {
+            search.properties().map(move |id| {
+                let verdict = search.verdict(id);
+                let result = PropertyResult {
+                    id,
+                    status: plan.status(id, &verdict),
+                    verdict,
+                    plan: Arc::clone(plan),
+                    search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
+                };
+                (id, result)
+            })
+        });
+        CheckResult {
+            plan: Arc::clone(plan),
+            properties: results.collect(),
+            searches,
+            error: None,
+        }
+    }
+
+    /// Narrows the plan to the query that met the error.
+    pub(super) fn failed(plan: &CheckPlan, query: &Query, error: RuntimeError) -> CheckResult {
+        CheckResult {
+            plan: Arc::new(CheckPlan {
+                model: query.model.clone(),
+                properties: query.properties.clone(),
+                ..plan.clone()
+            }),
+            searches: Vec::new(),
+            properties: IndexMap::new(),
+            error: Some(error),
+        }
+    }
+
+    /// What was checked.
+    #[must_use]
+    pub fn plan(&self) -> &CheckPlan {
+        &self.plan
+    }
+
+    /// The model error that ended the check, if any.
+    #[must_use]
+    pub fn model_error(&self) -> Option<&RuntimeError> {
+        self.error.as_ref()
+    }
+
+    pub(crate) fn rows(&self) -> impl Iterator<Item = &PropertyResult> + Clone {
+        self.properties.values()
+    }
+
+    /// The results of each search, with its notes last.
+    pub(crate) fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
+        let mut rows: Vec<_> = self.rows().collect();
+        rows.sort_by_key(|it| (it.id.built_in().is_none(), it.status == Status::Note));
+        rows.into_iter()
+    }
+
+    /// The first search that a limit stopped.
+    #[must_use]
+    pub fn stopped_search(&self) -> Option<&Search> {
+        let mut searches = self.searches.iter().map(Arc::as_ref);
+        searches.find(|it| it.findings.limit().is_some())
+    }
+
+    /// Whether Ctrl-C stopped a search.
+    #[must_use]
+    pub fn was_interrupted(&self) -> bool {
+        let mut limits = self.searches.iter().map(|it| it.findings.limit());
+        limits.any(|it| it == Some(Limit::Interrupted))
+    }
+
+    pub(crate) fn cut_off(&self) -> Option<Limit> {
+        self.stopped_search()?.findings.limit()
+    }
+
+    /// The bounds of all searches.
+    pub(crate) fn bounds(&self) -> Vec<String> {
+        let searched = self.searches.iter().flat_map(|it| it.bounds());
+        let bounds = self.plan.model.bounds().into_iter().chain(searched);
+        bounds.collect::<IndexSet<_>>().into_iter().collect()
+    }
+
+    /// The sum over all searches.
+    pub(crate) fn statistics(&self) -> Statistics {
+        let each = self.searches.iter().map(|it| it.findings.statistics);
+        each.fold(Statistics::default(), Statistics::plus)
+    }
+
+    /// The error message if nothing was checked, which is a failure: no property applies to the model, or
+    /// all verdicts are vacuous proofs that the variant does not expect.
+    #[must_use]
+    pub fn empty_check(&self) -> Option<&'static str> {
+        let is_empty =
+            |row: &PropertyResult| row.vacuity().is_some() && !self.plan.expected.contains(&row.id);
+        if self.error.is_some() {
+            None
+        } else if self.properties.is_empty() {
+            Some(
+                "nothing was checked: no property applies to this model; declare the lock as a `grant` \
+                 or the protected value as `data`, and use it in an operation that a client calls",
+            )
+        } else if self.rows().all(is_empty) {
+            Some(
+                "nothing was checked: every proof is vacuous; fix the code that is never reached, or \
+                 expect these verdicts in a `[[variant]]` if they are intended",
+            )
+        } else {
+            None
+        }
+    }
+
+    /// The overall result.
+    #[must_use]
+    pub fn conclusion(&self) -> Conclusion {
+        if self.error.is_some() {
+            return Conclusion::Mistaken;
+        }
+        if self.empty_check().is_some() {
+            return Conclusion::Fails;
+        }
+        self.rows()
+            .map(|row| row.status.conclusion())
+            .max()
+            .unwrap_or(Conclusion::Holds)
+    }
+}
+
+impl PropertyResult {
+    pub(crate) fn info(&self) -> PropertyInfo<'_> {
+        self.search.info(self.id)
+    }
+
+    pub(crate) fn name(&self) -> &'static str {
+        self.id.name()
+    }
+
+    /// The verdict, as reports spell it.
+    pub(crate) fn word(&self) -> &'static str {
+        self.info().word(self.verdict.word())
+    }
+
+    /// The model in which the counterexample replays.
+    pub(crate) fn model(&self) -> &Model {
+        &self.search.query.model
+    }
+
+    /// The property under which a trace marks the violation. Never print its name.
+    pub(crate) fn marker(&self) -> Property {
+        self.search.query.carrier(self.id)
+    }
+
+    /// The replayed counterexample or example, if there is one.
+    pub(crate) fn trace(&self) -> Option<Trace> {
+        Some(self.search.trace(self.verdict.counterexample()?))
+    }
+
+    /// Whether it would fail the check, but its property is newer than the format of the model file.
+    pub(crate) fn is_warning(&self) -> bool {
+        self.plan.only_warns(self.id, &self.verdict)
+    }
+
+    /// Why it is a vacuous proof, if it is one.
+    pub(crate) fn vacuity(&self) -> Option<String> {
+        let never = self.search.vacuity(self.id);
+        let never = never.filter(|_| self.verdict.is_proof() && !self.info().is_goal())?;
+        Some(format!("{never} in this model"))
+    }
+
+    /// What prevents a proof, apart from a limit.
+    pub(crate) fn obstacle(&self) -> Option<&'static str> {
+        self.search.obstacle(self.id)?.reason()
+    }
+}

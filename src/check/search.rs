@@ -1,0 +1,168 @@
+//! [`Search`]: runs the driver on a model, has the oracle confirm the counterexamples, and answers by [`PropertyId`].
+//!
+//! The engines know only the built-in properties, so any other one passes through them under a [`carrier`]. This file
+//! translates in both directions.
+
+use std::sync::Arc;
+
+use fencepost_loader::Model;
+use fencepost_search::{
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Task, Undecided, Verdict,
+};
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
+use fencepost_trace::Trace;
+
+/// Properties that can be searched together: built-in ones, or a single other one.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Query {
+    /// The model, specialised for the property unless that is built in.
+    pub model: Model,
+    /// The properties.
+    pub properties: Vec<PropertyId>,
+}
+
+impl Query {
+    /// One query for the built-in properties, then one for each other property that the model has. Without any
+    /// property there is one empty query.
+    pub(crate) fn all(model: &Model, properties: &[PropertyId]) -> Vec<Query> {
+        let (built_in, others): (Vec<_>, Vec<_>) =
+            properties.iter().partition(|it| it.built_in().is_some());
+        let first = (!built_in.is_empty() || others.is_empty()).then(|| Query {
+            model: model.clone(),
+            properties: built_in,
+        });
+        let others = others.into_iter().filter_map(|id: PropertyId| {
+            Some(Query {
+                model: model.select(id)?,
+                properties: vec![id],
+            })
+        });
+        first.into_iter().chain(others).collect()
+    }
+
+    /// The property that stands for this one in engines and traces.
+    #[must_use]
+    pub fn carrier(&self, id: PropertyId) -> Property {
+        let carrier = id.built_in().or_else(|| carrier::of(&self.model.program));
+        carrier.expect("the program is specialised for a property that is not built in")
+    }
+
+    /// What to ask of an engine.
+    #[must_use]
+    pub fn task(&self) -> Task {
+        Task {
+            program: Arc::clone(&self.model.program),
+            asked: self.properties.iter().map(|it| self.carrier(*it)).collect(),
+        }
+    }
+
+    /// Decides the properties, as far as the limits allow.
+    ///
+    /// # Errors
+    /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
+    pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
+        self.confirmed(fencepost_search::check(engine, &self.task(), limits)?)
+    }
+
+    fn confirmed(&self, checked: Checked) -> Result<Search, Failure> {
+        let Checked {
+            program,
+            findings,
+            earlier,
+        } = checked;
+        for (property, Counterexample { choices, loop_from }) in &findings.violations {
+            let confirmed = fencepost_oracle::confirm(&program, *property, choices, *loop_from);
+            confirmed.map_err(|why| Failure {
+                cause: Cause::World,
+                message: format!(
+                    "concrete replay does not confirm the counterexample to `{}`: {why}",
+                    PropertyInfo::of(&program, *property).id
+                ),
+                choices: choices.clone(),
+            })?;
+        }
+        let mut query = self.clone();
+        query.model.program = program;
+        let earlier = earlier
+            .into_iter()
+            .map(|it| self.confirmed(it).map(Arc::new));
+        Ok(Search {
+            query,
+            findings,
+            earlier: earlier.collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+/// The answer to a [`Query`].
+#[derive(Debug)]
+#[non_exhaustive]
+pub struct Search {
+    /// The query, with the program in which the counterexamples replay.
+    pub query: Query,
+    /// What the driver established.
+    pub findings: Findings,
+    /// See [`Checked::earlier`].
+    pub(crate) earlier: Vec<Arc<Search>>,
+}
+
+impl Search {
+    /// The properties, each once and in report order.
+    pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
+        let program = &self.query.model.program;
+        let asked = self.query.task().asked.iter();
+        asked.map(|it| PropertyInfo::of(program, it).id)
+    }
+
+    pub(crate) fn info(&self, id: PropertyId) -> PropertyInfo<'_> {
+        PropertyInfo::new(&self.query.model.program, id)
+    }
+
+    /// The earlier search that has the counterexample to a property, if this one lacks it.
+    pub(crate) fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
+        let property = self.query.carrier(id);
+        let mut earlier = self.earlier.iter();
+        earlier.find(|it| it.findings.violations.contains_key(&property))
+    }
+
+    pub(crate) fn verdict(&self, id: PropertyId) -> Verdict {
+        let findings = self
+            .earlier_with(id)
+            .map_or(&self.findings, |it| &it.findings);
+        match findings.verdict(self.query.carrier(id), &self.query.model.bounds()) {
+            Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
+            verdict => verdict,
+        }
+    }
+
+    /// The bounds within which the proofs hold.
+    pub(crate) fn bounds(&self) -> Vec<String> {
+        self.findings.all_bounds(&self.query.model.bounds())
+    }
+
+    /// What prevents a proof of the property, apart from a limit.
+    pub(crate) fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
+        self.findings.obstacle(self.query.carrier(id))
+    }
+
+    /// The event that never happens, if that would make a proof of the property vacuous.
+    pub(crate) fn vacuity(&self, id: PropertyId) -> Option<&'static str> {
+        match id.built_in() {
+            Some(property) => self.findings.vacuity(property),
+            None => self.findings.selected_vacuity(&self.query.model.program),
+        }
+    }
+
+    /// The model with the monitors of the properties.
+    pub(crate) fn product(&self) -> Product {
+        let asked: PropertySet = self.query.task().asked;
+        Product::new(&self.query.model.program, asked)
+    }
+
+    /// Replays one of the counterexamples.
+    pub(crate) fn trace(&self, found: &Counterexample) -> Trace {
+        Trace::of_choices(&self.product(), &found.choices, found.loop_from)
+    }
+}

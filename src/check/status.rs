@@ -1,0 +1,146 @@
+//! What a verdict means for the check: its [`Status`] under the plan's criterion, and the exit code.
+
+use fencepost_loader::{Expected, ExpectedVerdict};
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::plan::{CheckPlan, Criterion};
+
+/// How a verdict affects the result of the check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Status {
+    /// The property holds, or the verdict is the expected one.
+    Good,
+    /// A deciding property is violated, or a goal is unreachable.
+    Violated,
+    /// A violation outside the fencing rule's guarantees: reported, but not a failure.
+    Finding,
+    /// A note, or a warning about a property that is newer than the model file: reported, but not a failure.
+    Note,
+    /// The search reached no verdict.
+    Unknown,
+    /// The model file expects a different verdict.
+    Unexpected(Expected),
+    /// The property applies, but the variant has no expectation for it.
+    NoExpectation,
+}
+
+/// The overall result of a check, ordered by severity.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Conclusion {
+    /// Every deciding property holds, or every expectation is met.
+    Holds,
+    /// A limit stopped a search before a verdict.
+    Unknown,
+    /// A deciding property is violated, an expectation is not met, or nothing was checked.
+    Fails,
+    /// A model has a runtime error.
+    Mistaken,
+}
+
+impl Conclusion {
+    /// The process exit code.
+    #[must_use]
+    pub fn exit_code(self) -> u8 {
+        match self {
+            Conclusion::Holds => 0,
+            Conclusion::Fails => 1,
+            Conclusion::Mistaken => 2,
+            Conclusion::Unknown => 3,
+        }
+    }
+}
+
+impl Status {
+    pub(crate) fn is_failure(self) -> bool {
+        self.conclusion() == Conclusion::Fails
+    }
+
+    pub(super) fn conclusion(self) -> Conclusion {
+        match self {
+            Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
+            Status::Unknown => Conclusion::Unknown,
+            Status::Violated | Status::Unexpected(_) | Status::NoExpectation => Conclusion::Fails,
+        }
+    }
+}
+
+impl CheckPlan {
+    pub(super) fn status(&self, id: PropertyId, verdict: &Verdict) -> Status {
+        let is_accepted = self.checks_expectations() && self.expected_unknown.contains(&id);
+        match verdict {
+            // A variant can accept a cutoff, but not a limit.
+            Verdict::Unknown(Undecided::Limit(_) | Undecided::NotRebuilt) => {}
+            Verdict::Unknown(_) if is_accepted => return Status::Good,
+            _ => {}
+        }
+        match self.only_warns(id, verdict) {
+            true => Status::Note,
+            false => self.strict_status(id, verdict),
+        }
+    }
+
+    /// Whether the verdict would fail the check, but its property is newer than the format of the model file.
+    pub(super) fn only_warns(&self, id: PropertyId, verdict: &Verdict) -> bool {
+        let Some(property) = id.built_in() else {
+            return false;
+        };
+        let is_unrequested = match self.strict_status(id, verdict) {
+            Status::NoExpectation => true,
+            Status::Violated | Status::Unknown => {
+                !self.asked_by_name && !self.expected.contains(&id)
+            }
+            Status::Unexpected(_) => return self.expects_older_work_done(property, verdict),
+            Status::Good | Status::Finding | Status::Note => false,
+        };
+        is_unrequested && !self.model.format_asks(property) && !self.expected_unknown.contains(&id)
+    }
+
+    /// In format 2, `work-done` ignores an attempt that stays open, so a variant can expect it to hold although
+    /// it expects a stuck lock.
+    fn expects_older_work_done(&self, property: Property, verdict: &Verdict) -> bool {
+        let stuck = self.expectation(Property::StuckLock.into());
+        self.model.format.number == 2
+            && property == Property::WorkDone
+            && matches!(verdict, Verdict::Violated(_))
+            && stuck.is_some_and(|it| it.verdict == ExpectedVerdict::Violated)
+    }
+
+    fn strict_status(&self, id: PropertyId, verdict: &Verdict) -> Status {
+        let is_goal = id.is_goal(&self.model.program);
+        let decides = match (&self.criterion, self.expectation(id)) {
+            // An unknown verdict neither meets nor contradicts an expected one.
+            _ if matches!(verdict, Verdict::Unknown(_)) => return Status::Unknown,
+            (Criterion::Deciding(deciding), _) => deciding.contains(&id),
+            (_, Some(expected)) if meets(verdict, expected) => return Status::Good,
+            (_, Some(expected)) => return Status::Unexpected(expected),
+            // `starvation` needs no expectation, so without one it must hold.
+            _ if id == PropertyId::Starvation && !self.expected_unknown.contains(&id) => true,
+            _ => return Status::NoExpectation,
+        };
+        let is_note = id.built_in().is_some_and(|it| self.model.notes(it));
+        match verdict {
+            Verdict::Proved | Verdict::ProvedWithin(_) if is_goal => Status::Violated,
+            Verdict::Reached(_) if is_goal => Status::Good,
+            Verdict::Proved | Verdict::ProvedWithin(_) => Status::Good,
+            Verdict::Reached(_) => Status::Note,
+            Verdict::Violated(_) if decides => Status::Violated,
+            Verdict::Violated(_) if is_note => Status::Note,
+            Verdict::Violated(_) => Status::Finding,
+            Verdict::Unknown(_) => Status::Unknown,
+        }
+    }
+}
+
+fn meets(verdict: &Verdict, expected: Expected) -> bool {
+    matches!(
+        (verdict, expected.verdict),
+        (Verdict::Proved, ExpectedVerdict::Proved)
+            | (
+                Verdict::ProvedWithin(_),
+                ExpectedVerdict::ProvedWithinBounds
+            )
+            | (Verdict::Violated(_), ExpectedVerdict::Violated)
+            | (Verdict::Reached(_), ExpectedVerdict::Reached)
+    )
+}

@@ -1,0 +1,9 @@
+//! The report formats of a check. The HTML report is in [`html`](super::html).
+
+pub mod files;
+pub mod github;
+pub mod json;
+pub mod junit;
+pub mod links;
+mod summary;
+pub mod text;

@@ -1,0 +1,131 @@
+//! The self-contained HTML report, with all verdicts and counterexamples.
+//!
+//! Content is rendered here, so it is readable and printable without JavaScript; `page.js` adds
+//! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
+
+use fencepost_trace::escape::{json_in_html, markup};
+
+use super::moves::Moves;
+use super::{case, verdicts};
+use crate::check::CheckResult;
+use crate::report::file_names::stems;
+use crate::report::{Invocation, Replayed};
+
+const TEMPLATE: &str = include_str!("page.html");
+const STYLE: &str = concat!(
+    include_str!("../../explore/page/base.css"),
+    include_str!("page.css")
+);
+const SCRIPT: &str = include_str!("page.js");
+
+/// Renders the HTML report.
+///
+/// # Errors
+/// If JSON serialisation fails.
+pub(crate) fn render(
+    checks: &[CheckResult],
+    invocation: &Invocation,
+) -> serde_json::Result<String> {
+    let ids = stems(checks);
+    let sections: String = checks
+        .iter()
+        .zip(&ids)
+        .map(|(check, ids)| verdicts::section(check, ids))
+        .collect();
+    let mut cases = String::new();
+    let mut moves = Vec::new();
+    for (check, ids) in checks.iter().zip(&ids) {
+        for row in check.rows_by_weight() {
+            if let Some(case) = Replayed::of(check, row) {
+                let id = &ids[&row.id];
+                let picture = case::picture(&case, id);
+                cases += &case::section(&case, id, &picture, invocation);
+                moves.push(Moves::of(&case, id, &picture));
+            }
+        }
+    }
+    let moves = json_in_html(&serde_json::to_string(&moves)?);
+    Ok(fill_template(&[
+        ("title", &title(checks)),
+        ("style", STYLE),
+        ("worlds", &sections),
+        ("cases", &cases),
+        ("time", &time_glossary(checks)),
+        ("moves", &moves),
+        ("script", SCRIPT),
+        ("version", env!("CARGO_PKG_VERSION")),
+    ]))
+}
+
+/// The glossary entries for the kinds of time that occur.
+fn time_glossary(checks: &[CheckResult]) -> String {
+    let entries = [
+        (
+            false,
+            "<dt>tick</dt><dd>The unit of true time, which no client can see. A running client takes one step per tick.</dd>",
+        ),
+        (
+            true,
+            "<dt>×N</dt><dd>N similar steps, shown with the values of the last.</dd>",
+        ),
+    ];
+    let occurs = |is_timed| {
+        checks
+            .iter()
+            .any(|check| check.plan.model.program.timing.is_some() == is_timed)
+    };
+    entries
+        .iter()
+        .filter(|it| occurs(it.0))
+        .map(|it| it.1)
+        .collect()
+}
+
+fn title(checks: &[CheckResult]) -> String {
+    let mut models: Vec<_> = checks
+        .iter()
+        .map(|check| check.plan.name.as_str())
+        .collect();
+    models.dedup();
+    markup(&models.join(", "))
+}
+
+/// Substitutes placeholders in one pass, so inserted text is never expanded.
+fn fill_template(parts: &[(&str, &str)]) -> String {
+    let mut page = String::new();
+    for piece in TEMPLATE.split("{{") {
+        match piece.split_once("}}") {
+            Some((place, rest)) => {
+                let part = parts.iter().find(|(name, _)| *name == place);
+                page += part.map_or("", |(_, part)| part);
+                page += rest;
+            }
+            None => page += piece,
+        }
+    }
+    page
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn inserted_text_is_not_expanded() {
+        assert_eq!(
+            TEMPLATE.matches("{{").count(),
+            10,
+            "title and version stand in two places"
+        );
+        let page = fill_template(&[("title", "{{style}}"), ("style", "x")]);
+        assert!(page.contains("{{style}}"), "a part is not looked into");
+    }
+
+    #[test]
+    fn the_page_loads_nothing_from_elsewhere() {
+        for part in [TEMPLATE, STYLE, SCRIPT] {
+            assert!(!part.contains("http:") && !part.contains("https:") && !part.contains("url("));
+        }
+        assert!(TEMPLATE.contains("default-src 'none'"));
+    }
+}
