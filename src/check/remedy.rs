@@ -88,8 +88,8 @@ impl<'a> Verdicts<'a> {
         fixes.sort();
         fixes.dedup();
         let prices = fixes.iter().map(|fix| &fix.price);
-        let least = prices.min_by_key(|price| price.len()).cloned();
-        fixes.retain(|fix| Some(&fix.price) == least.as_ref());
+        let lowest = prices.min_by_key(|price| price.len()).cloned();
+        fixes.retain(|fix| Some(&fix.price) == lowest.as_ref());
         fixes
     }
 }

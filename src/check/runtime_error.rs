@@ -171,7 +171,7 @@ mod tests {
     use fencepost_semantics::property::Property;
 
     #[test]
-    fn a_queue_that_is_full_is_named() {
+    fn an_overflow_error_names_the_queue() {
         let text = "name = \"full\"\n[service.lock]\ncode = '''\nstate\n  owner: grant\n\
                     \x20 line: queue of client at most 2\noperation enter\n  refuse if caller in line\n\
                     \x20 push caller to line\n  owner = first of line\n'''\n\
@@ -181,7 +181,7 @@ mod tests {
         let model = file.model(None, &[]).expect("it can be searched");
         let asked = [Property::GrantOverlap].into_iter().collect();
         let found = crate::search::explore(&Reference, &model, asked, &Limits::default());
-        let failure = found.expect_err("it makes a mistake");
+        let failure = found.expect_err("the queue overflows");
         let result = RuntimeError::of(&failure, &model).expect("it is the model's");
         let result = result.render(false);
         for words in [

@@ -193,10 +193,12 @@ impl SearchArgs {
         let (Some(file), Some(process)) = (&self.hosts, self.process) else {
             return Ok(None);
         };
-        let wrong = |message: String| CliError::InvalidInput(format!("error: {message}"));
+        let invalid = |message: String| CliError::InvalidInput(format!("error: {message}"));
         let text = read::text(file, "the list of hosts").map_err(super::errors::spec_error)?;
         let cluster = Cluster::from_list(&text, process);
-        cluster.map(Some).map_err(|failure| wrong(failure.message))
+        cluster
+            .map(Some)
+            .map_err(|failure| invalid(failure.message))
     }
 
     fn limits(&self, interrupt: &Arc<AtomicBool>) -> Limits {

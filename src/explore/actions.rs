@@ -6,33 +6,11 @@
 use std::sync::Arc;
 
 use fencepost_search::Counterexample;
-use fencepost_semantics::interpreter::{Event, ProductState};
+use fencepost_semantics::interpreter::Event;
 use fencepost_trace::Trace;
 
-use super::content::{Content, Observed};
-
-/// A normalised state of all searches.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Position {
-    pub node: ProductState,
-    pub observed: Observed,
-}
-
-#[derive(Clone, Debug)]
-pub(super) struct Action {
-    pub events: Arc<[Event]>,
-    /// Where a shortcut leads.
-    pub target: Option<Arc<Position>>,
-}
-
-impl From<Event> for Action {
-    fn from(event: Event) -> Action {
-        Action {
-            events: Arc::new([event]),
-            target: None,
-        }
-    }
-}
+use super::content::Content;
+use super::position::{Action, Position};
 
 impl Content {
     pub(super) fn start(&self) -> Position {

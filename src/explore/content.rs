@@ -13,8 +13,8 @@ use fencepost_trace::Trace;
 use fencepost_trace::escape::json_in_html;
 use serde::Serialize;
 
-use super::actions::{Action, Position};
 use super::address::fragment;
+use super::position::{Action, Observed, Position};
 use crate::check::{CheckResult, PropertyResult};
 use crate::report::explanation::explain;
 
@@ -62,9 +62,6 @@ pub(super) struct Item {
 
 /// The state space of one search, and its verdicts.
 type Listed = (Product, Vec<Item>);
-
-/// The state of each observer; `None` once the path has left the bounds of its search.
-pub(super) type Observed = Vec<Option<ProductState>>;
 
 impl Content {
     pub(super) fn new(world: String, (product, items): Listed, others: &[Listed]) -> Content {

@@ -107,14 +107,14 @@ mod tests {
     }
 
     #[test]
-    fn names_and_numbers_can_be_listened_on() {
+    fn listen_addresses_accept_host_names_and_ip_addresses() {
         let resolved = |text: &str| text.parse::<Address>().map(|address| address.resolved);
         let local: SocketAddr = ([127, 0, 0, 1], 3000).into();
         assert_eq!(resolved("127.0.0.1:3000"), Ok(vec![local]));
         assert_eq!(resolved("localhost:3000").unwrap()[0].port(), 3000);
         assert_eq!(resolved("[::1]:80").unwrap()[0].to_string(), "[::1]:80");
-        for wrong in ["localhost", "localhost:x", "localhost:99999", "", ":"] {
-            assert!(resolved(wrong).is_err(), "{wrong}");
+        for invalid in ["localhost", "localhost:x", "localhost:99999", "", ":"] {
+            assert!(resolved(invalid).is_err(), "{invalid}");
         }
     }
 

@@ -17,6 +17,7 @@ mod http;
 mod navigation;
 mod page;
 mod path_view;
+mod position;
 mod released;
 mod routes;
 mod serve;

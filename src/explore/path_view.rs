@@ -4,8 +4,8 @@ use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::{Trace, describe_node, time};
 use serde::Serialize;
 
-use super::actions::{Action, Position};
 use super::content::Content;
+use super::position::{Action, Position};
 
 #[derive(Debug, Serialize)]
 pub(super) struct PathView {

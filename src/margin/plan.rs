@@ -69,13 +69,13 @@ impl<'a> Plan<'a> {
         resolution: Option<&str>,
     ) -> Result<Range, SpecError> {
         let key = &self.tunable;
-        let (least, most) = (*key.range.start(), *key.range.end());
+        let (min, max) = (*key.range.start(), *key.range.end());
         let unit = if key.is_duration { MILLISECOND } else { 1 };
         let resolution = self.value("--resolution", resolution, 1)?.unwrap_or(unit);
-        let from = self.value("--from", from, least)?.unwrap_or(least);
+        let from = self.value("--from", from, min)?.unwrap_or(min);
         let start = key.configured.unwrap_or(from);
         let scale = key.scale.max(start).max(from).max(4 * resolution);
-        let to = self.value("--to", to, from)?.unwrap_or(most.min(4 * scale));
+        let to = self.value("--to", to, from)?.unwrap_or(max.min(4 * scale));
         // Longer durations cost no more to check, but more ticks do.
         let stride = if key.is_duration {
             resolution.max(to / 16)
@@ -91,16 +91,11 @@ impl<'a> Plan<'a> {
         })
     }
 
-    fn value(
-        &self,
-        option: &str,
-        text: Option<&str>,
-        least: i64,
-    ) -> Result<Option<i64>, SpecError> {
+    fn value(&self, option: &str, text: Option<&str>, min: i64) -> Result<Option<i64>, SpecError> {
         let (Some(text), key) = (text, &self.tunable) else {
             return Ok(None);
         };
-        let most = *key.range.end();
+        let max = *key.range.end();
         let parsed = match key.is_duration {
             true => duration::parse(text),
             false => text
@@ -108,11 +103,11 @@ impl<'a> Plan<'a> {
                 .map_err(|_| format!("`{}` takes whole numbers without a unit", key.key)),
         };
         let cause = match parsed {
-            Ok(value) if (least..=most).contains(&value) => return Ok(Some(value)),
+            Ok(value) if (min..=max).contains(&value) => return Ok(Some(value)),
             Ok(_) => format!(
                 "it must be from {} to {}",
-                key.describe(least),
-                key.describe(most)
+                key.describe(min),
+                key.describe(max)
             ),
             Err(cause) => cause,
         };

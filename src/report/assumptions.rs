@@ -305,7 +305,7 @@ fn clock_faults(program: &Program) -> [(&'static str, Vec<Target>); 3] {
         })
     };
     let has_offset = |_, clock: &Clock| clock.ahead.iter().any(|ticks| *ticks != 0);
-    let drifts = |_, clock: &Clock| clock.beats.iter().any(|beat| beat.rate != Rate::TRUE);
+    let drifts = |_, clock: &Clock| clock.beats.iter().any(|phase| phase.rate != Rate::TRUE);
     let jumps = |id, _: &Clock| {
         clocks
             .jumps

@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn no_two_files_have_one_name() {
+    fn file_names_are_unique_ignoring_case() {
         let mut taken = BTreeSet::new();
         let names = ["a", "a", "b", "A"].map(|word| unique(&mut taken, word));
         assert_eq!(names, ["a", "a-2", "b", "A-3"]);

@@ -15,7 +15,7 @@ use crate::explore;
 use crate::report::explanation::explain;
 
 /// The timeline and explanation, without commands.
-pub(super) fn story(row: &PropertyResult) -> Option<String> {
+pub(super) fn narrative(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
     let drawing = timeline::draw(&trace, row.marker(), timeline::Style::default());
     let words = wrapped(&explain(row.model(), &trace, row.marker()), "", "");
@@ -64,12 +64,12 @@ pub(super) fn counterexample(case: &Replayed, options: &ReportOptions) -> String
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = timeline::draw(&case.trace, row.marker(), style);
-    let story = wrapped(&case.explanation(), "", "");
+    let narrative = wrapped(&case.explanation(), "", "");
     let again = invocation.recheck(&row.plan, row.id);
     let browse = invocation.repeat("explore", &row.plan, &row.search.query.properties);
     let [address, stateright] = explore::links(invocation.explorer, row, case.found);
     format!(
-        "\n{heading}\n\n{drawing}\n{story}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
+        "\n{heading}\n\n{drawing}\n{narrative}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
          then open       {stateright}\nor the timeline {address}\n",
         advice_on(row)
     )

@@ -81,8 +81,8 @@ fn heading(
     for line in [&file.summary, &file.source].into_iter().flatten() {
         let _ = writeln!(text, "{}", wrapped(line, "", "  "));
     }
-    let world = format!("Model {}: {}", file.model.name, execution.model.line());
-    let _ = writeln!(text, "{}", wrapped(&world, "", ""));
+    let model_line = format!("Model {}: {}", file.model.name, execution.model.line());
+    let _ = writeln!(text, "{}", wrapped(&model_line, "", ""));
     text
 }
 

@@ -73,9 +73,9 @@ impl Executor<'_> {
     pub(super) fn label_after_arrival(&self, client: ClientId) -> String {
         let program = &self.model.program;
         let code = program.threads[usize::from(self.thread_of(client))].code;
-        let mut rests = program.codes[usize::from(code)].rests.iter();
-        rests
-            .find_map(|rest| rest.label.clone())
+        let mut yield_points = program.codes[usize::from(code)].rests.iter();
+        yield_points
+            .find_map(|it| it.label.clone())
             .unwrap_or_default()
     }
 
@@ -113,17 +113,17 @@ impl Executor<'_> {
         } else {
             self.has_failed = true;
         }
-        let rests = |seen: &Observation| match seen {
+        let yielded_at = |seen: &Observation| match seen {
             Observation::Rests(client) => Some(*client),
             _ => None,
         };
-        let rested: Vec<_> = seen.iter().filter_map(rests).collect();
-        for client in &rested {
+        let yielded: Vec<_> = seen.iter().filter_map(yielded_at).collect();
+        for client in &yielded {
             self.rounds_done[usize::from(*client)] += 1;
         }
         // A round can end without a `Rests` observation, if the client never waits or requests no lock.
         if let Some(client) = client
-            && !rested.contains(&client)
+            && !yielded.contains(&client)
             && was_mid_round
             && (self.is_at_first_step(client) == Some(true)
                 || self.status(client) == ThreadStatus::Away)

@@ -270,9 +270,9 @@ fn first_of(others: &[String]) -> String {
 
 fn limit(model: &Model) -> String {
     match model.longest_pause() {
-        Some(most) => {
-            let most = counted(most, "tick");
-            format!("in this model a pause lasts {most} at most")
+        Some(max) => {
+            let max = counted(max, "tick");
+            format!("in this model a pause lasts {max} at most")
         }
         None if model.program.timing.is_some() => {
             "the pause has reached the `length` that the model allows".to_string()

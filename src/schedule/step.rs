@@ -101,8 +101,8 @@ fn labels(program: &Program, client: ClientId) -> Vec<String> {
     let thread = program.clients[usize::from(client)].threads.start;
     let code = program.threads[usize::from(thread)].code;
     let mut labels = Vec::new();
-    for rest in &program.codes[usize::from(code)].rests {
-        if let Some(label) = &rest.label
+    for point in &program.codes[usize::from(code)].rests {
+        if let Some(label) = &point.label
             && !labels.contains(label)
         {
             labels.push(label.clone());

@@ -9,9 +9,9 @@ use fencepost_language::program::Program;
 const MAX_TICK: u16 = 10_000;
 
 /// Reads a time of at least `least`, which is 0 or 1.
-pub(super) fn read(field: &Field<'_>, least: u16, program: &Program) -> Result<u64, SpecError> {
+pub(super) fn read(field: &Field<'_>, min: u16, program: &Program) -> Result<u64, SpecError> {
     if program.timing.is_none() {
-        let time = field.whole(least..=MAX_TICK).map(u64::from);
+        let time = field.whole(min..=MAX_TICK).map(u64::from);
         return time.map_err(|error| error.help(field.node.text().and_then(needs_step)));
     }
     let time = match (field.node.whole(), field.node.text()) {
@@ -19,7 +19,7 @@ pub(super) fn read(field: &Field<'_>, least: u16, program: &Program) -> Result<u
         (_, Some(text)) => nanos(text, field.node)?,
         _ => return Err(field.must_be("a duration such as `\"30s\"`")),
     };
-    match time < least.into() {
+    match time < min.into() {
         true => Err(field.must_be("longer than 0")),
         false => Ok(time),
     }

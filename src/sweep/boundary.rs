@@ -258,7 +258,7 @@ fn product(profile: &Profile) -> Option<String> {
     if !profile.constraints.iter().all(is_possible) {
         return None;
     }
-    let least = |d: &Constraint| match d.at {
+    let min = |d: &Constraint| match d.at {
         0 => -INFINITY,
         at => -(-d.low).div_euclid(at),
     };
@@ -266,7 +266,7 @@ fn product(profile: &Profile) -> Option<String> {
         0 => INFINITY,
         at => d.high.div_euclid(at),
     };
-    let (low, high) = (profile.highest(least), profile.lowest(max));
+    let (low, high) = (profile.highest(min), profile.lowest(max));
     (low <= high).then(|| format!("{} * {other}", profile.violating_end(low, high)))
 }
 
@@ -279,10 +279,10 @@ fn extreme(profile: &Profile, extreme: Extreme) -> Option<String> {
     let max = as_max.constraints.iter().map(|d| d.high).min()?;
     let max_shift = as_max.constraints.iter().map(|d| d.high - d.at).min()?;
     let shift = as_max.shift(max, max_shift)?;
-    let least = as_max.least(shift).min(max);
+    let min = as_max.min(shift).min(max);
     let (low, high) = match extreme {
-        Extreme::Max => (least, max),
-        Extreme::Min => (-max, -least),
+        Extreme::Max => (min, max),
+        Extreme::Min => (-max, -min),
     };
     let shift = if extreme == Extreme::Max {
         shift
@@ -347,7 +347,7 @@ impl MaxConstraints {
     }
 
     /// The smallest constant that meets the constraints which the shifted axis misses.
-    fn least(&self, shift: i64) -> i64 {
+    fn min(&self, shift: i64) -> i64 {
         let unmet = self.constraints.iter().filter(|d| d.at + shift < d.low);
         unmet.map(|d| d.low).max().unwrap_or(-INFINITY)
     }

@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_probe_leaves_no_trace_and_a_write_leaves_one_file() {
+    fn a_write_check_leaves_no_file_and_a_write_leaves_one() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("a.csv");
         let target = Target::File(path.clone());

@@ -25,12 +25,12 @@ pub struct Size {
 impl Size {
     /// Samples this many states. `None` if the model cannot be compiled within the limits.
     pub fn estimate(task: &Task, states: usize, limits: &Limits) -> Option<Size> {
-        let rules: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
-        let violated = rules.violated().map(|(slot, _)| usize::from(slot));
-        let slots = rules
+        let system: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
+        let violated = system.violated().map(|(slot, _)| usize::from(slot));
+        let slots = system
             .slots()
             .iter()
-            .zip(slot_values(&rules, states, limits));
+            .zip(slot_values(&system, states, limits));
         let mut variables: Vec<_> = slots
             .enumerate()
             .filter(|(slot, (_, values))| *values > 1 && Some(*slot) != violated)

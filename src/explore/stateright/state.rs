@@ -10,8 +10,8 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 use fencepost_semantics::property::PropertyInfo;
 use fencepost_trace::Trace;
 
-use crate::explore::actions::{Action, Position};
 use crate::explore::content::Content;
+use crate::explore::position::{Action, Position};
 
 pub(super) struct State {
     pub content: Arc<Content>,

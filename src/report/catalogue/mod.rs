@@ -136,7 +136,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_table_for_a_person_keeps_to_its_width() {
+    fn the_text_table_fits_the_report_width() {
         for line in human(&crate::catalogue::models()).lines() {
             assert!(line.chars().count() <= WIDTH, "{line}");
         }

@@ -153,7 +153,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_text_ends_a_command_or_begins_one() {
+    fn text_cannot_end_or_start_a_workflow_command() {
         assert_eq!(
             data("100%\r\n::error::x\u{1b}[2J"),
             "100%25%0A::error::x\u{fffd}[2J"

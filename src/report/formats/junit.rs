@@ -119,13 +119,13 @@ fn details(row: &PropertyResult, invocation: &Invocation) -> String {
         Status::NoExpectation => format!(":{}", row.plan.line),
         _ => String::new(),
     };
-    let story = finding::story(row).map(|story| format!("\n{story}"));
+    let narrative = finding::narrative(row).map(|narrative| format!("\n{narrative}"));
     format!(
         "{}{line}: {}\n{}\n{}\nShow it again:  {}\n",
         row.plan.origin,
         sentence(row),
         wrapped(&row.plan.model.line(), "", ""),
-        story.unwrap_or_default(),
+        narrative.unwrap_or_default(),
         invocation.recheck(&row.plan, row.id)
     )
 }

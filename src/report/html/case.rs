@@ -29,7 +29,7 @@ pub(super) fn section(
     [
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
-        story(case, invocation),
+        explanation(case, invocation),
         drawing(case, picture),
         steps(case),
         writes(case),
@@ -47,7 +47,7 @@ fn heading(case: &Replayed<'_>) -> String {
     )
 }
 
-fn story(case: &Replayed<'_>, invocation: &Invocation) -> String {
+fn explanation(case: &Replayed<'_>, invocation: &Invocation) -> String {
     let meaning = report_text::meaning(case.row);
     let advice = advice::of_finding(case.row);
     let advice = advice.map(|advice| format!("<p>{}</p>\n", markup(advice)));

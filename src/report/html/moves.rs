@@ -41,7 +41,7 @@ impl<'a> Moves<'a> {
             Some(Move {
                 time: time::instant(trace.program(), trace.time_before(it.end)),
                 event: trace.describe_episode(it.clone()),
-                judged: judged(case, trace.steps[it.end - 1].violated),
+                judged: suffix(case, trace.steps[it.end - 1].violated),
                 place: *picture.places.get(it.start)?,
             })
         });
@@ -56,7 +56,7 @@ impl<'a> Moves<'a> {
 }
 
 /// "; violates lost-update; note: unlocked-write".
-fn judged(case: &Replayed<'_>, violated: PropertySet) -> String {
+fn suffix(case: &Replayed<'_>, violated: PropertySet) -> String {
     labels(case, violated)
         .map(|(_, text)| format!("; {text}"))
         .collect()

@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn formulas_mean_what_they_say() {
+    fn formulas_evaluate_with_the_usual_precedence() {
         for (formula, pause, ttl, is_true) in [
             ("pause > max(12, ttl)", 13, 12, true),
             ("pause > max(12, ttl)", 12, 12, false),

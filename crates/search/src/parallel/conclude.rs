@@ -29,7 +29,7 @@ impl Job {
     ) -> Result<Findings, Failure> {
         let mut findings = self.sum_up(summaries);
         // A search that stops at a failed assumption is repeated, so its paths are of no use.
-        if self.until == Until::Complete || self.rules.doubts() == 0 {
+        if self.until == Until::Complete || self.system.doubts() == 0 {
             let build = || self.build_counterexamples(stores, summaries, mode, &mut findings);
             let built = guarded(build, Vec::new);
             built.map_err(|panicked| Failure::new(Cause::World, panicked.message))??;
@@ -52,7 +52,7 @@ impl Job {
         let limit = summaries.iter().find_map(|it| it.cut_off);
         let depths = summaries.iter().map(|it| it.depth as usize);
         Findings {
-            asked: self.rules.asked(),
+            asked: self.system.asked(),
             stop: match limit.or_else(|| self.budget.too_many(states)) {
                 Some(limit) => Stop::Limit(limit),
                 None if is_answered => Stop::Answered,
@@ -113,7 +113,7 @@ impl Job {
         findings: &mut Findings,
     ) -> Result<(), Failure> {
         let threads = self.threads.max(1);
-        let mut families = Family::all(self.rules.loops());
+        let mut families = Family::all(self.system.loops());
         if families.is_empty() {
             findings.complete(PropertySet::EMPTY);
             return Ok(());
@@ -155,7 +155,7 @@ impl Job {
 
     /// A violation without a counterexample is an internal error, unless the search is void anyway.
     fn lost(&self) -> Result<(), Failure> {
-        if self.rules.doubts() != 0 {
+        if self.system.doubts() != 0 {
             return Ok(());
         }
         let message = "a property is violated, but its counterexample could not be rebuilt";

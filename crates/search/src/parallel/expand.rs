@@ -27,7 +27,7 @@ impl Expander {
     pub(super) fn new(job: &Job) -> Expander {
         Expander {
             successors: Successors::new(job),
-            symmetry: Symmetry::new(&*job.rules, &job.packing, job.reductions),
+            symmetry: Symmetry::new(&*job.system, &job.packing, job.reductions),
             transitions: Transitions::new(job.packing.words()),
             single: Columns::new(job.packing.words()),
         }
@@ -102,11 +102,12 @@ impl Expander {
     }
 
     /// Whether any of these urgency conditions holds in one state.
-    pub(super) fn is_any_due(&mut self, dues: &[usize], state: &[u64]) -> bool {
+    pub(super) fn is_any_urgent(&mut self, urgency_guards: &[usize], state: &[u64]) -> bool {
         self.single.load([state]);
-        let mut due = self.single.all();
-        self.successors.retain_due(dues, &self.single, &mut due);
-        !due.is_empty()
+        let mut urgent = self.single.all();
+        self.successors
+            .retain_urgent(urgency_guards, &self.single, &mut urgent);
+        !urgent.is_empty()
     }
 }
 

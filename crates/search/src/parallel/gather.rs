@@ -47,8 +47,8 @@ pub(super) fn gather(
     job: &Arc<Job>,
     mut output: WorkerResult,
 ) -> Option<Gathered> {
-    output.summary.doubts = job.rules.doubts();
-    output.summary.executed = job.rules.executed();
+    output.summary.failed_assumptions = job.system.doubts();
+    output.summary.executed = job.system.executed();
     let summaries = broadcast(worker, job, &output.summary)?;
     let is_foreign = worker.index() >= job.threads;
     let output = Rc::new(output);
@@ -98,7 +98,7 @@ fn is_needed(job: &Job, summaries: &[Summary]) -> bool {
     let to_paths = paths.any(|summary| {
         !summary.failed_states.is_empty() || summary.first.iter().any(Option::is_some)
     });
-    to_paths || !is_cut_off && !job.rules.loops().is_empty()
+    to_paths || !is_cut_off && !job.system.loops().is_empty()
 }
 
 fn broadcast(worker: &mut Worker, job: &Arc<Job>, own: &Summary) -> Option<Vec<Summary>> {

@@ -159,7 +159,7 @@ fn repeatable(
     stored: &mut StoredSuccessors<'_>,
     mut visit: impl FnMut(u32, u32),
 ) {
-    let filter = Repeatable(space.job.rules.loops());
+    let filter = Repeatable(space.job.system.loops());
     stored.steps_where(states, &filter, |from, _, to| visit(from, to));
 }
 

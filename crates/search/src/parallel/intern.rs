@@ -3,7 +3,7 @@
 use prefetch_index::prefetch_index;
 
 use super::huge_pages::Pages;
-use super::store::mix;
+use super::word::mix;
 use crate::Limit;
 
 /// The index of a word that is not interned.
@@ -184,7 +184,7 @@ impl View<'_> {
 /// The first position to probe, and the bits that an entry keeps.
 #[inline]
 fn hash(word: u64) -> (u32, u32) {
-    super::tree::split(mix(word))
+    super::word::split(mix(word))
 }
 
 #[cfg(test)]

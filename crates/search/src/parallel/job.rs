@@ -19,7 +19,7 @@ use crate::result::Property;
 
 #[derive(Debug)]
 pub(crate) struct Job {
-    pub(super) rules: Arc<dyn NextState>,
+    pub(super) system: Arc<dyn NextState>,
     pub(super) packing: Arc<Packing>,
     pub(super) names: Arc<Normaliser>,
     pub(super) plan: Arc<Plan>,

@@ -71,7 +71,7 @@ impl Key {
 mod tests {
     use super::*;
     use crate::parallel::columns::BATCH;
-    use crate::parallel::store::mix;
+    use crate::parallel::word::mix;
 
     #[test]
     fn each_bit_of_the_mask_has_its_own_bit_in_the_key() {

@@ -2,7 +2,7 @@
 
 use super::columns::{BATCH, Column};
 use super::key::Key;
-use super::store::mix;
+use super::word::mix;
 
 #[derive(Clone, Debug)]
 pub(super) enum KeyTable {

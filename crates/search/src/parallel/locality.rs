@@ -18,11 +18,11 @@ pub(super) struct Locality {
 const MIN_PARTITION_BITS: u32 = 16;
 
 impl Locality {
-    pub(super) fn new(rules: &dyn NextState, packing: &Packing) -> Locality {
-        let slots = rules.slots();
+    pub(super) fn new(system: &dyn NextState, packing: &Packing) -> Locality {
+        let slots = system.slots();
         // Per slot: one owner that reads it, and whether others do.
         let mut readers: Vec<(Option<Owner>, bool)> = vec![(None, false); slots.len()];
-        for group in rules.groups() {
+        for group in system.groups() {
             let owner = group
                 .needs
                 .first()
@@ -35,14 +35,14 @@ impl Locality {
         }
         let is_shared = |slot: &u16| readers[usize::from(*slot)].1;
         let shared: Vec<u16> = (0..).take(slots.len()).filter(is_shared).collect();
-        let needed = rules
+        let needed = system
             .groups()
             .iter()
             .filter_map(|group| group.needs.first());
         let needed: Vec<u16> = needed.map(|(slot, _)| *slot).collect();
         let count = |mask: &[u64]| mask.iter().map(|bits| bits.count_ones()).sum::<u32>();
         let mut partition_mask =
-            packing.mask(shared.iter().filter(|slot| is_steady(rules, **slot)));
+            packing.mask(shared.iter().filter(|slot| is_steady(system, **slot)));
         if count(&partition_mask) < MIN_PARTITION_BITS {
             partition_mask = packing.mask(&shared);
         }
@@ -77,10 +77,10 @@ impl Locality {
 
 /// Whether at most half of its owner's groups write a slot. Partitioning on one that changes at
 /// every step would send every successor to another worker.
-fn is_steady(rules: &dyn NextState, slot: u16) -> bool {
-    let slots = rules.slots();
+fn is_steady(system: &dyn NextState, slot: u16) -> bool {
+    let slots = system.slots();
     let owner = slots[usize::from(slot)].owner;
-    let own = rules.groups().iter().filter(|group| {
+    let own = system.groups().iter().filter(|group| {
         let first = group.needs.first();
         first.is_some_and(|(slot, _)| slots[usize::from(*slot)].owner == owner)
     });

@@ -46,6 +46,7 @@ mod transition_cache;
 mod transitions;
 mod tree;
 mod unpacked;
+mod word;
 mod zeno;
 
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -123,11 +124,11 @@ impl ParallelSearch {
     /// A model error, a panic or a breach of the [`NextState`] contract, with the path to it.
     pub fn explore(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
         let goal = Goal::complete(LivenessMode::FindLassos);
-        self.search(rules, limits, goal).map(Into::into)
+        self.search(system, limits, goal).map(Into::into)
     }
 
     /// Like [`ParallelSearch::explore`], but leaves a liveness property open instead of building
@@ -138,21 +139,21 @@ impl ParallelSearch {
     /// As [`ParallelSearch::explore`].
     pub fn rule_out(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
     ) -> Result<SearchResult, Failure> {
         let goal = Goal::complete(LivenessMode::RuleOut);
-        self.search(rules, limits, goal).map(Into::into)
+        self.search(system, limits, goal).map(Into::into)
     }
 
     pub(crate) fn search(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
         let threads = self.threads.max(1);
-        let job = Job::new(rules, limits, self.reductions, threads, Arc::default())?;
+        let job = Job::new(system, limits, self.reductions, threads, Arc::default())?;
         let job = Arc::new(Job {
             until: goal.until,
             ..job
@@ -165,44 +166,44 @@ impl ParallelSearch {
 
 impl Job {
     fn new(
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         reductions: Reductions,
         threads: usize,
         is_aborted: Arc<AtomicBool>,
     ) -> Result<Job, Failure> {
-        let prepare = || Job::prepare(rules, limits, reductions, threads, is_aborted);
+        let prepare = || Job::prepare(system, limits, reductions, threads, is_aborted);
         let prepared = guarded(prepare, Vec::new);
         prepared.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
     }
 
     fn prepare(
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         reductions: Reductions,
         threads: usize,
         is_aborted: Arc<AtomicBool>,
     ) -> Result<Job, Failure> {
-        let packing = Packing::new(rules);
-        let names = Normaliser::of(&**rules);
-        let wrong = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
+        let packing = Packing::new(system);
+        let names = Normaliser::of(&**system);
+        let invalid = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
-            .pack(&rules.initial(), &mut initial)
-            .map_err(wrong)?;
-        let (slot, violable) = match rules.violated() {
+            .pack(&system.initial(), &mut initial)
+            .map_err(invalid)?;
+        let (slot, violable) = match system.violated() {
             Some((slot, violable)) => (Some(slot), violable),
             None => (None, Vec::new()),
         };
         let mut job = Job {
             threads,
-            plan: Arc::new(Plan::new(&**rules, &packing, &names)),
-            locality: Locality::new(&**rules, &packing),
+            plan: Arc::new(Plan::new(&**system, &packing, &names)),
+            locality: Locality::new(&**system, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
             until: Until::Complete,
-            merges_clients: reductions.clients && symmetry::merges_clients(&**rules),
-            rules: Arc::clone(rules),
+            merges_clients: reductions.clients && symmetry::merges_clients(&**system),
+            system: Arc::clone(system),
             packing: Arc::new(packing),
             names: Arc::new(names),
             reductions,
@@ -274,11 +275,11 @@ impl Job {
         let work = move |worker: &mut timely::worker::Worker| {
             let _scope = job.budget.deadline().enter();
             let begin = begins.lock().ok().and_then(|mut begins| begins.pop());
-            let whole = |worker: &mut _| {
+            let explore = |worker: &mut _| {
                 let output = dataflow::explore(worker, &job, begin.unwrap_or_default())?;
                 then(worker, output)
             };
-            let result = guarded(|| whole(worker), Vec::new);
+            let result = guarded(|| explore(worker), Vec::new);
             if result.is_err() {
                 // Otherwise all workers would wait for this one's dataflow for ever.
                 job.is_aborted.store(true, Ordering::Relaxed);

@@ -49,8 +49,8 @@ pub(super) struct Normaliser {
 pub(super) type Ranks = Vec<Vec<u16>>;
 
 impl Normaliser {
-    pub(super) fn of(rules: &dyn NextState) -> Normaliser {
-        let slots = rules.slots();
+    pub(super) fn of(system: &dyn NextState) -> Normaliser {
+        let slots = system.slots();
         let mut counters: Vec<u8> = Vec::new();
         let mut pools = 0;
         for slot in slots {
@@ -101,7 +101,7 @@ impl Normaliser {
             named: named.collect(),
             classes: counters.len() + usize::from(pools),
             counters: counters.len(),
-            lists: rules.lists().to_vec(),
+            lists: system.lists().to_vec(),
         }
     }
 

@@ -21,7 +21,7 @@ pub(super) struct Field {
 
 #[derive(Clone, Debug)]
 pub(super) struct Packing {
-    rules: Arc<dyn NextState>,
+    system: Arc<dyn NextState>,
     fields: Vec<Field>,
     bounds: Vec<u16>,
     /// Slots whose only value is zero.
@@ -70,10 +70,10 @@ const ONE_WORD: u32 = u64::BITS;
 const EVENLY: u32 = 48;
 
 impl Packing {
-    pub(super) fn new(rules: &Arc<dyn NextState>) -> Packing {
-        let slots = rules.slots();
+    pub(super) fn new(system: &Arc<dyn NextState>) -> Packing {
+        let slots = system.slots();
         let mut is_stored = vec![true; slots.len()];
-        for derived in rules.derived() {
+        for derived in system.derived() {
             is_stored[usize::from(*derived)] = false;
         }
         let mut stored: Vec<u16> = (0..).take(slots.len()).collect();
@@ -86,13 +86,13 @@ impl Packing {
             .into_iter()
             .map(|slot| (slot, bits_of(slot)))
             .collect();
-        let (fields, used, half) = laid_out(rules, &numbers);
+        let (fields, used, half) = laid_out(system, &numbers);
         let mut by_slot = vec![None; slots.len()];
         for (number, field) in (0..).zip(&fields) {
             by_slot[usize::from(field.slot)] = Some(number);
         }
         Packing {
-            rules: Arc::clone(rules),
+            system: Arc::clone(system),
             bounds: fields
                 .iter()
                 .map(|field: &Field| slots[usize::from(field.slot)].most)
@@ -141,7 +141,7 @@ impl Packing {
 
     /// The fields of each sorted list in which some slot passes a test.
     pub(super) fn lists(&self, has: impl Fn(u16) -> bool) -> Vec<Vec<Field>> {
-        let lists = self.rules.lists().iter().cloned();
+        let lists = self.system.lists().iter().cloned();
         let fields =
             |list: std::ops::Range<u16>| list.filter_map(|slot| self.field(slot)).collect();
         lists
@@ -156,16 +156,16 @@ impl Packing {
         for field in &self.fields {
             state[usize::from(field.slot)] = field.of(packed);
         }
-        self.rules.derive(state);
+        self.system.derive(state);
     }
 
     pub(super) fn pack(&self, state: &Slots, packed: &mut [u64]) -> Result<(), ExpandError> {
         packed.fill(0);
-        let mut wrong = None;
+        let mut invalid = None;
         for (field, max) in self.fields.iter().zip(&self.bounds) {
             let number = state[usize::from(field.slot)];
             if number > *max {
-                wrong = Some(field.slot);
+                invalid = Some(field.slot);
             }
             packed[usize::from(field.word)] |= u64::from(number) << field.shift;
         }
@@ -173,11 +173,11 @@ impl Packing {
             .zeros
             .iter()
             .find(|slot| state[usize::from(**slot)] != 0);
-        match wrong.or(not_zero.copied()) {
+        match invalid.or(not_zero.copied()) {
             None => Ok(()),
             Some(slot) => {
                 let slot = usize::from(slot);
-                let name = self.rules.slots()[slot].name.clone();
+                let name = self.system.slots()[slot].name.clone();
                 Err(ExpandError::Bound(name, state[slot]))
             }
         }
@@ -223,14 +223,14 @@ pub(super) fn sort_fields(list: &[Field], state: &mut [u64]) {
 
 /// Lays out `(slot, width)` pairs. Returns the fields, the bits used per word and the start of the
 /// second half.
-fn laid_out(rules: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>, Vec<u32>, usize) {
+fn laid_out(system: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>, Vec<u32>, usize) {
     let mut words = Words::default();
     if bits(numbers) <= ONE_WORD {
         words.add(numbers);
         words.used.resize(1, 0); // A zero-bit state still takes one word.
         return (words.fields, words.used, 1);
     }
-    let in_time: BTreeSet<u16> = rules
+    let in_time: BTreeSet<u16> = system
         .parts()
         .iter()
         .flat_map(|part| &part.slots)

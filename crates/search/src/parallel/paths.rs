@@ -110,7 +110,7 @@ pub(super) fn to_goals(space: &Space, goals: &[Goal<'_>], threads: usize) -> Vec
         let mut marked = Marked::towards(space, goals, threads);
         marked.per_thread.clear(); // Returns their expanders to the pool.
         (0..goals.len())
-            .map(|goal| marked.walk(goal))
+            .map(|goal| marked.follow(goal))
             .collect::<Vec<_>>()
     });
     chunks.collect()
@@ -320,7 +320,7 @@ impl<'a> Marked<'a> {
     }
 
     /// Follows the marks from the initial state to a goal.
-    fn walk(&mut self, goal: usize) -> Option<Path> {
+    fn follow(&mut self, goal: usize) -> Option<Path> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
         let (mut steps, mut reducer) = (job.borrow_expander(), job.borrow_expander());

@@ -21,7 +21,7 @@ pub(super) struct Plan {
     /// The bits that each group may write.
     pub(super) writes: Vec<Vec<u64>>,
     /// Urgency conditions, which block the tick.
-    pub(super) dues: Vec<Lookup>,
+    pub(super) urgency_guards: Vec<Lookup>,
     pub(super) ticks: Vec<Tick>,
     pub(super) facts: Lookup,
     /// The empty tables of a transition cache.
@@ -82,7 +82,7 @@ const BUNDLE_SLACK_BITS: u32 = 6;
 const MAX_TICK_BITS: u32 = 12;
 
 struct Builder<'a> {
-    rules: &'a dyn NextState,
+    system: &'a dyn NextState,
     packing: &'a Packing,
     names: &'a Normaliser,
     violated: Vec<u64>,
@@ -90,33 +90,33 @@ struct Builder<'a> {
 }
 
 impl Plan {
-    pub(super) fn new(rules: &dyn NextState, packing: &Packing, names: &Normaliser) -> Plan {
+    pub(super) fn new(system: &dyn NextState, packing: &Packing, names: &Normaliser) -> Plan {
         let mut builder = Builder {
-            rules,
+            system,
             packing,
             names,
-            violated: packing.mask(rules.violated().map(|it| it.0).as_slice()),
+            violated: packing.mask(system.violated().map(|it| it.0).as_slice()),
             tables: Vec::new(),
         };
-        let ranked = RankedFields::new(rules, packing, names);
-        let is_timed = |slot| rules.parts().iter().any(|part| part.slots.contains(&slot));
-        let dues = match rules.dues() {
-            [] => std::slice::from_ref(rules.tick_reads()),
-            dues => dues,
+        let ranked = RankedFields::new(system, packing, names);
+        let is_timed = |slot| system.parts().iter().any(|part| part.slots.contains(&slot));
+        let urgency_guards = match system.dues() {
+            [] => std::slice::from_ref(system.tick_reads()),
+            urgency_guards => urgency_guards,
         };
-        let fact_reads = match rules.loops() {
+        let fact_reads = match system.loops() {
             [] => Vec::new(),
-            _ => rules.fact_reads(),
+            _ => system.fact_reads(),
         };
         let fields = ranked.fields.iter().map(|it| it.field);
         Plan {
             bundles: builder.bundles(&ranked),
-            writes: rules
+            writes: system
                 .groups()
                 .iter()
                 .map(|it| packing.mask(&it.writes))
                 .collect(),
-            dues: dues
+            urgency_guards: urgency_guards
                 .iter()
                 .map(|it| builder.lookup(&builder.reads(it)))
                 .collect(),
@@ -158,7 +158,10 @@ impl Builder<'_> {
     /// The mask of a read set. A derived slot may depend on the whole state.
     fn reads(&self, reads: &SlotSet) -> Vec<u64> {
         let packing = self.packing;
-        match reads.iter().any(|slot| self.rules.derived().contains(slot)) {
+        match reads
+            .iter()
+            .any(|slot| self.system.derived().contains(slot))
+        {
             true => packing.mask(packing.fields().iter().map(|field| &field.slot)),
             false => packing.mask(reads),
         }
@@ -166,7 +169,7 @@ impl Builder<'_> {
 
     fn ticks(&mut self) -> Vec<Tick> {
         let mut merged: Vec<(SlotSet, Vec<u64>)> = Vec::new();
-        for (number, part) in (0..).zip(self.rules.parts()) {
+        for (number, part) in (0..).zip(self.system.parts()) {
             let mask = self.packing.mask(&part.slots);
             match merged.last_mut() {
                 Some((parts, last)) if count(last) + count(&mask) <= MAX_TICK_BITS => {
@@ -187,7 +190,7 @@ impl Builder<'_> {
     }
 
     fn bundles(&mut self, ranked: &RankedFields) -> Vec<Bundle> {
-        let all = self.rules.groups();
+        let all = self.system.groups();
         let needs = |group: &Group| group.needs.iter().copied().collect::<BTreeSet<_>>();
         // The groups, their mask, and the bits of the widest.
         let mut merged: Vec<(Range<usize>, Vec<u64>, u32)> = Vec::new();
@@ -239,7 +242,7 @@ impl Builder<'_> {
     /// The groups have equal guard conjuncts.
     fn needs(&self, groups: Range<usize>) -> Vec<Conjunct> {
         let mut needs: Vec<Conjunct> = Vec::new();
-        for (slot, number) in &self.rules.groups()[groups.start].needs {
+        for (slot, number) in &self.system.groups()[groups.start].needs {
             let Some(field) = self.packing.field(*slot) else {
                 continue;
             };
@@ -261,7 +264,7 @@ impl Builder<'_> {
 
     /// That one of the groups' [`NextState::needs_nonzero`] slots is not zero, if they lie in one word.
     fn nonzero(&self, groups: Range<usize>) -> Option<Conjunct> {
-        let fields = groups.map(|group| self.packing.field(self.rules.needs_nonzero(group)?));
+        let fields = groups.map(|group| self.packing.field(self.system.needs_nonzero(group)?));
         let fields: Vec<_> = fields.collect::<Option<_>>()?;
         let word = fields.first()?.word;
         fields.iter().all(|it| it.word == word).then(|| Conjunct {

@@ -44,13 +44,13 @@ pub(super) struct RankedField {
 }
 
 impl RankedFields {
-    pub(super) fn new(rules: &dyn NextState, packing: &Packing, names: &Normaliser) -> Self {
+    pub(super) fn new(system: &dyn NextState, packing: &Packing, names: &Normaliser) -> Self {
         let (mut fields, mut values, mut firsts) = (Vec::new(), Vec::new(), HashMap::new());
         for named in &names.named {
-            let most = rules.slots()[usize::from(named.slot)].most;
-            let first = *firsts.entry((named.coding, most)).or_insert_with(|| {
-                values.extend((0..=most).map(|value| (named.coding, value)));
-                values.len() - usize::from(most) - 1
+            let max = system.slots()[usize::from(named.slot)].most;
+            let first = *firsts.entry((named.coding, max)).or_insert_with(|| {
+                values.extend((0..=max).map(|value| (named.coding, value)));
+                values.len() - usize::from(max) - 1
             });
             let (field, keeps) = (packing.field(named.slot), named.keeps);
             fields.extend(field.map(|field| RankedField {

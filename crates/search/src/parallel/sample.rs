@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use fencepost_semantics::next_state::{NextState, SlotType};
 
-use super::store::mix;
+use super::word::mix;
 use super::{Job, Reductions};
 use crate::{Limits, cancel};
 
@@ -14,9 +14,13 @@ const WALK_LENGTH: usize = 500;
 
 /// The number of values of each slot after `steps` steps, or after a limit stops the walks. A countdown is assumed to
 /// pass through all values below its highest. Derived slots count as having none.
-pub(crate) fn slot_values(rules: &Arc<dyn NextState>, steps: usize, limits: &Limits) -> Vec<usize> {
-    let mut seen = vec![BTreeSet::new(); rules.slots().len()];
-    if let Ok(job) = Job::new(rules, limits, Reductions::NONE, 1, Arc::default()) {
+pub(crate) fn slot_values(
+    system: &Arc<dyn NextState>,
+    steps: usize,
+    limits: &Limits,
+) -> Vec<usize> {
+    let mut seen = vec![BTreeSet::new(); system.slots().len()];
+    if let Ok(job) = Job::new(system, limits, Reductions::NONE, 1, Arc::default()) {
         let (mut expander, mut state) = (job.borrow_expander(), job.initial.clone());
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {
@@ -37,9 +41,9 @@ pub(crate) fn slot_values(rules: &Arc<dyn NextState>, steps: usize, limits: &Lim
         });
     }
     let mut values: Vec<_> = seen.iter().map(BTreeSet::len).collect();
-    for slot in rules.parts().iter().flat_map(|part| &part.slots) {
+    for slot in system.parts().iter().flat_map(|part| &part.slots) {
         let (slot, last) = (usize::from(*slot), seen[usize::from(*slot)].last());
-        if rules.slots()[slot].meaning == SlotType::Plain {
+        if system.slots()[slot].meaning == SlotType::Plain {
             values[slot] = last.map_or(0, |it| usize::from(*it) + 1);
         }
     }

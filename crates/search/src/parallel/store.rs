@@ -7,7 +7,8 @@ use std::sync::Arc;
 use super::budget::{Budget, Claim};
 use super::compact_set::{CompactSet, Home, Insertion, Position};
 use super::pack::Packing;
-use super::tree::{Input, Root, Scratch, Tree, split};
+use super::tree::{Input, Root, Scratch, Tree};
+use super::word::{mix, split};
 use crate::Limit;
 
 #[derive(Debug)]
@@ -27,14 +28,6 @@ const INITIAL_INDEX_BITS: u32 = 12;
 
 /// Bits that a half gains beyond its need when it is widened. Widening rebuilds the set.
 const SPARE_INDEX_BITS: u32 = 2;
-
-/// A hash of one word, which is the same in every process.
-#[inline]
-#[allow(clippy::cast_possible_truncation, reason = "it folds both halves")]
-pub(super) fn mix(word: u64) -> u64 {
-    let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
-    product as u64 ^ (product >> 64) as u64
-}
 
 /// Gives the same hash in every process.
 #[inline]

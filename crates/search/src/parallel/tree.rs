@@ -7,6 +7,7 @@ use super::columns::{BATCH, Column, Columns};
 use super::intern::{ABSENT, Interner};
 use super::pack::Packing;
 use super::transitions::Transitions;
+use super::word::split;
 use crate::Limit;
 
 /// A compressed state: the indices of its halves, or its only word.
@@ -282,10 +283,4 @@ fn node(first: usize, end: usize, words: usize, nodes: &mut Vec<(usize, usize)>)
 #[inline]
 fn pair(left: u32, right: u32) -> u64 {
     u64::from(left) | u64::from(right) << 32
-}
-
-#[inline]
-#[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
-pub(super) fn split(word: u64) -> (u32, u32) {
-    (word as u32, (word >> 32) as u32)
 }

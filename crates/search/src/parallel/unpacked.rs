@@ -11,7 +11,7 @@ use crate::cancel;
 
 #[derive(Debug)]
 pub(super) struct Unpacked {
-    rules: Arc<dyn NextState>,
+    system: Arc<dyn NextState>,
     packing: Arc<Packing>,
     names: Arc<Normaliser>,
     /// The source state.
@@ -25,13 +25,13 @@ pub(super) struct Unpacked {
 
 impl Unpacked {
     pub(super) fn new(
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         packing: &Arc<Packing>,
         names: &Arc<Normaliser>,
     ) -> Unpacked {
         Unpacked {
-            state: rules.initial(),
-            rules: Arc::clone(rules),
+            state: system.initial(),
+            system: Arc::clone(system),
             packing: Arc::clone(packing),
             names: Arc::clone(names),
             after: Vec::new(),
@@ -55,7 +55,7 @@ impl Unpacked {
             kinds.push(kind);
             after.extend_from_slice(state);
         };
-        self.rules
+        self.system
             .fire(group, &self.state, &mut visit)
             .map_err(ExpandError::Model)?;
         Ok(self.kinds.len())
@@ -86,7 +86,7 @@ impl Unpacked {
     }
 
     pub(super) fn can_tick(&self) -> bool {
-        self.rules.can_tick(&self.state)
+        self.system.can_tick(&self.state)
     }
 
     /// Ticks the given parts, without normalising.
@@ -94,7 +94,7 @@ impl Unpacked {
         let mut next = std::mem::take(&mut self.next);
         next.clone_from(&self.state);
         for part in parts {
-            self.rules.tick((*part).into(), &mut next);
+            self.system.tick((*part).into(), &mut next);
         }
         self.next = next;
         &mut self.next
@@ -104,7 +104,7 @@ impl Unpacked {
     pub(super) fn finish(&mut self, packed: &mut [u64]) -> Result<&Ranks, ExpandError> {
         self.names.rename(&mut self.next, &mut self.ranks);
         for pool in &self.ranks[self.names.counters..] {
-            self.rules.note_live_ids(pool.len());
+            self.system.note_live_ids(pool.len());
         }
         self.packing.pack(&self.next, packed)?;
         self.check_derived()?;
@@ -113,7 +113,7 @@ impl Unpacked {
 
     /// Checks that derived slots, which are not stored, can be recomputed.
     fn check_derived(&mut self) -> Result<(), ExpandError> {
-        let derived = self.rules.derived();
+        let derived = self.system.derived();
         if derived.is_empty() {
             return Ok(());
         }
@@ -121,12 +121,12 @@ impl Unpacked {
             .iter()
             .map(|slot| self.next[usize::from(*slot)])
             .collect();
-        self.rules.derive(&mut self.next);
+        self.system.derive(&mut self.next);
         let differs = |(slot, actual): &(&u16, u16)| self.next[usize::from(**slot)] != *actual;
         match derived.iter().zip(actual).find(differs) {
             None => Ok(()),
             Some((slot, _)) => {
-                let slot = &self.rules.slots()[usize::from(*slot)];
+                let slot = &self.system.slots()[usize::from(*slot)];
                 Err(ExpandError::Derived(slot.name.clone()))
             }
         }
@@ -134,13 +134,13 @@ impl Unpacked {
 
     /// Perturbs slots of the source state, to test whether a group overwrites them.
     pub(super) fn alter(&mut self, slots: &[u16]) {
-        let known = self.rules.slots();
+        let known = self.system.slots();
         for slot in slots {
             let slot = usize::from(*slot);
             let other = u16::from(self.state[slot] == 0).min(known[slot].most);
             self.state[slot] = other;
         }
-        self.rules.derive(&mut self.state);
+        self.system.derive(&mut self.state);
     }
 
     /// Visits every transition of the source state. `next` is a buffer.
@@ -149,7 +149,7 @@ impl Unpacked {
         next: &mut [u64],
         mut visit: impl FnMut(TransitionLabel, &[u64]),
     ) -> Result<(), ExpandError> {
-        for group in 0..self.rules.groups().len() {
+        for group in 0..self.system.groups().len() {
             if !self.is_possible(group) {
                 continue;
             }
@@ -159,17 +159,17 @@ impl Unpacked {
             }
         }
         if self.can_tick() {
-            let parts: SlotSet = (0..).take(self.rules.parts().len()).collect();
+            let parts: SlotSet = (0..).take(self.system.parts().len()).collect();
             self.tick(&parts);
             self.finish(next)?;
-            visit(self.rules.tick_kind(), next);
+            visit(self.system.tick_kind(), next);
         }
         Ok(())
     }
 
     /// Whether the group's guard conjuncts hold.
     pub(super) fn is_possible(&self, group: usize) -> bool {
-        let mut needs = self.rules.groups()[group].needs.iter();
+        let mut needs = self.system.groups()[group].needs.iter();
         needs.all(|(slot, number)| self.state[usize::from(*slot)] == *number)
     }
 }

@@ -14,7 +14,7 @@ const GREEDY_STEPS: usize = 8;
 
 /// One worker's check for stopped time. A state is *busy* if a recurring urgency condition holds in it.
 pub(super) struct TimeCheck {
-    dues: Vec<usize>,
+    urgency_guards: Vec<usize>,
     expander: Expander,
     traps: Traps<Vec<u64>>,
     /// A descendant of each suspect, at the suspect's index.
@@ -25,9 +25,9 @@ pub(super) struct TimeCheck {
 impl TimeCheck {
     /// `None` if the rules cannot stop time.
     pub(super) fn new(job: &Job) -> Option<TimeCheck> {
-        let dues = job.rules.recurring_dues();
-        (!dues.is_empty()).then(|| TimeCheck {
-            dues,
+        let urgency_guards = job.system.recurring_dues();
+        (!urgency_guards.is_empty()).then(|| TimeCheck {
+            urgency_guards,
             expander: Expander::new(job),
             traps: Traps::default(),
             descendants: Columns::new(job.packing.words()),
@@ -51,14 +51,14 @@ impl TimeCheck {
     /// The states that stay busy along one fault-free path. They are few.
     fn suspects(&mut self, states: &Columns, first: &Transitions) -> Selection {
         let TimeCheck {
-            dues,
+            urgency_guards,
             expander: Expander { successors, .. },
             descendants,
             transitions,
             ..
         } = self;
         let mut suspects = first.expanded.clone();
-        successors.retain_due(dues, states, &mut suspects);
+        successors.retain_urgent(urgency_guards, states, &mut suspects);
         descendants.words.clone_from(&states.words);
         for step in 0..GREEDY_STEPS {
             if suspects.is_empty() {
@@ -74,20 +74,20 @@ impl TimeCheck {
                 );
             }
             follow_first(if step > 0 { transitions } else { first }, descendants);
-            successors.retain_due(dues, descendants, &mut suspects);
+            successors.retain_urgent(urgency_guards, descendants, &mut suspects);
         }
         suspects
     }
 
     fn is_trapped(&mut self, job: &Job, state: &Vec<u64>) -> bool {
         let TimeCheck {
-            dues,
+            urgency_guards,
             expander,
             traps,
             ..
         } = self;
         let trap = traps.find(state, |state| {
-            if !expander.is_any_due(dues, state) {
+            if !expander.is_any_urgent(urgency_guards, state) {
                 return None;
             }
             let steps = expander.concrete(state).ok()?.steps();
@@ -97,9 +97,9 @@ impl TimeCheck {
         let mut unpacked = Vec::new();
         let is_cut = |state: &Vec<u64>| {
             job.packing.unpack(state, &mut unpacked);
-            job.rules.is_cut(&unpacked)
+            job.system.is_cut(&unpacked)
         };
-        trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.rules.doubts() == 0
+        trap.is_some_and(|trap| !trap.iter().any(is_cut)) && job.system.doubts() == 0
     }
 }
 

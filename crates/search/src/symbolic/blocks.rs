@@ -45,8 +45,8 @@ pub(super) struct Sort {
 type Key = (Option<u8>, u8);
 
 impl Blocks {
-    pub(super) fn new(rules: &dyn NextState) -> Blocks {
-        let slots = rules.slots();
+    pub(super) fn new(system: &dyn NextState) -> Blocks {
+        let slots = system.slots();
         let several: BTreeSet<u8> = slots
             .iter()
             .filter_map(|slot| match slot.owner {
@@ -87,7 +87,7 @@ impl Blocks {
                 .map(|slot| slots[usize::from(*slot)].meaning)
                 .collect();
             let like = (service, if service.is_some() { 0 } else { number });
-            let lists = lists(rules, &slots_here);
+            let lists = lists(system, &slots_here);
             let sort = *sorts.entry((like, meaning.clone())).or_insert_with(|| {
                 blocks.sorts.push(Sort::new(meaning, lists));
                 blocks.sorts.len() - 1
@@ -181,8 +181,8 @@ impl Sort {
     }
 }
 
-fn lists(rules: &dyn NextState, slots: &[u16]) -> Vec<Range<usize>> {
-    let lists = rules.lists().iter().filter_map(|list| {
+fn lists(system: &dyn NextState, slots: &[u16]) -> Vec<Range<usize>> {
+    let lists = system.lists().iter().filter_map(|list| {
         let begin = slots.iter().position(|slot| *slot == list.start)?;
         Some(begin..begin + list.len())
     });

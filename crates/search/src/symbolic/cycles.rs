@@ -29,12 +29,12 @@ struct Condition {
 impl SymbolicSearch<'_> {
     /// The liveness properties that are violated, or whose check exceeded a limit.
     pub(super) fn open_properties(&mut self, all: Set) -> Option<PropertySet> {
-        let rules = self.rules;
+        let system = self.system;
         // The identity relation, labelled with the facts of each state.
-        let mut facts = Relation::new(&self.blocks, &rules.fact_reads(), &[]);
-        if !rules.loops().is_empty() {
+        let mut facts = Relation::new(&self.blocks, &system.fact_reads(), &[]);
+        if !system.loops().is_empty() {
             let mut label = |state: &[u16], visit: &mut dyn FnMut(u64, &[u16])| {
-                visit(rules.facts(state), state);
+                visit(system.facts(state), state);
                 Ok(())
             };
             let both = (&mut self.diagrams, &mut self.blocks);
@@ -43,7 +43,7 @@ impl SymbolicSearch<'_> {
                 .ok()?;
         }
         let mut open = PropertySet::EMPTY;
-        for wanted in rules.loops() {
+        for wanted in system.loops() {
             if !open.contains(wanted.property)
                 && self.fair_hull(wanted, all, &mut facts) != Some(NONE)
             {
@@ -55,7 +55,7 @@ impl SymbolicSearch<'_> {
 
     /// Whether some fault-free cycle has a recurring due in every state. Stopped time needs such a cycle.
     pub(super) fn has_zero_time_cycle(&mut self, all: Set) -> Option<bool> {
-        let idle = self.without_dues(all, self.rules.recurring_dues())?;
+        let idle = self.without_urgent(all, self.system.recurring_dues())?;
         let mut busy = self.diagrams.minus(all, idle);
         if busy == NONE {
             return Some(false);
@@ -162,7 +162,7 @@ impl SymbolicSearch<'_> {
         let groups = relations.map(|it| it.select(test, &mut self.diagrams));
         Steps {
             groups: groups.enumerate().filter(|it| !it.1.is_empty()).collect(),
-            has_tick: test(self.rules.tick_kind()),
+            has_tick: test(self.system.tick_kind()),
         }
     }
 

@@ -34,7 +34,7 @@ const EDGE_ALLOWANCE: usize = 1 << 22;
 const EDGES_PER_STATE: usize = 4;
 
 struct SymbolicSearch<'a> {
-    rules: &'a dyn NextState,
+    system: &'a dyn NextState,
     limits: &'a Limits,
     begin: Instant,
     diagrams: Diagrams,
@@ -47,22 +47,22 @@ struct SymbolicSearch<'a> {
     relations: Vec<Relation<TransitionLabel>>,
     done: Vec<Set>,
     /// Per urgency condition, the identity on the states where it does not block the tick.
-    dues: Vec<Relation<()>>,
+    urgency_guards: Vec<Relation<()>>,
     ticks: usize,
 }
 
 /// `None` unless all safety properties were proved. Unproved liveness properties are left open.
-pub(crate) fn explore(rules: &dyn NextState, limits: &Limits) -> Option<Findings> {
-    let mut search = SymbolicSearch::new(rules, limits)?;
+pub(crate) fn explore(system: &dyn NextState, limits: &Limits) -> Option<Findings> {
+    let mut search = SymbolicSearch::new(system, limits)?;
     let (all, transitions) = search.explore()?;
     if search.has_zero_time_cycle(all)? {
         return None; // The explicit search decides whether the cycle can be left.
     }
-    rules.note_live_ids(search.names.most_live_ids());
+    system.note_live_ids(search.names.most_live_ids());
     let open = search.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
     let mut findings = Findings {
-        asked: rules.asked(),
+        asked: system.asked(),
         statistics: Statistics {
             states: number(search.size(all)),
             transitions: number(transitions),
@@ -77,43 +77,43 @@ pub(crate) fn explore(rules: &dyn NextState, limits: &Limits) -> Option<Findings
 
 impl<'a> SymbolicSearch<'a> {
     /// `None` if the model cannot be encoded in blocks.
-    fn new(rules: &'a dyn NextState, limits: &'a Limits) -> Option<SymbolicSearch<'a>> {
-        if !rules.derived().is_empty() {
+    fn new(system: &'a dyn NextState, limits: &'a Limits) -> Option<SymbolicSearch<'a>> {
+        if !system.derived().is_empty() {
             return None;
         }
-        let blocks = Blocks::new(rules);
-        let violated = rules.violated().map(|(slot, _)| slot);
+        let blocks = Blocks::new(system);
+        let violated = system.violated().map(|(slot, _)| slot);
         // Only the transitions of groups are examined for violations.
         if violated.is_some_and(|slot| {
-            rules.initial()[usize::from(slot)] != 0
-                || rules.parts().iter().any(|it| it.slots.contains(&slot))
+            system.initial()[usize::from(slot)] != 0
+                || system.parts().iter().any(|it| it.slots.contains(&slot))
         }) {
             return None;
         }
         // Fewest guards first, so that deliveries precede the steps they enable.
-        let mut groups: Vec<usize> = (0..rules.groups().len()).collect();
-        groups.sort_by_key(|group| rules.groups()[*group].needs.len());
+        let mut groups: Vec<usize> = (0..system.groups().len()).collect();
+        groups.sort_by_key(|group| system.groups()[*group].needs.len());
         let relation = |group: &usize| {
             let Group {
                 reads,
                 writes,
                 needs,
                 ..
-            } = &rules.groups()[*group];
+            } = &system.groups()[*group];
             let slots = reads.iter().chain(writes).copied();
             let slots: SlotSet = slots.filter(|slot| Some(*slot) != violated).collect();
             Relation::new(&blocks, &slots, needs)
         };
         let relations: Vec<Relation<TransitionLabel>> = groups.iter().map(relation).collect();
-        let dues = match rules.dues() {
-            [] => std::slice::from_ref(rules.tick_reads()),
-            dues => dues,
+        let urgency_guards = match system.dues() {
+            [] => std::slice::from_ref(system.tick_reads()),
+            urgency_guards => urgency_guards,
         };
-        let mut initial = rules.initial();
-        naive::rename(rules, &mut initial);
+        let mut initial = system.initial();
+        naive::rename(system, &mut initial);
         Some(SymbolicSearch {
-            clock: TickImage::new(rules, &blocks)?,
-            dues: dues
+            clock: TickImage::new(system, &blocks)?,
+            urgency_guards: urgency_guards
                 .iter()
                 .map(|reads| Relation::new(&blocks, reads, &[]))
                 .collect(),
@@ -122,7 +122,7 @@ impl<'a> SymbolicSearch<'a> {
             diagrams: Diagrams::new(),
             names: Normaliser::default(),
             ticks: 0,
-            rules,
+            system,
             limits,
             blocks,
             initial,
@@ -179,11 +179,11 @@ impl<'a> SymbolicSearch<'a> {
 
     /// The image under one group. `None` on a violation or error.
     fn follow(&mut self, number: usize, set: Set) -> Option<Set> {
-        let (rules, group) = (self.rules, self.groups[number]);
-        let violated = rules.violated().map(|(slot, _)| usize::from(slot));
+        let (system, group) = (self.system, self.groups[number]);
+        let violated = system.violated().map(|(slot, _)| usize::from(slot));
         let mut holds = true;
         let mut fire = |state: &[u16], visit: &mut dyn FnMut(TransitionLabel, &[u16])| {
-            rules.fire(group, state, &mut |kind, after| {
+            system.fire(group, state, &mut |kind, after| {
                 holds &= violated.is_none_or(|slot| after[slot] == 0);
                 visit(kind, after);
             })
@@ -200,19 +200,23 @@ impl<'a> SymbolicSearch<'a> {
 
     /// The subset in which the tick is enabled.
     fn can_tick(&mut self, set: Set) -> Option<Set> {
-        self.without_dues(set, 0..self.dues.len())
+        self.without_urgent(set, 0..self.urgency_guards.len())
     }
 
     /// The subset in which none of these urgency conditions holds.
-    fn without_dues(&mut self, mut set: Set, dues: impl IntoIterator<Item = usize>) -> Option<Set> {
-        let rules = self.rules;
-        for due in dues {
-            let relation = &mut self.dues[due];
+    fn without_urgent(
+        &mut self,
+        mut set: Set,
+        urgency_guards: impl IntoIterator<Item = usize>,
+    ) -> Option<Set> {
+        let system = self.system;
+        for guard in urgency_guards {
+            let relation = &mut self.urgency_guards[guard];
             let both = (&mut self.diagrams, &mut self.blocks);
             let mut stay = |state: &[u16], visit: &mut dyn FnMut((), &[u16])| {
-                let can_tick = match rules.dues() {
-                    [] => rules.can_tick(state),
-                    _ => !rules.is_due(due, state),
+                let can_tick = match system.dues() {
+                    [] => system.can_tick(state),
+                    _ => !system.is_due(guard, state),
                 };
                 if can_tick {
                     visit((), state);
@@ -230,7 +234,7 @@ impl<'a> SymbolicSearch<'a> {
     fn tick(&mut self, set: Set) -> Option<Set> {
         let over = self.can_tick(set)?;
         let both = (&mut self.diagrams, &mut self.blocks);
-        let next = self.clock.tick((over, 0), &self.initial, self.rules, both);
+        let next = self.clock.tick((over, 0), &self.initial, self.system, both);
         Some(
             self.names
                 .rename(next, &mut self.diagrams, &mut self.blocks),
@@ -261,7 +265,9 @@ impl<'a> SymbolicSearch<'a> {
     /// Whether there is memory to grow by half.
     fn has_capacity(&self) -> bool {
         let groups = self.relations.iter().map(Relation::bytes);
-        let learned: usize = groups.chain(self.dues.iter().map(Relation::bytes)).sum();
+        let learned: usize = groups
+            .chain(self.urgency_guards.iter().map(Relation::bytes))
+            .sum();
         let taken = learned + self.names.bytes() + self.diagrams.bytes();
         let max = self.limits.memory.unwrap_or(usize::MAX);
         let all = memory::resident().unwrap_or(taken);

@@ -413,8 +413,8 @@ pub(super) fn size(
     if let Some(known) = sizes.get(&set) {
         return *known;
     }
-    let rests = diagrams.edges(set).iter();
-    let all = rests.fold(0_u64, |all, (_, rest)| {
+    let edges = diagrams.edges(set).iter();
+    let all = edges.fold(0_u64, |all, (_, rest)| {
         all.saturating_add(size(*rest, diagrams, sizes))
     });
     sizes.insert(set, all);

@@ -19,9 +19,9 @@ pub(super) struct TickImage {
 
 impl TickImage {
     /// `None` if a tick part spans blocks.
-    pub(super) fn new(rules: &dyn NextState, blocks: &Blocks) -> Option<TickImage> {
+    pub(super) fn new(system: &dyn NextState, blocks: &Blocks) -> Option<TickImage> {
         let mut parts = vec![Vec::new(); blocks.all.len()];
-        for (number, part) in rules.parts().iter().enumerate() {
+        for (number, part) in system.parts().iter().enumerate() {
             let mut of = part
                 .slots
                 .iter()
@@ -44,7 +44,7 @@ impl TickImage {
         &mut self,
         (set, at): (Set, usize),
         from: &[u16],
-        rules: &dyn NextState,
+        system: &dyn NextState,
         (diagrams, blocks): (&mut Diagrams, &mut Blocks),
     ) -> Set {
         if set == NONE || at == blocks.all.len() {
@@ -55,8 +55,8 @@ impl TickImage {
         }
         let mut after = Vec::new();
         for (value, rest) in diagrams.edges(set).to_vec() {
-            let rest = self.tick((rest, at + 1), from, rules, (diagrams, blocks));
-            after.push((self.value_after((at, value), from, rules, blocks), rest));
+            let rest = self.tick((rest, at + 1), from, system, (diagrams, blocks));
+            after.push((self.value_after((at, value), from, system, blocks), rest));
         }
         let after = diagrams.gather(after);
         self.sets.insert((set, at), after);
@@ -67,7 +67,7 @@ impl TickImage {
         &mut self,
         (block, value): (usize, u32),
         from: &[u16],
-        rules: &dyn NextState,
+        system: &dyn NextState,
         blocks: &mut Blocks,
     ) -> u32 {
         if let Some(known) = self.values.get(&(block, value)) {
@@ -76,7 +76,7 @@ impl TickImage {
         let mut state = from.to_vec();
         blocks.write(block, value, &mut state);
         for part in &self.parts[block] {
-            rules.tick(*part, &mut state);
+            system.tick(*part, &mut state);
         }
         let slots = blocks.all[block].slots.iter();
         let after = slots.map(|slot| state[usize::from(*slot)]).collect();

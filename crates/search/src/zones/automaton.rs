@@ -14,7 +14,7 @@ use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symm
 use fencepost_semantics::interpreter::{Event, ExecutedCode, Product, ProductState};
 use smallvec::SmallVec;
 
-use super::loops::LoopCache;
+use super::acceleration::LoopCache;
 use super::states::{States, Table};
 
 pub(super) type LocationId = usize;
@@ -37,7 +37,7 @@ pub(super) struct Automaton {
     source: Option<(LocationId, ProductState, Vec<u16>)>,
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
-    pub(super) lagged: Option<ClassId>,
+    pub(super) inexact_ranks: Option<ClassId>,
     /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, and skips empty waits.
     pub(super) is_relaxed: bool,
     polls: usize,
@@ -70,7 +70,7 @@ struct Executed {
 struct Findings {
     cutoffs: Cutoffs,
     executed: ExecutedCode,
-    lagged: Option<ClassId>,
+    inexact_ranks: Option<ClassId>,
 }
 
 pub(super) struct Edge {
@@ -115,10 +115,10 @@ impl Effect {
 }
 
 impl Automaton {
-    pub(super) fn new(product: Product, alike: &Interchangeable) -> Automaton {
+    pub(super) fn new(product: Product, symmetric: &Interchangeable) -> Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
-            symmetry: Symmetry::new(&product, alike),
+            symmetry: Symmetry::new(&product, symmetric),
             product,
             states: States::default(),
             locations: Vec::new(),
@@ -126,7 +126,7 @@ impl Automaton {
             action_lists: Table::default(),
             effects: Table::default(),
             source: None,
-            lagged: None,
+            inexact_ranks: None,
             is_relaxed: false,
             polls: 0,
         };
@@ -244,7 +244,7 @@ impl Automaton {
                 Ok(mut step) => {
                     findings.executed.lines.extend(step.lines);
                     findings.executed.branches.extend(step.branches);
-                    findings.lagged = findings.lagged.or(step.lagged);
+                    findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
                     if self.is_relaxed {
                         step.node.state.skip_empty_waits(self.program());
                     }
@@ -293,7 +293,7 @@ impl Automaton {
                 &findings.executed.lines,
                 &findings.executed.branches,
             );
-            self.lagged = self.lagged.or(findings.lagged);
+            self.inexact_ranks = self.inexact_ranks.or(findings.inexact_ranks);
         }
         edges
     }

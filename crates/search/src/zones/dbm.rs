@@ -24,11 +24,11 @@ fn add(a: Bound, b: Bound) -> Bound {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Window {
     /// The largest value that it must reach.
-    pub(super) least: Nanos,
+    pub(super) min: Nanos,
     /// Whether any event has to wait for it.
     pub(super) is_awaited: bool,
     /// The value that it must not exceed.
-    pub(super) most: Option<Nanos>,
+    pub(super) max: Option<Nanos>,
 }
 
 /// A non-empty zone.
@@ -147,12 +147,12 @@ impl Zone {
     /// Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks within their upper bounds.
     pub(super) fn subsumes(&self, other: &Zone, windows: &[Window]) -> bool {
         (0..self.size).all(|y| {
-            let least = y.checked_sub(1).map_or(0, |it| windows[it].least);
+            let min = y.checked_sub(1).map_or(0, |it| windows[it].min);
             y > 0 && !windows[y - 1].is_awaited
                 || (0..self.size).all(|x| {
                     self.at(y, x) >= other.at(y, x)
-                        || x > 0 && windows[x - 1].most.is_none()
-                        || add(self.at(y, x), -2 * least) >= other.at(0, x)
+                        || x > 0 && windows[x - 1].max.is_none()
+                        || add(self.at(y, x), -2 * min) >= other.at(0, x)
                 })
         })
     }

@@ -54,7 +54,7 @@ impl Distances {
 pub(super) enum Order {
     /// The fewest faults, then the fewest edges. No path has fewer faults than `least`, and those with more than
     /// `most` are left out.
-    Cheapest { least: u32, most: u32 },
+    Cheapest { min: u32, max: u32 },
     /// Those that get close to a goal quickly.
     Greedy,
 }
@@ -108,8 +108,8 @@ impl<'a> Guided<'a> {
             return;
         };
         let estimate = match self.order {
-            Order::Cheapest { most, .. } if cost.0 + left.0 > most => return,
-            Order::Cheapest { least, .. } => (least.max(cost.0 + left.0), cost.1 + left.1),
+            Order::Cheapest { max, .. } if cost.0 + left.0 > max => return,
+            Order::Cheapest { min, .. } => (min.max(cost.0 + left.0), cost.1 + left.1),
             Order::Greedy => (0, FAULT_WEIGHT * cost.0 as usize + cost.1 + 2 * left.1),
         };
         let is_greedy = self.order == Order::Greedy;

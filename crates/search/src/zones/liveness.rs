@@ -4,11 +4,11 @@ use std::collections::{HashMap, VecDeque};
 
 use fencepost_semantics::property::Property;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, LocationId};
 use super::components::{Acceptance, Component, Facts};
 use super::dbm::Zone;
 use super::guided::{Arrival, Distances, Guided, Order};
-use super::loops::Loops;
 use super::paths::Paths;
 use super::reach::{Join, Reach};
 use super::safety::BUDGET;
@@ -81,11 +81,11 @@ fn find_lasso(
     loops: Loops,
 ) -> Answer<Counterexample> {
     let mut by_location: HashMap<LocationId, Vec<_>> = HashMap::new();
-    let mut least = u32::MAX;
+    let mut min = u32::MAX;
     for candidate in candidates {
         for at in &candidate.1.locations {
             by_location.entry(*at).or_default().push(candidate);
-            least = least.min(candidate.0.facts[at].faults);
+            min = min.min(candidate.0.facts[at].faults);
         }
     }
     let distances = Distances::to(
@@ -100,14 +100,7 @@ fn find_lasso(
         loops
     };
     for (stem_loops, order, budget) in [
-        (
-            loops,
-            Order::Cheapest {
-                least,
-                most: u32::MAX,
-            },
-            BUDGET,
-        ),
+        (loops, Order::Cheapest { min, max: u32::MAX }, BUDGET),
         (widest, Order::Greedy, usize::MAX),
     ] {
         let mut search = Guided::new(automaton, Abstraction::new(stem_loops), &distances, order);

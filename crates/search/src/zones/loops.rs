@@ -11,22 +11,11 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, LocationId};
 
 /// The most locations that the search for one loop visits.
 const MAX_VISITED: usize = 48;
-
-/// Which loops are accelerated. Each level includes those before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub(super) enum Loops {
-    None,
-    WithoutWaits,
-    WithoutFaults,
-    All,
-}
-
-/// For one location, whether a thread is in a busy loop of a level.
-pub(super) type LoopCache = SmallVec<[(ThreadId, Loops, bool); 5]>;
 
 impl Automaton {
     /// Whether a timer is a deadline that the search ignores.

@@ -4,9 +4,11 @@
 //! properties which none of them violates. For each other property, `safety` or `liveness` looks for a concrete
 //! counterexample, and refines the approximation while there is none.
 
+mod acceleration;
 mod automaton;
 mod components;
 mod dbm;
+mod error;
 mod guided;
 mod liveness;
 mod loops;
@@ -84,7 +86,7 @@ impl Engine for Zones {
             let Round {
                 automaton, reach, ..
             } = round;
-            if let Some(class) = automaton.lagged {
+            if let Some(class) = automaton.inexact_ranks {
                 return Err(Restart::InexactRanks(class).into());
             }
             findings.statistics.states += reach.zones;

@@ -26,7 +26,7 @@ pub(super) struct Reach {
     stored: HashMap<LocationId, SmallVec<[(Zone, bool); 1]>, foldhash::fast::FixedState>,
     /// Whether new locations with few timers come first. That finds violations sooner, because most need little
     /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
-    pub(super) hunts: bool,
+    pub(super) prefers_few_timers: bool,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
     taken: Vec<bool>,
@@ -39,7 +39,7 @@ impl Reach {
             abstraction,
             join,
             stored: HashMap::default(),
-            hunts: false,
+            prefers_few_timers: false,
             waiting: BTreeMap::new(),
             taken: Vec::new(),
             zones: 0,
@@ -69,7 +69,7 @@ impl Reach {
             stored.iter().for_each(|it| zone.join(&it.0));
         }
         if stored.iter().all(|it| !it.1) {
-            let key = match self.hunts && stored.is_empty() {
+            let key = match self.prefers_few_timers && stored.is_empty() {
                 true => zone.clocks(),
                 false => usize::MAX,
             };

@@ -7,10 +7,10 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::PropertySet;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
-use super::loops::Loops;
+use super::error::is_error;
 use super::reach::{Join, Reach};
-use super::round::is_error;
 use super::successor::Abstraction;
 
 /// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing.
@@ -40,7 +40,7 @@ impl Relaxation {
         self,
         program: &Arc<Program>,
         asked: PropertySet,
-        alike: &Interchangeable,
+        symmetric: &Interchangeable,
     ) -> Result<(Automaton, Reach), PropertySet> {
         // User properties can read timers, and beliefs in either polarity.
         if asked.is_empty() || program.properties.selected.is_some() {
@@ -49,17 +49,18 @@ impl Relaxation {
         // The monitors are those of the original program.
         let mut product = Product::new(program, asked);
         product.world.program = Arc::new(self.apply(program).ok_or(asked)?);
-        let mut automaton = Automaton::new(product, alike);
+        let mut automaton = Automaton::new(product, symmetric);
         automaton.is_relaxed = true;
         let mut reach = Reach::new(Abstraction::new(Loops::None), Join::Hull);
         let initial = reach.abstraction.initial(&mut automaton, 0);
         reach.add(&automaton, INITIAL, initial);
         while let Some(at) = reach.next(&mut automaton, &|_, _| true) {
-            let violated = automaton.states.rest(at).violated;
+            let violated = automaton.states.remainder(at).violated;
             if !violated.is_empty() {
                 return Err(violated);
             }
-            let is_inexact = automaton.lagged.is_some() || automaton.product.cutoffs.bits() != 0;
+            let is_inexact =
+                automaton.inexact_ranks.is_some() || automaton.product.cutoffs.bits() != 0;
             if is_inexact || is_error(&automaton, at) {
                 return Err(asked);
             }
@@ -135,11 +136,11 @@ mod tests {
                 return Ok(0);
             };
             let deadline = Deadline::new(&limits, std::time::Instant::now());
-            let alike = interchangeable(&program);
+            let symmetric = interchangeable(&program);
             let is_proved = |it: &&Property| {
                 let asked = [**it].into_iter().collect();
                 [Untimed, Unpaced].iter().any(|it| {
-                    deadline.run(|| it.prove(&program, asked, &alike).is_ok()) == Ok(true)
+                    deadline.run(|| it.prove(&program, asked, &symmetric).is_ok()) == Ok(true)
                 })
             };
             match findings.violations.keys().find(is_proved) {

@@ -7,15 +7,16 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_semantics::coverage::Coverage;
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::interpreter::{Product, may_stop_time};
 use fencepost_semantics::property::{Property, PropertySet};
-use fencepost_semantics::trap::{self, Traps};
+use fencepost_semantics::trap;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL, LocationId};
 use super::components::{Facts, Known};
+use super::error::is_error;
 use super::guided::Distances;
-use super::loops::Loops;
 use super::reach::{Join, Reach};
 use super::relaxed::Relaxation;
 use super::safety::Goal;
@@ -35,7 +36,7 @@ const FIRST_PROBE: usize = 1_000;
 /// What a round takes over from the previous one.
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
-    alike: Interchangeable,
+    symmetric: Interchangeable,
     /// The properties that each relaxation has failed on.
     failures: BTreeMap<Relaxation, PropertySet>,
 }
@@ -43,7 +44,7 @@ pub(super) struct Strategy {
 impl Strategy {
     pub(super) fn new(program: &Arc<Program>) -> Strategy {
         Strategy {
-            alike: symmetry::interchangeable(program),
+            symmetric: symmetry::interchangeable(program),
             failures: BTreeMap::new(),
         }
     }
@@ -67,7 +68,7 @@ impl<'a> Round<'a> {
         findings: &'a mut Findings,
     ) -> Self {
         Round {
-            automaton: Automaton::new(product, &strategy.alike),
+            automaton: Automaton::new(product, &strategy.symmetric),
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             facts: Facts::new(),
             suspects: BTreeMap::new(),
@@ -84,7 +85,7 @@ impl<'a> Round<'a> {
             return Ok(());
         }
         if !self.decide()? {
-            self.strategy.alike = Interchangeable::default();
+            self.strategy.symmetric = Interchangeable::default();
             return Ok(());
         }
         self.findings.coverage = Some(Coverage::of(
@@ -160,7 +161,7 @@ impl<'a> Round<'a> {
             if !is_promising || failures.iter().any(|it| safety.contains(it)) {
                 continue;
             }
-            match relaxation.prove(&program, safety, &self.strategy.alike) {
+            match relaxation.prove(&program, safety, &self.strategy.symmetric) {
                 Ok(search) => {
                     self.findings.statistics.states += self.reach.zones;
                     self.findings.statistics.transitions += self.reach.taken().count();
@@ -185,7 +186,7 @@ impl<'a> Round<'a> {
                 Loops::WithoutFaults
             };
             self.reach.abstraction = Abstraction::new(loops);
-            self.reach.hunts = faults > 0;
+            self.reach.prefers_few_timers = faults > 0;
             let mut changed = BTreeSet::new();
             while let Some(at) = self.reach.next(&mut self.automaton, &|_, edge| {
                 edge.faults == 0 || loops == Loops::All
@@ -196,7 +197,7 @@ impl<'a> Round<'a> {
                 if self.suspects.len() > suspected {
                     next_probe = next_probe.min(self.reach.zones * 9 / 8).max(FIRST_PROBE);
                 }
-                if self.automaton.lagged.is_some() {
+                if self.automaton.inexact_ranks.is_some() {
                     return Ok(Break(()));
                 }
                 if self.reach.zones >= next_probe {
@@ -259,7 +260,7 @@ impl<'a> Round<'a> {
             false => 0,
         };
         entry.insert(Known { facts, faults });
-        let violated = self.automaton.states.rest(at).violated;
+        let violated = self.automaton.states.remainder(at).violated;
         for property in violated
             .iter()
             .filter(|it| !self.findings.violations.contains_key(it))
@@ -281,7 +282,7 @@ impl<'a> Round<'a> {
             contains: &|automaton, at| {
                 property.map_or_else(
                     || is_error(automaton, at),
-                    |it| automaton.states.rest(at).violated.contains(it),
+                    |it| automaton.states.remainder(at).violated.contains(it),
                 )
             },
             distances: Distances::to(&self.automaton, &self.reach, suspects),
@@ -316,14 +317,4 @@ impl<'a> Round<'a> {
         self.findings.violations.insert(property, counterexample);
         self.findings.may_be_suboptimal |= !is_cheapest;
     }
-}
-
-/// Whether a location follows a model error, or stops time.
-pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
-    automaton.states.rest(at).is_mistake
-        || !automaton.location(at).may_wait && may_stop_time(automaton.program()) && {
-            let mut state = automaton.state(at);
-            state.state.timers.iter_mut().for_each(|it| it.age = 0);
-            automaton.product.is_trapped(&state, &Traps::default())
-        }
 }

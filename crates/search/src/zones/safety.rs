@@ -3,9 +3,9 @@
 use fencepost_semantics::interpreter::timed::Interchangeable;
 
 use super::Answer;
+use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
-use super::loops::Loops;
 use super::successor::Abstraction;
 use super::symmetry;
 use super::witness::{self, Witness};
@@ -30,8 +30,8 @@ impl Goal<'_> {
         let order = match loops {
             Loops::All => Order::Greedy,
             _ => Order::Cheapest {
-                least: self.faults,
-                most: self.faults,
+                min: self.faults,
+                max: self.faults,
             },
         };
         match self.attempt(automaton, Abstraction::new(loops), order, BUDGET, &mut None) {
@@ -43,8 +43,8 @@ impl Goal<'_> {
     /// The distances must cover the whole over-approximation.
     pub(super) fn decide(&self, automaton: &mut Automaton) -> Answer<Witness> {
         let cheapest = Order::Cheapest {
-            least: self.faults,
-            most: u32::MAX,
+            min: self.faults,
+            max: u32::MAX,
         };
         let greedy = [
             Loops::All,
@@ -102,7 +102,7 @@ impl Goal<'_> {
         let path = symmetry::lift(automaton, path, &mut full);
         debug_assert!(path.is_some(), "renaming commutes with every event");
         let witness = witness::finite(&mut full, &path?, loops, self.contains);
-        automaton.lagged = automaton.lagged.or(full.lagged);
+        automaton.inexact_ranks = automaton.inexact_ranks.or(full.inexact_ranks);
         witness
     }
 

@@ -17,7 +17,7 @@ pub(super) struct States {
     /// For each state, the numbers of its parts in the tables below, in their order.
     keys: Table<Box<[u32]>>,
     /// What is left of a state without the other parts.
-    rests: Table<ProductState>,
+    remainders: Table<ProductState>,
     timers: Table<Vec<Timer>>,
     memories: Table<Vec<u16>>,
     threads: Parts<ThreadState>,
@@ -75,13 +75,13 @@ impl States {
         key.extend(self.services.insert(&mut node.state.services));
         key.extend(self.clients.insert(&mut node.state.clients));
         key.extend(self.links.insert(&mut node.state.letters));
-        key[0] = number(&mut self.rests, node);
+        key[0] = number(&mut self.remainders, node);
         let known = self.keys.get_index_of(&key[..]);
         known.unwrap_or_else(|| self.keys.insert_full(key[..].into()).0)
     }
 
     pub(super) fn get(&self, id: usize) -> ProductState {
-        let mut node = self.rest(id).clone();
+        let mut node = self.remainder(id).clone();
         node.state.timers = self.timers(id).to_vec();
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
@@ -93,8 +93,8 @@ impl States {
     }
 
     /// A state without its timers, monitors, threads, services, clients and messages.
-    pub(super) fn rest(&self, id: usize) -> &ProductState {
-        &self.rests[self.keys[id][0] as usize]
+    pub(super) fn remainder(&self, id: usize) -> &ProductState {
+        &self.remainders[self.keys[id][0] as usize]
     }
 
     pub(super) fn timers(&self, id: usize) -> &[Timer] {

@@ -6,9 +6,9 @@ use fencepost_language::clocks::Rate;
 use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
 use smallvec::SmallVec;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
-use super::loops::Loops;
 
 /// The behaviour that a search adds to the model's.
 #[derive(Clone, Debug)]
@@ -25,7 +25,7 @@ impl Abstraction {
 
     /// When a timer can end. A jump of its clock may have covered any part of its distance.
     fn window(&self, automaton: &Automaton, timer: &Timer) -> Window {
-        let (least, most) = match (timer.clock.map(usize::from), &self.rates) {
+        let (min, max) = match (timer.clock.map(usize::from), &self.rates) {
             (None, _) => (timer.least, timer.most),
             (Some(clock), Some(rates)) => (
                 timer.bounds(rates).0,
@@ -33,18 +33,18 @@ impl Abstraction {
             ),
             (Some(clock), None) => {
                 let phases = automaton.program().adversary.clocks.all[clock].beats.iter();
-                phases.fold((i64::MAX, 0), |(least, most), it| {
+                phases.fold((i64::MAX, 0), |(min, max), it| {
                     (
-                        least.min(true_time(timer.least - timer.ahead, it.rate).0),
-                        most.max(true_time(timer.most + timer.back, it.rate).1),
+                        min.min(true_time(timer.least - timer.ahead, it.rate).0),
+                        max.max(true_time(timer.most + timer.back, it.rate).1),
                     )
                 })
             }
         };
         Window {
-            least,
-            is_awaited: least > 0 || timer.site.is_ghost(),
-            most: Some(most),
+            min,
+            is_awaited: min > 0 || timer.site.is_ghost(),
+            max: Some(max),
         }
     }
 
@@ -76,7 +76,7 @@ impl Abstraction {
             if let Site::Response(_) = timers[guard].site {
                 zone = Zone::above(zone, guard, timers[guard].least)?;
             }
-            zone = Zone::at_least(zone, guard, self.window(automaton, &timers[guard]).least)?;
+            zone = Zone::at_least(zone, guard, self.window(automaton, &timers[guard]).min)?;
             if timers[guard].site.is_half_open() {
                 return Some(zone);
             }
@@ -86,7 +86,7 @@ impl Abstraction {
             .enumerate()
             .filter(|it| it.1.site.is_half_open());
         leases.try_fold(zone, |zone, (clock, timer)| {
-            Zone::below(zone, clock, self.window(automaton, timer).most?)
+            Zone::below(zone, clock, self.window(automaton, timer).max?)
         })
     }
 
@@ -109,7 +109,7 @@ impl Abstraction {
         for (clock, window) in self.windows(automaton, at).into_iter().enumerate() {
             limits.push(
                 window
-                    .most
+                    .max
                     .filter(|_| !automaton.is_lifted(at, clock, self.loops)),
             );
         }

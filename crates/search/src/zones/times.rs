@@ -4,8 +4,8 @@ use fencepost_language::clocks::Rate;
 use fencepost_language::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL};
-use super::loops::Loops;
 
 /// The gaps tried for a strict inequality. Coarse ones give readable times.
 const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
@@ -61,22 +61,22 @@ impl Constraints {
                     continue;
                 }
                 let timer = &automaton.timers(at)[number];
-                let (least, most) = timer.bounds(&clocks.rates);
+                let (min, max) = timer.bounds(&clocks.rates);
                 if let Site::Response(_) = timer.site {
                     // The response is late exactly if its timer expires.
                     match guard == Some(number) {
                         true => constraints.all.push(Constraint {
                             earlier: *start,
                             later: now,
-                            distance: least,
+                            distance: min,
                             is_strict: true,
                         }),
-                        false => constraints.at_least(now, *start, -least),
+                        false => constraints.at_least(now, *start, -min),
                     }
                     continue;
                 }
                 if guard == Some(number) {
-                    constraints.at_least(*start, now, least);
+                    constraints.at_least(*start, now, min);
                 }
                 if clocks.jumps_expire
                     && timer.ahead > 0
@@ -88,7 +88,7 @@ impl Constraints {
                     constraints.all.push(Constraint {
                         earlier: now,
                         later: *start,
-                        distance: -most,
+                        distance: -max,
                         is_strict,
                     });
                 }
@@ -125,10 +125,10 @@ impl Constraints {
             crate::cancel::checkpoint();
             let mut is_stable = true;
             for it in self.all.iter().chain(self.all.iter().rev()) {
-                let least =
+                let min =
                     times[it.earlier].checked_add(it.distance + gap * Nanos::from(it.is_strict))?;
-                is_stable &= times[it.later] >= least;
-                times[it.later] = times[it.later].max(least);
+                is_stable &= times[it.later] >= min;
+                times[it.later] = times[it.later].max(min);
             }
             if is_stable || times[0] > 0 {
                 return is_stable.then_some(times);

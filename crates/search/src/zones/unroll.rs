@@ -10,9 +10,9 @@ use fencepost_language::program::{Pc, ThreadId};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
-use super::loops::Loops;
 use super::paths::Paths;
 use super::successor::Abstraction;
 use super::times::{Clocks, Constraints};
@@ -83,9 +83,9 @@ impl Accelerated<'_> {
         };
         // The extra clock is absolute time.
         let absolute = Window {
-            least: earliest[self.path.len()],
+            min: earliest[self.path.len()],
             is_awaited: true,
-            most: None,
+            max: None,
         };
         let (mut paths, mut positions) = (Paths::default(), vec![0]);
         let mut waiting = BTreeMap::from([(
@@ -107,7 +107,7 @@ impl Accelerated<'_> {
             }
             backtracked = if (position, time) > furthest
                 && position < self.path.len()
-                && time <= absolute.least
+                && time <= absolute.min
             {
                 0
             } else {

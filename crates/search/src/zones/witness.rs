@@ -6,8 +6,8 @@ use fencepost_language::timing::Nanos;
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
+use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
-use super::loops::Loops;
 use super::times::{Clocks, Constraints};
 use super::unroll::Accelerated;
 use crate::Counterexample;

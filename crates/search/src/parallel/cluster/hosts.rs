@@ -25,7 +25,7 @@ impl Cluster {
     ///
     /// If a line is malformed or repeated, or `process` is out of range.
     pub fn from_list(text: &str, process: usize) -> Result<Cluster, Failure> {
-        let wrong = |message: String| Err(Failure::new(Cause::Hosts, message));
+        let invalid = |message: String| Err(Failure::new(Cause::Hosts, message));
         let mut hosts: Vec<String> = Vec::new();
         let mut known = BTreeSet::new();
         for (number, line) in (1..).zip(text.lines()) {
@@ -37,12 +37,12 @@ impl Cluster {
                 .rsplit_once(':')
                 .and_then(|(_, port)| port.parse::<u16>().ok());
             if port.is_none() || host.starts_with(':') {
-                return wrong(format!(
+                return invalid(format!(
                     "line {number} of the host list is not `host:port`: {host}"
                 ));
             }
             if !known.insert(host) {
-                return wrong(format!(
+                return invalid(format!(
                     "line {number} of the host list is a duplicate: {host}"
                 ));
             }
@@ -50,7 +50,7 @@ impl Cluster {
         }
         if process >= hosts.len() {
             let count = counted(hosts.len(), "host");
-            return wrong(format!(
+            return invalid(format!(
                 "there is no process {process}: the list has {count}, counted from 0"
             ));
         }

@@ -45,13 +45,13 @@ impl ParallelSearch {
     /// As [`ParallelSearch::explore`], or if a peer is lost.
     pub fn explore_together(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Option<SearchResult>, Failure> {
         let goal = Goal::complete(LivenessMode::FindLassos);
         Ok(self
-            .search_together(rules, limits, session, goal)?
+            .search_together(system, limits, session, goal)?
             .map(Into::into))
     }
 
@@ -62,19 +62,19 @@ impl ParallelSearch {
     /// As [`ParallelSearch::explore_together`].
     pub fn rule_out_together(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         session: &ClusterSession,
     ) -> Result<Option<SearchResult>, Failure> {
         let goal = Goal::complete(LivenessMode::RuleOut);
         Ok(self
-            .search_together(rules, limits, session, goal)?
+            .search_together(system, limits, session, goal)?
             .map(Into::into))
     }
 
     pub(crate) fn search_together(
         &self,
-        rules: &Arc<dyn NextState>,
+        system: &Arc<dyn NextState>,
         limits: &Limits,
         session: &ClusterSession,
         goal: Goal,
@@ -84,7 +84,13 @@ impl ParallelSearch {
             ..limits.clone()
         };
         let is_aborted = Arc::clone(&session.peers.is_aborted);
-        let job = Job::new(rules, &limits, self.reductions, session.threads, is_aborted)?;
+        let job = Job::new(
+            system,
+            &limits,
+            self.reductions,
+            session.threads,
+            is_aborted,
+        )?;
         let job = Arc::new(Job {
             until: goal.until,
             ..job
@@ -98,11 +104,11 @@ impl ParallelSearch {
         let summaries = gathered.first().map_or(&[][..], |worker| &worker.summaries);
         summaries
             .iter()
-            .for_each(|summary| rules.execute(&summary.executed));
-        rules.doubt(
+            .for_each(|summary| system.execute(&summary.executed));
+        system.doubt(
             summaries
                 .iter()
-                .fold(0, |all, summary| all | summary.doubts),
+                .fold(0, |all, summary| all | summary.failed_assumptions),
         );
         if !session.reports() {
             return Ok(None);
@@ -113,15 +119,15 @@ impl ParallelSearch {
 
 /// Hashes everything that the processes must agree on.
 fn digest(job: &Job) -> u64 {
-    let rules = &job.rules;
+    let system = &job.system;
     let text = format!(
         "{} {:?} {:?} {:?} {:?} {:?} {:?}",
-        rules.subject(),
-        rules.slots(),
-        rules.groups(),
-        rules.parts(),
-        rules.loops(),
-        rules.asked(),
+        system.subject(),
+        system.slots(),
+        system.groups(),
+        system.parts(),
+        system.loops(),
+        system.asked(),
         job.reductions
     );
     let mut hasher = FixedState::with_seed(0).build_hasher();

@@ -114,7 +114,7 @@ impl SearchWorker {
         let violable = job.violable.iter().enumerate();
         let violated = violable.filter(|(bit, _)| self.violated >> bit & 1 == 1);
         let violated = violated.map(|(_, property)| *property).collect();
-        if job.until.is_met(job.rules.asked(), violated) {
+        if job.until.is_met(job.system.asked(), violated) {
             self.is_answered = true;
             self.stop_after(level);
         }
@@ -260,7 +260,7 @@ impl SearchWorker {
     fn close(&mut self, level: &Level, output: Output<'_, '_>) {
         let (job, time) = (&self.sink.job, *level.capability.time());
         let may_stop = job.until != Until::Complete;
-        let is_void = may_stop && job.rules.doubts() != 0;
+        let is_void = may_stop && job.system.doubts() != 0;
         let bits = self.first.iter().enumerate();
         let bits = bits.fold(0, |all, (bit, it)| all | u32::from(it.is_some()) << bit);
         let stop = if is_void || !self.failed_states.is_empty() {
@@ -324,7 +324,7 @@ impl SearchWorker {
             depth,
             first: self.first,
             failed_states: self.failed_states,
-            doubts: 0,
+            failed_assumptions: 0,
             executed: Vec::new(),
             cut_off: limit,
             is_answered: self.is_answered,

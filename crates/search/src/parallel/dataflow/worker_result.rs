@@ -30,7 +30,7 @@ pub(in crate::parallel) struct Summary {
     /// States whose expansion failed, all of equal cost.
     pub(in crate::parallel) failed_states: Vec<FailedState>,
     /// Failed assumptions of the compiler (`NextState::doubts`).
-    pub(in crate::parallel) doubts: u64,
+    pub(in crate::parallel) failed_assumptions: u64,
     /// Code coverage of the process (`NextState::executed`).
     #[serde(with = "serde_bytes")]
     pub(in crate::parallel) executed: Vec<u8>,

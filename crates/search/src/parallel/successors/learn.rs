@@ -19,7 +19,7 @@ const MAX_MOVES: usize = 1 << 10;
 
 #[derive(Debug)]
 pub(super) struct Learner {
-    rules: Arc<dyn NextState>,
+    system: Arc<dyn NextState>,
     packing: Arc<Packing>,
     names: Arc<Normaliser>,
     plan: Arc<Plan>,
@@ -33,11 +33,11 @@ pub(super) struct Learner {
 impl Learner {
     pub(super) fn new(job: &Job) -> Learner {
         Learner {
-            rules: Arc::clone(&job.rules),
+            system: Arc::clone(&job.system),
             packing: Arc::clone(&job.packing),
             names: Arc::clone(&job.names),
             plan: Arc::clone(&job.plan),
-            unpacked: Unpacked::new(&job.rules, &job.packing, &job.names),
+            unpacked: Unpacked::new(&job.system, &job.packing, &job.names),
             before: Vec::new(),
             packed: vec![0; job.packing.words()],
             renamings: Renamings::default(),
@@ -68,13 +68,13 @@ impl Learner {
     }
 
     pub(super) fn facts(&self) -> u64 {
-        self.rules.facts(&self.unpacked.state)
+        self.system.facts(&self.unpacked.state)
     }
 
     pub(super) fn is_due(&self, due: usize) -> bool {
-        match self.rules.dues() {
+        match self.system.dues() {
             [] => !self.unpacked.can_tick(),
-            _ => self.rules.is_due(due, &self.unpacked.state),
+            _ => self.system.is_due(due, &self.unpacked.state),
         }
     }
 
@@ -84,7 +84,7 @@ impl Learner {
         self.packing.pack(next, &mut self.packed)?;
         let flips = |word: usize| self.packed[word] ^ self.before[word];
         if (0..tick.mask.len()).any(|word| flips(word) & !tick.mask[word] != 0) {
-            let part = &self.rules.parts()[usize::from(tick.parts[0])];
+            let part = &self.system.parts()[usize::from(tick.parts[0])];
             return Err(ExpandError::Group(part.label.clone()));
         }
         list.extend(tick.words.iter().copied().map(flips));
@@ -149,7 +149,7 @@ impl Learner {
         number: usize,
         change: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let known = &self.rules.groups()[group];
+        let known = &self.system.groups()[group];
         let is_undeclared = |(slot, (before, after)): (u16, (&u16, &u16))| {
             before != after
                 && known.writes.binary_search(&slot).is_err()
@@ -180,7 +180,7 @@ impl Learner {
         bundle: &Bundle,
         moves: &mut [u64],
     ) -> Result<(), ExpandError> {
-        let known = &self.rules.groups()[group];
+        let known = &self.system.groups()[group];
         let is_unseen = |slot: &&u16| {
             self.packing.field(**slot).is_some_and(|field| {
                 let bits = bundle.mask[usize::from(field.word)]

@@ -43,7 +43,7 @@ impl Successors {
             lookups: Lookups::new(job),
             enabled: Selection::default(),
             starts: [0; BATCH],
-            tick_kind: job.rules.tick_kind(),
+            tick_kind: job.system.tick_kind(),
             cross_check: job.cross_check,
         }
     }

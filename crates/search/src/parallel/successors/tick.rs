@@ -9,15 +9,15 @@ use crate::parallel::transitions::Transitions;
 
 impl Successors {
     /// Keeps the selected states in which one of these urgency conditions holds.
-    pub(in crate::parallel) fn retain_due(
+    pub(in crate::parallel) fn retain_urgent(
         &mut self,
-        dues: &[usize],
+        urgency_guards: &[usize],
         states: &Columns,
         selection: &mut Selection,
     ) {
         self.lookups.begin();
         self.enabled.clone_from(selection);
-        self.remove_due(dues.iter().copied(), states);
+        self.remove_urgent(urgency_guards.iter().copied(), states);
         let mut is_due = [true; BATCH];
         self.enabled
             .iter()
@@ -25,7 +25,7 @@ impl Successors {
         selection.retain(|_, index| is_due[usize::from(index)]);
     }
 
-    fn remove_due(&mut self, dues: impl Iterator<Item = usize>, states: &Columns) {
+    fn remove_urgent(&mut self, urgency_guards: impl Iterator<Item = usize>, states: &Columns) {
         let Successors {
             plan,
             lookups,
@@ -33,17 +33,17 @@ impl Successors {
             starts,
             ..
         } = self;
-        for due in dues {
+        for guard in urgency_guards {
             if enabled.is_empty() {
                 break;
             }
             lookups.find(
-                &plan.dues[due],
+                &plan.urgency_guards[guard],
                 states,
                 enabled,
                 starts,
                 &|learner, list| {
-                    list.push(learner.is_due(due).into());
+                    list.push(learner.is_due(guard).into());
                     Ok(true)
                 },
             );
@@ -63,7 +63,7 @@ impl Successors {
     ) {
         self.enabled
             .select(selection, |it| keeps(it, self.tick_kind));
-        self.remove_due(0..self.plan.dues.len(), states);
+        self.remove_urgent(0..self.plan.urgency_guards.len(), states);
         if !self.enabled.is_empty() {
             self.tick_enabled(states, out);
         }

@@ -83,12 +83,12 @@ pub(super) struct Layout {
 impl Layout {
     /// `None` if interchangeable owners have fields of different widths.
     pub(super) fn new(
-        rules: &dyn NextState,
+        system: &dyn NextState,
         packing: &Packing,
         classes: &[Vec<u8>],
         services: &[u8],
     ) -> Option<Layout> {
-        let slots = rules.slots();
+        let slots = system.slots();
         let mut orbits: BTreeMap<_, BTreeMap<Owner, Vec<u16>>> = BTreeMap::new();
         for (number, slot) in (0..).zip(slots) {
             let cells = orbits.entry(orbit(slot.owner, classes, services));
@@ -123,7 +123,7 @@ impl Layout {
                 all.insert(*owner, (salt, spans));
                 for (index, slot) in cell.iter().enumerate() {
                     // Sorting can exchange the members of a list.
-                    let list = rules.lists().iter().find(|list| list.contains(slot));
+                    let list = system.lists().iter().find(|list| list.contains(slot));
                     let index = index.saturating_sub(list.map_or(0, |it| (slot - it.start).into()));
                     let salt = FixedState::with_seed(0).hash_one((orbit, index));
                     if let Some(field) = packing.field(*slot) {

@@ -19,7 +19,7 @@ use smallvec::SmallVec;
 use self::layout::{Layout, Reference, Span};
 use super::Reductions;
 use super::pack::{Packing, narrow, sort_fields};
-use super::store::mix;
+use super::word::mix;
 
 const MAX_ORDERS: usize = 120;
 
@@ -41,19 +41,19 @@ pub(super) struct Symmetry {
 
 impl Symmetry {
     pub(super) fn new(
-        rules: &dyn NextState,
+        system: &dyn NextState,
         packing: &Packing,
         reductions: Reductions,
     ) -> Symmetry {
-        let classes = match reductions.clients && merges_clients(rules) {
-            true => rules.like_clients(),
+        let classes = match reductions.clients && merges_clients(system) {
+            true => system.like_clients(),
             false => &[],
         };
-        let mut services = rules.like_servers().to_vec();
-        services.retain(|it| reductions.servers && is_sortable(rules, *it));
+        let mut services = system.like_servers().to_vec();
+        services.retain(|it| reductions.servers && is_sortable(system, *it));
         let layout = match classes.is_empty() && services.is_empty() {
             true => Some(Layout::default()),
-            false => Layout::new(rules, packing, classes, &services),
+            false => Layout::new(system, packing, classes, &services),
         };
         debug_assert!(layout.is_some(), "symmetric owners have different slots");
         let layout = layout.unwrap_or_default();
@@ -295,18 +295,18 @@ fn rename(references: &[Reference], renamed: &[u16], state: &mut [u64]) {
 
 /// Whether sorting a service's columns gives all states of an orbit the same representative, which rebuilding
 /// counterexamples relies on. It does not if a column refers to its servers, because that changes as they move.
-fn is_sortable(rules: &dyn NextState, service: u8) -> bool {
-    !rules.slots().iter().any(|slot| {
+fn is_sortable(system: &dyn NextState, service: u8) -> bool {
+    !system.slots().iter().any(|slot| {
         matches!(slot.meaning, SlotType::Server(it, _) if it == service)
-            && matches!(slot.owner, Owner::Server(it, _) | Owner::ServerOfClient(it, ..) if rules.like_servers().contains(&it))
+            && matches!(slot.owner, Owner::Server(it, _) | Owner::ServerOfClient(it, ..) if system.like_servers().contains(&it))
     })
 }
 
 /// Whether client symmetry applies. [`super::cycles`] explains what liveness checks need for it.
-pub(super) fn merges_clients(rules: &dyn NextState) -> bool {
-    let are_several = rules.like_clients().iter().any(|set| set.len() > 1);
+pub(super) fn merges_clients(system: &dyn NextState) -> bool {
+    let are_several = system.like_clients().iter().any(|set| set.len() > 1);
     // A permutation may swap two fairness conditions of one loop, which a family's union does not cover.
-    are_several && rules.loops().iter().all(|wanted| wanted.fair.len() <= 1)
+    are_several && system.loops().iter().all(|wanted| wanted.fair.len() <= 1)
 }
 
 /// Up to [`MAX_ORDERS`] permutations within the ties, starting with the identity.

@@ -1,0 +1,15 @@
+//! Operations on one 64-bit word.
+
+/// A hash of one word, which is the same in every process.
+#[inline]
+#[allow(clippy::cast_possible_truncation, reason = "it folds both halves")]
+pub(super) fn mix(word: u64) -> u64 {
+    let product = u128::from(word ^ 0x2545_F491_4F6C_DD1D) * 0x9E37_79B9_7F4A_7C15;
+    product as u64 ^ (product >> 64) as u64
+}
+
+#[inline]
+#[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
+pub(super) fn split(word: u64) -> (u32, u32) {
+    (word as u32, (word >> 32) as u32)
+}
