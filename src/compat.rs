@@ -30,14 +30,15 @@ pub mod export {
 
 #[doc(hidden)]
 pub mod language {
-    pub use fencepost_language::format::format;
     pub use fencepost_language::resolve::resolve;
+    pub use fencepost_language::syntax::format::format;
     pub use fencepost_language::{
-        live_variables as liveness, network, parse, queries as questions,
+        analysis::live_variables as liveness, analysis::queries as questions, parse,
+        program::network,
     };
 
     pub mod ast {
-        pub use fencepost_language::ast::{
+        pub use fencepost_language::syntax::ast::{
             Aggregate as Gather, Basis, BinaryOp, Binder, Block, Call, CallTarget as Whom, Code,
             Declaration, Domain, Expr, Guard, Item, MaxWait as Most, Name, Param, Pick,
             Quorum as Enough, Span, Spanned as At, SpannedExpr as ExprAt, StateKind, StateWord,
@@ -46,25 +47,25 @@ pub mod language {
     }
 
     pub mod beginning {
-        pub use fencepost_language::initial_state::VariableOwner as Home;
+        pub use fencepost_language::program::initial_state::VariableOwner as Home;
     }
 
     pub mod clocks {
-        pub use fencepost_language::clocks::{
+        pub use fencepost_language::program::clocks::{
             Clock, ClockOwner as ClockOf, ClockPhase as Beat, Clocks, JumpRule, Rate, beats,
         };
     }
 
     pub mod diagnostic {
-        pub use fencepost_language::diagnostic::Diagnostic;
+        pub use fencepost_language::syntax::diagnostic::Diagnostic;
     }
 
     pub mod format {
-        pub use fencepost_language::format::format;
+        pub use fencepost_language::syntax::format::format;
     }
 
     pub mod page {
-        pub use fencepost_language::declaration::{
+        pub use fencepost_language::resolve::declaration::{
             AdversaryDecl as AdversaryPage, ClientDecl as ClientPage, ClockDecl as ClockPage,
             Constant, CopyDecl as CopyPage, CrashDecl as CrashPage, FaultDecl as FaultPage,
             JumpDecl as JumpPage, LocatedDiagnostic as Located, LossDecl as LossPage,
@@ -75,7 +76,7 @@ pub mod language {
     }
 
     pub mod partition {
-        pub use fencepost_language::partition::MOST_APART;
+        pub use fencepost_language::program::partition::MOST_APART;
     }
 
     pub mod program {

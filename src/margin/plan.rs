@@ -1,6 +1,6 @@
 //! Validates the arguments of `margin` and plans the check for each value.
 
-use fencepost_language::duration;
+use fencepost_language::document::duration;
 use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Level, Property, PropertyId, PropertyInfo};
 

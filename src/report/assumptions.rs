@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-use fencepost_language::clocks::{Clock, ClockOwner, Rate};
+use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
-use fencepost_language::duration;
+use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
 use fencepost_language::program::{
     Delay, Instruction, LossKind, Machine, PauseTarget, Program, ServiceId,
 };

@@ -3,11 +3,11 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::document::duration;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{
     Location, NUMERIC_KEYS, Override, Quantity, SourceText, SpecError,
 };
-use fencepost_language::duration;
 use fencepost_loader::ModelFile;
 
 use super::unit::Unit;

@@ -1,6 +1,6 @@
 //! The unit in which an axis of durations counts. Grids and formulas see only the 16-bit counts.
 
-use fencepost_language::timing::Nanos;
+use fencepost_language::program::timing::Nanos;
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Unit {

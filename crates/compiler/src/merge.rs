@@ -9,7 +9,7 @@ use fencepost_language::program::{
     Base, CallTarget, CodeId, Domain, Expr, Instruction, Machine, Program, ReplyMode, Service,
     ServiceId, Type, Variable,
 };
-use fencepost_semantics::property::can_come_twice;
+use fencepost_semantics::property::can_execute_twice;
 
 use crate::inspect::{affects_others, code_has_expr, has_domain, has_type, lines};
 
@@ -116,5 +116,5 @@ fn is_replicable(program: &Program, code: CodeId) -> bool {
     };
     !code_has_expr(program, code, varies)
         && !lines(program, code).any(is_visible)
-        && !can_come_twice(&program.codes[usize::from(code)], changes_lock)
+        && !can_execute_twice(&program.codes[usize::from(code)], changes_lock)
 }

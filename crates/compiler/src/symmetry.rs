@@ -3,7 +3,7 @@
 //! The conditions are syntactic, like those for Murphi's scalarsets: no member is named, no order among them
 //! is observable, and faults and clocks treat them equally. They are sufficient, not necessary.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
     Program, Service, ServiceId, Type,

@@ -15,14 +15,3 @@ pub use resolve::resolve;
 pub use syntax::format::format;
 pub use syntax::parse::formula::{parse_binder, parse_condition};
 pub use syntax::parse::parse;
-
-// BEGIN TEMPORARY: the former paths of moved modules, until the other crates use the new ones.
-pub use analysis::{acquisitions, live_variables, queries, waiting_writes};
-pub use document::duration;
-pub use program::{
-    clocks, initial_state, network, operands, partition, properties, sharing, timing,
-};
-pub use resolve::declaration;
-pub use syntax::{ast, diagnostic, format, hints as syntax_hints};
-pub use transform::{instants, notifications};
-// END TEMPORARY

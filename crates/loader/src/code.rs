@@ -4,9 +4,9 @@ use std::collections::HashMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use fencepost_language::ast::{Code, Span};
-use fencepost_language::diagnostic::Diagnostic;
 use fencepost_language::document::{Location, SourceText, SpecError};
+use fencepost_language::syntax::ast::{Code, Span};
+use fencepost_language::syntax::diagnostic::Diagnostic;
 
 /// A code text: part of a model file, an included file or a library component.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -1,13 +1,13 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
-use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_language::document::SpecError;
+use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Value;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::duration;
-use fencepost_language::syntax_hints::minus;
-use fencepost_language::timing::Nanos;
+use fencepost_language::program::timing::Nanos;
+use fencepost_language::resolve::declaration::{Constant, Parameter};
+use fencepost_language::syntax::hints::minus;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct EvalError {

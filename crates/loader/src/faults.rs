@@ -2,8 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::declaration::OWN_FAULTS;
 use fencepost_language::document::keys::{Key, names, range};
+use fencepost_language::resolve::declaration::OWN_FAULTS;
 
 use super::keys;
 

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use fencepost_language::declaration::LocatedDiagnostic;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
+use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::{Property, PropertySet};
 
@@ -24,7 +24,7 @@ pub struct Model {
     /// The source texts, indexed by [`fencepost_language::program::Code::source`].
     pub sources: Arc<[Source]>,
     /// The parameters, with their values in this variant.
-    pub parameters: Vec<fencepost_language::declaration::Parameter>,
+    pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
     bounds: Vec<String>,
     fencing: Option<Fencing>,
     line: String,

@@ -238,7 +238,7 @@ impl ModelFile {
 
     /// Resolves a sweep axis: a numeric key, an alias or a parameter.
     pub fn quantity(&self, word: &str) -> Option<Quantity> {
-        if self.is_short() || word == fencepost_language::timing::STEP_KEY {
+        if self.is_short() || word == fencepost_language::program::timing::STEP_KEY {
             return Quantity::named(word);
         }
         let key = match word {

@@ -2,14 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::declaration::Parameter;
+use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{counted, quoted};
 use fencepost_language::document::{Errors, SpecError, keys};
-use fencepost_language::duration;
+use fencepost_language::program::timing::{MAX_DURATIONS, Nanos, Timing};
 use fencepost_language::program::{Bound, Ticks};
-use fencepost_language::timing::{MAX_DURATIONS, Nanos, Timing};
+use fencepost_language::resolve::declaration::Parameter;
 
 use crate::evaluate::{self, Amount};
 

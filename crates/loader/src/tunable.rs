@@ -2,13 +2,13 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::declaration::Constant;
+use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{NUMERIC_KEYS, Override, SpecError};
-use fencepost_language::duration;
-use fencepost_language::timing::MAX_DURATION;
+use fencepost_language::program::timing::MAX_DURATION;
+use fencepost_language::resolve::declaration::Constant;
 
 use crate::evaluate::{self, Amount};
 use crate::{Model, ModelFile, Settings};

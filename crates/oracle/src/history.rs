@@ -204,7 +204,7 @@ impl<'a> History<'a> {
             .map(claims)
             .find(|it| !it.is_empty());
         let same = Some(claims(new.lock)).filter(|it| it.len() >= sharing.permits(new.lock));
-        conflicting.or(same).map(|rivals| Conflict { new, rivals })
+        conflicting.or(same).map(|others| Conflict { new, others })
     }
 
     /// The step that contains a record.

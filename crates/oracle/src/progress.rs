@@ -2,7 +2,7 @@
 
 mod starvation;
 
-use fencepost_language::acquisitions::{Acquisitions, CallSite};
+use fencepost_language::analysis::acquisitions::{Acquisitions, CallSite};
 use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{CallStage, Signal};
@@ -108,7 +108,7 @@ impl<'a> Cycle<'a> {
         };
         Contention {
             lock,
-            askers: clients().filter(|it| self.asks(*it, lock)).collect(),
+            waiters: clients().filter(|it| self.asks(*it, lock)).collect(),
             holders: self
                 .family(lock)
                 .flat_map(|lock| {

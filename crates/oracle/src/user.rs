@@ -3,7 +3,7 @@
 //! Only the evaluation of an expression is shared with the monitor.
 
 use fencepost_language::program::Machine;
-use fencepost_language::properties::{Condition, Ghost, PropertyKind};
+use fencepost_language::program::properties::{Condition, Ghost, PropertyKind};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::signal::Signal;

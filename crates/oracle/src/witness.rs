@@ -35,7 +35,7 @@ pub struct Conflict {
     /// The claim that began last.
     pub new: Claim,
     /// The earlier claims.
-    pub rivals: Vec<Claim>,
+    pub others: Vec<Claim>,
 }
 
 /// The use of a version that is no longer current.
@@ -59,7 +59,7 @@ pub struct Contention {
     /// The lock.
     pub lock: LockId,
     /// The clients that request it.
-    pub askers: Vec<ClientId>,
+    pub waiters: Vec<ClientId>,
     /// The grants that are live throughout the loop.
     pub holders: Vec<Claim>,
 }
@@ -139,7 +139,7 @@ impl Witness {
     pub fn claims(&self) -> Vec<Claim> {
         match self {
             Self::GrantOverlap(_, it) | Self::DoubleGrant(it) | Self::BeliefOverlap(it) => {
-                [&it.rivals[..], &[it.new]].concat()
+                [&it.others[..], &[it.new]].concat()
             }
             Self::ForeignRelease(_, it) | Self::BeliefWithoutEnd(it) => vec![*it],
             Self::StuckLock(it) | Self::NoWorkDone(it) => it.holders.clone(),

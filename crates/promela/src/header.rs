@@ -3,7 +3,7 @@
 //! Invariant: it states every limit of a proof that does not fail an assertion.
 
 use fencepost_language::program::Program;
-use fencepost_language::properties::PropertyKind;
+use fencepost_language::program::properties::PropertyKind;
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::property::PropertySet;
 use fencepost_semantics::static_cutoffs::known_in_advance;

@@ -1,8 +1,8 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
-use fencepost_language::clocks::Rate;
+use fencepost_language::analysis::waiting_writes::has_disturbed_write;
+use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{Code, CrashRule, PauseRule, Program};
-use fencepost_language::waiting_writes::has_disturbed_write;
 
 use crate::interpreter::cutoff::Cutoff;
 use crate::property::{Monitors, Property, PropertySet};

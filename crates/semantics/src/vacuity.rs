@@ -1,7 +1,7 @@
 //! When the proof of a user property is vacuous, judged from the coverage of its search.
 
+use fencepost_language::program::properties::{Ghost, Probe, PropertyKind, Selection};
 use fencepost_language::program::{CodeId, Instruction, Pc, Program};
-use fencepost_language::properties::{Ghost, Probe, PropertyKind, Selection};
 
 /// What a proof of the selected user property depends on: some of these instructions must have been
 /// executed, or else the sentence is true. A trigger's instruction counts as executed where it holds.

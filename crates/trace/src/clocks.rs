@@ -1,7 +1,7 @@
 //! Names and readings of the modelled clocks.
 
-use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::Program;
+use fencepost_language::program::clocks::ClockOwner;
 
 use crate::{Frame, Trace, time};
 

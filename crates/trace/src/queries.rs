@@ -1,7 +1,7 @@
 //! Read-only queries on a trace: actors, holders, grants, leases and writes. A `position` is an
 //! index into [`Trace::steps`].
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };

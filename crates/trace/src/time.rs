@@ -1,9 +1,9 @@
 //! Converts and formats instants and durations. They count ticks, or nanoseconds in a timed program.
 
+use fencepost_language::document::duration::format;
 use fencepost_language::document::wording::counted;
-use fencepost_language::duration::format;
+use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_language::program::{Program, Ticks};
-use fencepost_language::timing::{MAX_DURATIONS, Nanos};
 
 use crate::Frame;
 

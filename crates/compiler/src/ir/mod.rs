@@ -17,7 +17,7 @@ mod fold;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     ClassId, ClientId, CodeId, DataId, Domain, LockId, Pc, Program, ServerId, ThreadId,
 };

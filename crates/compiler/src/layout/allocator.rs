@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, Type, Variable};
 use fencepost_semantics::next_state::{Owner, Slot, SlotType};
 use fencepost_semantics::property::Monitors;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     Base, ClientId, Code, Domain, Expr, Instruction, Literal, Machine, Operation, PathStep, Pc,
     Place, ThreadId,

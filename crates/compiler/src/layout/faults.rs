@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Bound, Machine, PauseTarget, Program};
 use fencepost_semantics::next_state::Owner;
 

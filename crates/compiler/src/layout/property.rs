@@ -1,6 +1,6 @@
 //! Allocates the monitor of the selected `[property]` table.
 
-use fencepost_language::properties::{Ghost, PropertyKind};
+use fencepost_language::program::properties::{Ghost, PropertyKind};
 use fencepost_semantics::next_state::Owner;
 
 use super::allocator::Allocator;

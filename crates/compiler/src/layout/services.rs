@@ -2,7 +2,7 @@
 //!
 //! The locks of a table of grants are numbered in slot order.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Domain, Machine, Program, ServerId, ServiceId, Type, Variable};
 use fencepost_semantics::next_state::Owner;
 

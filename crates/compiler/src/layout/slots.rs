@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::{
     ClientId, CodeId, DataId, Domain, LockId, Machine, PauseTarget, Pc, Program, ServerId,
     ServiceId, ThreadId,
 };
-use fencepost_language::properties::Ghost;
 use fencepost_semantics::next_state::{Slot, SlotType};
 
 use super::shape::{Scalar, Shape};

@@ -3,7 +3,7 @@
 //! A crash resets volatile state at once. The machine then restarts in the same transition, or stays down
 //! and may recover at the start of a tick. Requests in flight survive.
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{ClientId, Instruction, Machine, ServerId, ServiceId};
 use fencepost_semantics::interpreter::observation::Observation;
 

@@ -3,7 +3,7 @@
 //! Checks and choices are emitted as statements, in the interpreter's evaluation order and under the same
 //! short-circuit conditions. They write no slots. What remains is a pure symbolic value.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Expr as Source, Literal, Place, Type};
 use fencepost_semantics::next_state::IDS_PER_POOL;
 

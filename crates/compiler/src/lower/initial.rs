@@ -3,8 +3,8 @@
 //! A system has a single initial state. Where the program leaves something open, the only enabled command in
 //! that state enumerates the possibilities.
 
-use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::Type;
+use fencepost_language::program::initial_state::VariableOwner;
 
 use super::builder::Builder;
 use super::command::Priority;

@@ -4,9 +4,11 @@
 //! response is 0 unless it is pending, and then 1 plus the ticks that remain. The update of the
 //! statuses is idempotent, so only transitions that can change a condition run it.
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::properties::{
+    Condition, Ghost, NamedProperty, Probe, PropertyKind,
+};
 use fencepost_language::program::{Pc, ThreadId};
-use fencepost_language::properties::{Condition, Ghost, NamedProperty, Probe, PropertyKind};
 use fencepost_semantics::property::{belief_change, carrier};
 
 use super::builder::{Builder, Key};

@@ -3,7 +3,7 @@
 //! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
 //! all replies of its call are kept in the caller's slots until the caller resumes.
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     Call, CallTarget, DataId, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode,
     ServerId, ThreadId, Type,

@@ -3,7 +3,7 @@
 //! A step runs atomically from one location to the next, as between PlusCal labels. A thread steps at most
 //! once per tick, and a ready thread blocks the tick unless its pace is `any`.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::CallStage;

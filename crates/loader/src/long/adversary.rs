@@ -3,12 +3,12 @@
 //! A rule for a name (`worker.pauses`, `lock.crash`) replaces the global rule for that target.
 //! `SERVICE.FAULT = 1` enables a fault declared in the service's code.
 
-use fencepost_language::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 
 use super::program_text;
 use super::reader::Reader;
@@ -305,7 +305,7 @@ fn whole(reader: &Reader<'_>, word: &str) -> Vec<String> {
 }
 
 fn threads_of(reader: &Reader<'_>, client: &str) -> Vec<String> {
-    let is_it = |decl: &&fencepost_language::declaration::ClientDecl| {
+    let is_it = |decl: &&fencepost_language::resolve::declaration::ClientDecl| {
         decl.name == client || decl.copies.iter().any(|copy| copy.name == client)
     };
     let Some(decl) = reader.decl.clients.iter().find(is_it) else {

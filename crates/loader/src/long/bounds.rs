@@ -1,13 +1,13 @@
 //! Describes fault budgets and message limits as the bounds listed with a verdict.
 
 use crate::times::Times;
-use fencepost_language::clocks::Rate;
-use fencepost_language::declaration::{
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::LossKind;
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::resolve::declaration::{
     AdversaryDecl, ClockDecl, CrashDecl, FaultDecl, LossDecl, Offset, PartitionDecl, PauseDecl,
     ServiceDecl,
 };
-use fencepost_language::document::wording::counted;
-use fencepost_language::program::LossKind;
 
 pub(super) fn of(adversary: &AdversaryDecl, times: &Times) -> Vec<String> {
     let counts = adversary.pauses.iter().filter_map(count);

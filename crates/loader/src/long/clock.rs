@@ -1,12 +1,12 @@
 //! Reads `[clock]` and `[clock.NAME]`: offsets, drift rates and jumps. Rates are reduced to lowest
 //! terms.
 
-use fencepost_language::clocks::Rate;
-use fencepost_language::declaration::{ClockDecl, JumpDecl, Offset};
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::resolve::declaration::{ClockDecl, JumpDecl, Offset};
 
 use super::Reader;
 use super::adversary::pausable;

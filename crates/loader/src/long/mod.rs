@@ -19,9 +19,9 @@ mod summary;
 
 use std::path::Path;
 
-use fencepost_language::declaration::{LocatedDiagnostic, ModelDecl, PropertyDecl};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
+use fencepost_language::resolve::declaration::{LocatedDiagnostic, ModelDecl, PropertyDecl};
 
 use super::code::{ParseCache, Source};
 use super::keys;

@@ -1,12 +1,12 @@
 //! Reads `[network]`: budgets for `loss`, `lost-answers` and `duplicates`, globally, per service or
 //! per operation.
 
-use fencepost_language::declaration::LossDecl;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Entry;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::program::LossKind;
+use fencepost_language::resolve::declaration::LossDecl;
 
 use super::reader::Reader;
 use super::{delivery, partition, program_text};

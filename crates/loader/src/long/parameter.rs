@@ -1,12 +1,12 @@
 //! Reads `[parameter]`, and the parameters of client copies and library components.
 
-use fencepost_language::declaration::{Constant, Parameter};
 use fencepost_language::document::SpecError;
+use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed};
-use fencepost_language::duration;
+use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::{Reader, name};
 use crate::evaluate::Amount;

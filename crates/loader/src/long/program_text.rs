@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use fencepost_language::ast::{Code, Item, TypeExpr};
-use fencepost_language::declaration::{NodeDecl, SourceCode};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{SourceText, SpecError, read};
+use fencepost_language::resolve::declaration::{NodeDecl, SourceCode};
+use fencepost_language::syntax::ast::{Code, Item, TypeExpr};
 
 use super::reader::Reader;
 use crate::code::Source;
@@ -133,7 +133,7 @@ fn read_relative(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, 
 
 /// Whether servers grant a lock independently, so that a quorum is required.
 pub(super) fn grants_per_server(code: &Code) -> bool {
-    use fencepost_language::ast::StateKind::Shared;
+    use fencepost_language::syntax::ast::StateKind::Shared;
     code.items.iter().any(|item| match &item.node {
         Item::State { kind, fields } if *kind != Shared => fields.iter().any(|field| {
             matches!(

@@ -3,13 +3,13 @@
 #[cfg(test)]
 mod tests;
 
-use fencepost_language::declaration::{PropertyDecl, SourceCode};
-use fencepost_language::diagnostic::Diagnostic;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Entry;
 use fencepost_language::document::wording::quoted;
-use fencepost_language::properties::PropertyKind;
+use fencepost_language::program::properties::PropertyKind;
+use fencepost_language::resolve::declaration::{PropertyDecl, SourceCode};
+use fencepost_language::syntax::diagnostic::Diagnostic;
 use fencepost_language::{parse_binder, parse_condition};
 use fencepost_semantics::property::PropertyId;
 

@@ -3,13 +3,13 @@
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
-use fencepost_language::declaration::{ModelDecl, Parameter};
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
+use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
 
 use crate::code::{ParseCache, Source};
 use crate::evaluate::Amount;
@@ -153,7 +153,7 @@ impl Reader<'_> {
 
 pub(super) fn rule(parameter: &Parameter) -> Option<Fencing> {
     match &parameter.value {
-        fencepost_language::declaration::Constant::Word(word) => Fencing::named(word),
+        fencepost_language::resolve::declaration::Constant::Word(word) => Fencing::named(word),
         _ => None,
     }
 }

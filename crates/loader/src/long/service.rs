@@ -1,11 +1,11 @@
 //! Reads `[service.NAME]`: the number of servers, the quorum and the code.
 
-use fencepost_language::declaration::ServiceDecl;
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::Entry;
 use fencepost_language::document::wording::quoted;
+use fencepost_language::resolve::declaration::ServiceDecl;
 
 use super::reader::Reader;
 use super::{parameter, program_text};
@@ -67,7 +67,7 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
 
 fn rule(
     component: &Component,
-    parameters: &[fencepost_language::declaration::Parameter],
+    parameters: &[fencepost_language::resolve::declaration::Parameter],
 ) -> Option<crate::fencing::Fencing> {
     let given = parameters.iter().find(|known| known.name == "fencing");
     given.and_then(super::reader::rule).or(component.fencing)

@@ -1,12 +1,12 @@
 //! The one-line summary of a long-form model's settings, shown in reports.
 
-use fencepost_language::declaration::{
+use fencepost_language::document::duration;
+use fencepost_language::document::wording::counted;
+use fencepost_language::program::Delay;
+use fencepost_language::resolve::declaration::{
     AdversaryDecl, ClientDecl, Constant, CrashDecl, FaultDecl, LossDecl, ModelDecl, PartitionDecl,
     PauseDecl, ServiceDecl,
 };
-use fencepost_language::document::wording::counted;
-use fencepost_language::duration;
-use fencepost_language::program::Delay;
 
 use super::bounds;
 use crate::times::Times;

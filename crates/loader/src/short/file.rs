@@ -1,7 +1,7 @@
 //! Expands a short form to the text of an equivalent long-form model file.
 
+use fencepost_language::document::duration;
 use fencepost_language::document::node::{Node, Value};
-use fencepost_language::duration;
 
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};

@@ -14,12 +14,12 @@ impl Cycle<'_> {
             .find_map(|lock| {
                 let client = self.running().find(|it| self.starves(*it, lock))?;
                 let begun = self.grants.begun.iter();
-                let rivals = begun
+                let others = begun
                     .filter(|it| it.0 >= self.begin && self.family(lock).any(|lock| lock == it.1));
                 Some(Witness::Starvation(Starvation {
                     client,
                     lock,
-                    winners: rivals.map(|it| (it.2, it.1)).collect(),
+                    winners: others.map(|it| (it.2, it.1)).collect(),
                     is_ever_free: self.is_ever_free(client, lock),
                     polls: self.polls(client, lock),
                 }))

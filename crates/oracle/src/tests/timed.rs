@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
+use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClassId, Program};
-use fencepost_language::timing::Nanos;
 use fencepost_search::{Cause, Findings, Limits, Reference, Until, reference};
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Product, ProductState};

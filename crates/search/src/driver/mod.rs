@@ -10,8 +10,8 @@ use std::mem;
 use std::sync::Arc;
 use std::time::Instant;
 
+use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{ClassId, Program};
-use fencepost_language::properties::PropertyKind;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::PropertySet;
 use fencepost_semantics::static_cutoffs::known_in_advance;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_compiler::Compiled;
 use fencepost_compiler::lockstep::{all, whole};
 use fencepost_language::program::Program;
-use fencepost_language::properties::Selection;
+use fencepost_language::program::properties::Selection;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::naive;

@@ -4,7 +4,7 @@
 
 use std::borrow::Cow;
 
-use fencepost_language::timing::Nanos;
+use fencepost_language::program::timing::Nanos;
 
 /// An upper bound: `2c` for `< c`, and `2c + 1` for `≤ c`.
 type Bound = i64;

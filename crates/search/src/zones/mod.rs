@@ -27,7 +27,7 @@ mod witness;
 use std::time::Instant;
 
 use fencepost_language::program::Program;
-use fencepost_language::timing::{MAX_DURATION, Nanos};
+use fencepost_language::program::timing::{MAX_DURATION, Nanos};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::true_time;
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use fencepost_language::clocks::Rate;
+use fencepost_language::program::clocks::Rate;
 use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
 use smallvec::SmallVec;
 

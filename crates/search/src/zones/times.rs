@@ -1,7 +1,7 @@
 //! The earliest times for the edges of a path, as the least solution of its difference constraints.
 
-use fencepost_language::clocks::Rate;
-use fencepost_language::timing::Nanos;
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 
 use super::acceleration::Loops;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::timing::Nanos;
+use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 

@@ -3,7 +3,7 @@
 //! Every countdown is stored in ticks of its owner's clock, and a clock reading as an offset from
 //! true time.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     Instruction, Program, ServerId, ServiceId, ThreadId, Ticks, Type, Variable,
 };

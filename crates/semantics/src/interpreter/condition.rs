@@ -1,7 +1,7 @@
 //! Evaluates the conditions of user properties in a state, and signals the labels that they refer to.
 
+use fencepost_language::program::properties::{Condition, Ghost, Probe};
 use fencepost_language::program::{Pc, Program, ThreadId};
-use fencepost_language::properties::{Condition, Ghost, Probe};
 
 use super::run::{Executor, Frame, ModelError, Run};
 use super::signal::Signal;

@@ -1,12 +1,12 @@
 //! Dead-variable reset: a variable that cannot be read before its next write is reinitialised, so
 //! that states which differ only in dead values merge.
 //!
-//! [`fencepost_language::live_variables`] computes the dead set of each yield point. With
+//! [`fencepost_language::analysis::live_variables`] computes the dead set of each yield point. With
 //! [`keeps_everything`](super::Interpreter::keeps_everything), no variable is reset.
 
 use std::borrow::Cow;
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{ClientId, Code, DeadVariables, Pc, Program, ThreadId, Variable};
 
 use super::run::Run;

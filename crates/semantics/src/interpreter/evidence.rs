@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use fencepost_language::ast::Span;
+use fencepost_language::syntax::ast::Span;
 
+use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{CodeId, Pc, Program};
-use fencepost_language::properties::PropertyKind;
 
 use super::event::Event;
 use super::product::{Product, ProductState};

@@ -1,8 +1,8 @@
 //! The initial state, and the `Begin` event that chooses nondeterministic initial values and clock
 //! rates.
 
-use fencepost_language::initial_state::VariableOwner;
 use fencepost_language::program::Type;
+use fencepost_language::program::initial_state::VariableOwner;
 
 use super::run::{Fallible, Run};
 use super::state::{State, Value, from_value};

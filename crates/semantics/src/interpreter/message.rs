@@ -5,7 +5,7 @@
 //! out. A request stays in flight after its caller has stopped waiting.
 //!
 //! Observations identify a message as a pseudo-thread of its client (see
-//! [`fencepost_language::network`]). Each link keeps its messages in sending order, without gaps.
+//! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
 
 use fencepost_language::program::{
     Call, Instruction, Link, LossKind, Machine, Program, ReplyMode, Sender, ServerId, ThreadId,

@@ -278,7 +278,8 @@ impl State {
             }
         });
         let Some(horizon) = horizon else { return };
-        let shrunk = fencepost_language::instants::shrink_gaps(instants.into_iter(), horizon);
+        let shrunk =
+            fencepost_language::transform::instants::shrink_gaps(instants.into_iter(), horizon);
         self.for_each(program, &mut |_, value| {
             if let Value::Instant(at) = value {
                 *at = shrunk[at];

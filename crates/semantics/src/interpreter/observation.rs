@@ -1,6 +1,6 @@
 //! Observations: the visible actions of an execution, from which monitors and traces are computed.
 
-use fencepost_language::clocks::Rate;
+use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{
     ClientId, DataId, LockId, Machine, PauseTarget, ServerId, ServiceId, ThreadId, Ticks,
 };

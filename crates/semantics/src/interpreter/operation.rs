@@ -1,7 +1,7 @@
 //! Executes server code (operations, internal actions, faults) atomically until it ends or blocks.
 //! A `send` is deferred until then.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     Call, CodeId, DataId, Instruction, Pc, ServerId, ServiceId, ThreadId,
 };

@@ -1,8 +1,8 @@
 //! The execution context of one event: the state being changed, scripted nondeterministic choices,
 //! emitted observations, and run-time errors.
 
-use fencepost_language::ast::Span;
 use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId};
+use fencepost_language::syntax::ast::Span;
 
 use super::cutoff::Cutoff;
 use super::signal::Signal;

@@ -1,6 +1,6 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{ClientId, CodeId, DataId, Pc, ServiceId, ThreadId};
 
 use super::state::Value;

@@ -3,7 +3,7 @@
 //! Leases, waits, pauses and timers are stored as remaining ticks, never as absolute times.
 //! Together with [`super::normalise`] this keeps the state space finite.
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     Bound, ClientId, CodeId, DataId, Instruction, Literal, Machine, PauseTarget, Pc, Program,
     ServerId, ServiceId, Ticks, Type, Variable,

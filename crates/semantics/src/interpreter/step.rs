@@ -1,7 +1,7 @@
 //! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
 //! handler. Also resumes the blocked operations of instant calls.
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     Base, CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };

@@ -4,8 +4,8 @@
 //! goal is 1 while the state is a counterexample or witness. That of a response is 0 unless it is
 //! pending, and then 1 plus the ticks that remain.
 
+use fencepost_language::program::properties::{Ghost, NamedProperty, PropertyKind};
 use fencepost_language::program::{Machine, Program};
-use fencepost_language::properties::{Ghost, NamedProperty, PropertyKind};
 
 use super::observation::Observation;
 use super::run::Fallible;

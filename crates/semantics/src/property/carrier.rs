@@ -4,7 +4,7 @@
 //! counterexample and its vacuity stand for those of the selected property. Never print its name.
 
 use fencepost_language::program::Program;
-use fencepost_language::properties::{PropertyKind, Selection};
+use fencepost_language::program::properties::{PropertyKind, Selection};
 
 use super::{Property, PropertySet, marks};
 use crate::next_state::AcceptanceCondition;

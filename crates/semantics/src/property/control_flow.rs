@@ -56,7 +56,7 @@ pub(crate) fn can_end_without(code: &Code, is_kind: impl Fn(&Instruction) -> boo
 }
 
 /// Whether one path can execute two matching instructions.
-pub fn can_come_twice(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
+pub fn can_execute_twice(code: &Code, is_kind: impl Fn(&Instruction) -> bool) -> bool {
     let lines = 0..code.lines.len();
     let after = lines.filter(|pc| is_kind(&code.lines[*pc]));
     let after = after.flat_map(|pc| successors(code, pc)).collect();

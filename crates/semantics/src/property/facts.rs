@@ -1,6 +1,6 @@
 //! The state predicates from which the liveness properties are built.
 
-use fencepost_language::acquisitions::{Acquisition, CallSite};
+use fencepost_language::analysis::acquisitions::{Acquisition, CallSite};
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 
 use super::ghost_state::GhostState;

@@ -254,7 +254,7 @@ impl Small {
             adversary: Adversary::default(),
             timing: None,
             network: Network::default(),
-            properties: fencepost_language::properties::Properties::default(),
+            properties: fencepost_language::program::properties::Properties::default(),
         }
     }
 }

@@ -5,7 +5,7 @@ use std::fmt;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use fencepost_language::program::Program;
-use fencepost_language::properties::{NamedProperty, PropertyKind, Selection};
+use fencepost_language::program::properties::{NamedProperty, PropertyKind, Selection};
 
 use super::Property;
 

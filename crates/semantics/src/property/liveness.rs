@@ -15,7 +15,7 @@ mod starvation;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::acquisitions::{Acquisitions, CallSite};
+use fencepost_language::analysis::acquisitions::{Acquisitions, CallSite};
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, Program, ThreadId};
 
 use super::call_marks::{CallMarks, Caller};

@@ -49,7 +49,7 @@ mod unlocked_write;
 mod uses;
 
 pub use beliefs::belief_change;
-pub use control_flow::can_come_twice;
+pub use control_flow::can_execute_twice;
 pub use facts::MOST_FACTS;
 pub use id::PropertyId;
 pub use info::PropertyInfo;

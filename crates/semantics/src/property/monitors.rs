@@ -5,7 +5,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::acquisitions::CallSite;
+use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
 
 use super::belief_overlap::BeliefOverlap;

@@ -15,7 +15,7 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
                 + &words.permits(it)
         }
         Witness::DoubleGrant(it) => words.overlap(it, "grant") + &words.permits(it),
-        Witness::BeliefOverlap(it) if it.rivals[0].lock != it.new.lock => {
+        Witness::BeliefOverlap(it) if it.others[0].lock != it.new.lock => {
             let acts = |it: &Claim| {
                 format!(
                     "{} acts as holder{}",
@@ -140,16 +140,16 @@ impl Words<'_> {
     }
 
     fn overlap(&self, conflict: &Conflict, noun: &str) -> String {
-        let rivals: Vec<_> = conflict
-            .rivals
+        let others: Vec<_> = conflict
+            .others
             .iter()
             .map(|it| self.claim(it, noun))
             .collect();
-        let is = if rivals.len() == 1 { "is" } else { "are" };
+        let is = if others.len() == 1 { "is" } else { "are" };
         format!(
             "{} begins while {} {is} still valid",
             self.claim(&conflict.new, noun),
-            listed(&rivals)
+            listed(&others)
         )
     }
 
@@ -168,7 +168,7 @@ impl Words<'_> {
     /// Ends the sentence about a conflict with the declaration that it breaks, if that is a shared grant's.
     fn permits(&self, conflict: &Conflict) -> String {
         match self.0.program().sharing.permits(conflict.new.lock) {
-            _ if conflict.rivals[0].lock != conflict.new.lock => {
+            _ if conflict.others[0].lock != conflict.new.lock => {
                 "; these locks exclude each other.".to_string()
             }
             1 => ".".to_string(),
@@ -210,17 +210,17 @@ impl Words<'_> {
 
     fn contention(&self, contention: &Contention, result: &str) -> String {
         let (program, end) = (self.0.program(), self.0.before(self.0.steps.len()));
-        let (askers, lock) = (
-            phrase::names(program, &contention.askers),
+        let (waiters, lock) = (
+            phrase::names(program, &contention.waiters),
             phrase::lock(program, contention.lock),
         );
-        let ask = if contention.askers.len() == 1 {
+        let ask = if contention.waiters.len() == 1 {
             "asks"
         } else {
             "ask"
         };
         let mut text = format!(
-            "{} {askers} {ask} for {lock} for ever, and {result}.",
+            "{} {waiters} {ask} for {lock} for ever, and {result}.",
             self.loop_start()
         );
         for holder in &contention.holders {

@@ -136,7 +136,7 @@ fn context(trace: &Trace, length: usize, witness: &Witness) -> Vec<usize> {
     clients.extend(witness.actions().iter().map(|it| it.client));
     let mut steps = Vec::new();
     if let Witness::StuckLock(it) | Witness::NoWorkDone(it) = witness {
-        clients.extend(&it.askers);
+        clients.extend(&it.waiters);
         let last_step = |client| {
             trace
                 .steps

@@ -5,7 +5,7 @@ mod typed;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::declaration::{Constant, Parameter};
+use fencepost_language::resolve::declaration::{Constant, Parameter};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::Property;
 use serde::Serialize;

@@ -1,7 +1,7 @@
 //! Narrates initial choices, clocks, expiries, pauses, crashes and partitions.
 
-use fencepost_language::clocks::{ClockOwner, Rate};
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::clocks::{ClockOwner, Rate};
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Machine, PauseTarget};
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, Observation};

@@ -3,7 +3,7 @@
 //! No reason is given if the step changed the service first, or if the condition needs more than arguments and plain
 //! variables.
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, Expr, Instruction, Literal, ServiceId};
 use fencepost_semantics::interpreter::{DeliveryStage, ObservedValue, Response};
 

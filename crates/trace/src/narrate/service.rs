@@ -1,6 +1,6 @@
 //! Narrates what a step does at the services: leases, protected values, variables, notices and results.
 
-use fencepost_language::initial_state::VariableOwner;
+use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
     Base, ClientId, DataId, Instruction, LockId, ReplyMode, ServerId, ServiceId, Type, Variable,
 };

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_language::timing::Timing;
+use fencepost_language::program::timing::Timing;
 use fencepost_semantics::property::PropertySet;
 
 use super::cell::NBSP;

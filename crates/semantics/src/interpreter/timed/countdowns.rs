@@ -1,6 +1,6 @@
 //! A traversal of every countdown in a state, in a fixed order.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Instruction, Program, Ticks};
 
 use super::Site;

@@ -4,8 +4,8 @@
 //! without it. To follow the same paths, a dead timer keeps running, comes after the others, and expires during the
 //! delay that reaches its end. Code that reads it sees its true state, so a wrong dead set changes no value.
 
-use fencepost_language::clocks::ClockOwner;
 use fencepost_language::program::Program;
+use fencepost_language::program::clocks::ClockOwner;
 
 use super::settle::{clock_id, handle, timer_of};
 use super::{Site, Timer};

@@ -1,8 +1,8 @@
 //! The events of continuous time, and the conditions that timers put on all events.
 
-use fencepost_language::clocks::Rate;
 use fencepost_language::program::Program;
-use fencepost_language::timing::{Nanos, Timing};
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::timing::{Nanos, Timing};
 
 use super::Site;
 use super::settle::{handle, timer_of};

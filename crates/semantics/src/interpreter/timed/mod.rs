@@ -18,9 +18,9 @@ mod signature;
 mod symmetry;
 mod transposition;
 
-use fencepost_language::clocks::Rate;
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClientId, LockId, PauseTarget, ServerId, ServiceId, ThreadId};
-use fencepost_language::timing::Nanos;
 use smallvec::SmallVec;
 
 pub use events::TimeEvent;

@@ -3,7 +3,7 @@
 //! The ledger sees no ticks, so its countdown only says whether a lease can expire. A lease stays live while some
 //! timer lists it. That is the timer of its `grant` field where the two agree.
 
-use fencepost_language::timing::Timing;
+use fencepost_language::program::timing::Timing;
 
 use super::{Site, Timer};
 use crate::interpreter::{Observation, State};

@@ -1,7 +1,7 @@
 //! The deadlines of a response property in continuous time.
 
 use fencepost_language::program::Program;
-use fencepost_language::properties::PropertyKind;
+use fencepost_language::program::properties::PropertyKind;
 
 use super::{Site, TimeEvent, Timer};
 use crate::interpreter::{Event, State};

@@ -2,9 +2,9 @@
 //!
 //! A countdown holds 0, the index of a duration, an [`interval`], or the handle of a timer.
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::timing::{MAX_DURATIONS, Timing};
 use fencepost_language::program::{Instruction, Program, Ticks};
-use fencepost_language::timing::{MAX_DURATIONS, Timing};
 use smallvec::SmallVec;
 
 use super::countdowns::Countdown;

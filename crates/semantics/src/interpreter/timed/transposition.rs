@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::hash::Hash;
 
-use fencepost_language::clocks::ClockOwner;
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     ClientId, Domain, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId, Type,
 };

@@ -16,7 +16,7 @@ fn is_want(line: &Instruction) -> bool {
 
 #[test]
 fn an_instruction_executes_twice_only_if_one_path_has_both() {
-    let twice = |lines| can_come_twice(&code("", lines), is_want);
+    let twice = |lines| can_execute_twice(&code("", lines), is_want);
     assert!(twice(vec![Want(0), Either(vec![2, 3]), End, Want(0)]));
     assert!(!twice(vec![Either(vec![1, 3]), Want(0), End, Want(0)]));
 }

@@ -10,8 +10,10 @@ mod reads;
 mod scenarios;
 mod uses;
 
-use fencepost_language::declaration::{ClientDecl, CopyDecl, ModelDecl, ServiceDecl, SourceCode};
 use fencepost_language::program::{ClientId, Delay, Instruction, Program, ThreadId, Ticks};
+use fencepost_language::resolve::declaration::{
+    ClientDecl, CopyDecl, ModelDecl, ServiceDecl, SourceCode,
+};
 
 use super::*;
 use crate::interpreter::observation::Observation;
