@@ -426,6 +426,31 @@ impl Lower<'_, '_> {
         }
     }
 
+    /// Once inference has converged, an operation that still has no reply type answers a plain yes.
+    fn settle_reply(&mut self, prepared: &Prepared) {
+        let service = &mut self.env.services[usize::from(prepared.service)];
+        let operation = &mut service.operations[prepared.operation];
+        if self.env.untyped_is_none && !self.dead && operation.answers.is_none() {
+            operation.answers = Some(Vec::new());
+            operation.has_no_reachable_return = true;
+            self.env.changed = true;
+        }
+    }
+
+    /// Whether a call would assign values that only unreachable `return`s have.
+    fn lacks_values(&mut self, prepared: &Prepared, call: &ast::Call) -> bool {
+        self.settle_reply(prepared);
+        let service = &self.env.services[usize::from(prepared.service)];
+        let operation = &service.operations[prepared.operation];
+        let takes_values = match &call.gather {
+            Some(gather) => !matches!(gather.node, Aggregate::Count | Aggregate::Each),
+            None => prepared.one_server(),
+        };
+        takes_values
+            && operation.has_no_reachable_return
+            && !operation.unreachable_values.is_empty()
+    }
+
     /// The reply mode and result types. A value that is always `none` has no type.
     fn answer(
         &mut self,
@@ -436,12 +461,10 @@ impl Lower<'_, '_> {
         span: &Span,
     ) -> Option<(ReplyMode, Vec<Option<Type>>)> {
         let service = usize::from(prepared.service);
-        let operation = &mut self.env.services[service].operations[prepared.operation];
-        if self.env.untyped_is_none && !self.dead && targets > 0 && operation.answers.is_none() {
-            // None of its `return`s is reachable.
-            operation.answers = Some(Vec::new());
-            self.env.changed = true;
+        if targets > 0 {
+            self.settle_reply(prepared);
         }
+        let operation = &self.env.services[service].operations[prepared.operation];
         let values = operation.answers.clone();
         let name = operation.name.node.clone();
         if let Some(gather) = &call.gather {
@@ -607,6 +630,27 @@ impl Lower<'_, '_> {
             ] => Some(*data),
             _ => None,
         };
+        if !targets.is_empty() && snapshot.is_none() && self.lacks_values(&prepared, call) {
+            // The answer can still be positive, but each target becomes `none`.
+            let service = &self.env.services[usize::from(prepared.service)];
+            let types = service.operations[prepared.operation]
+                .unreachable_values
+                .clone();
+            for (found, ty) in found.iter().zip(types) {
+                if let (Some(found), Some(ty)) = (found, ty) {
+                    self.infer(found, &Ty::Is(ty));
+                }
+            }
+            let test = self.untargeted(prepared, (ReplyMode::YesNo, None), call, span, tested);
+            for target in targets {
+                let none = SpannedExpr {
+                    node: ast::Expr::None,
+                    span: target.span.clone(),
+                };
+                self.assign(std::slice::from_ref(target), &none, span);
+            }
+            return test;
+        }
         let (answer, types) = self.answer(&prepared, call, targets.len(), snapshot, span)?;
         let yes_no = answer == ReplyMode::YesNo;
         if tested && let ReplyMode::Count | ReplyMode::Each = answer {

@@ -669,6 +669,8 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                     params,
                     body,
                     answers: None,
+                    unreachable_values: Vec::new(),
+                    has_no_reachable_return: false,
                     reads: None,
                     kept: false,
                 });

@@ -110,6 +110,11 @@ pub(super) struct OperationEnv<'p> {
     pub body: &'p ast::Block,
     /// The reply types; `None` until inferred.
     pub answers: Option<Vec<Type>>,
+    /// One entry per value of an unreachable `return`: its optional type if it is a number or a client. Code that
+    /// uses such a reply behind a test for `none` needs that type.
+    pub unreachable_values: Vec<Option<Type>>,
+    /// Whether none of its `return`s is reachable, which is known once inference has converged.
+    pub has_no_reachable_return: bool,
     /// The protected field that it reads, if it reads exactly one.
     pub reads: Option<crate::program::DataPlace>,
     /// Whether a caller keeps the snapshot that it reads.

@@ -198,7 +198,7 @@ impl Lower<'_, '_> {
         });
     }
 
-    fn assign(&mut self, targets: &[SpannedExpr], value: &SpannedExpr, span: &Span) {
+    pub(super) fn assign(&mut self, targets: &[SpannedExpr], value: &SpannedExpr, span: &Span) {
         if let Some(call) = self.as_call(value) {
             self.call_into(targets, &call, span, false);
             return;

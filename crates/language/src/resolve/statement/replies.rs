@@ -68,16 +68,30 @@ impl Lower<'_, '_> {
             return;
         };
         if self.dead {
+            let operation = &mut self.env.services[service].operations[operation];
+            let types = types.iter().map(|it| match it.known()? {
+                ty @ (Type::Number { .. } | Type::Client) => Some(optional(ty)),
+                _ => None,
+            });
+            operation.unreachable_values = types.collect();
             return;
         }
         let known = &self.env.services[service].operations[operation].answers;
         match known.clone() {
             None => {
-                let type_of = |ty: &Ty| match ty {
-                    Ty::None if self.env.untyped_is_none => Some(only_none()),
+                let unreachable =
+                    &self.env.services[service].operations[operation].unreachable_values;
+                let type_of = |(index, ty): (usize, &Ty)| match ty {
+                    Ty::None if self.env.untyped_is_none => Some(
+                        unreachable
+                            .get(index)
+                            .cloned()
+                            .flatten()
+                            .unwrap_or_else(only_none),
+                    ),
                     ty => ty.known().cloned(),
                 };
-                let types: Option<Vec<Type>> = types.iter().map(type_of).collect();
+                let types: Option<Vec<Type>> = types.iter().enumerate().map(type_of).collect();
                 if let Some(types) = types {
                     self.env.services[service].operations[operation].answers = Some(types);
                     self.env.changed = true;
