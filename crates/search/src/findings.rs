@@ -209,6 +209,7 @@ impl Findings {
     /// Records that no state is left, so that every asked property is unviolated unless it is `suspected`, violated
     /// or undecided.
     pub(crate) fn complete(&mut self, suspected: PropertySet) {
+        self.asked = self.asked.union(suspected);
         let unviolated = self.open().iter().filter(|it| !suspected.contains(*it));
         self.unviolated = self.unviolated.union(unviolated.collect());
         self.stop = Stop::Complete;
