@@ -36,8 +36,8 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let summary = walk(&system, MAX_STATES)
         .ok()
         .filter(|summary| summary.is_complete);
-    let found = symbolic::explore(&system, &Limits::default());
-    let (Some(summary), Some(found)) = (summary, found) else {
+    let search = |summary| Some((summary, symbolic::explore(&system, &Limits::default())?));
+    let Some((summary, found)) = summary.and_then(search) else {
         return Ok(0);
     };
     if (found.statistics.states, found.statistics.transitions)
@@ -71,13 +71,13 @@ fn matches_the_explicit_search_on_random_programs() {
 #[test]
 fn detects_safety_violations_in_random_programs() {
     let found = each_random_program(seeds(12, 150), |program| {
-        let representable =
-            symbolic::explore(&compiled(program, PropertySet::EMPTY)?, &Limits::default());
+        let bare = compiled(program, PropertySet::EMPTY)?;
+        let is_representable = || symbolic::explore(&bare, &Limits::default()).is_some();
         let system = compiled(program, properties(|property| !property.is_about_loops()))?;
         let summary = walk(&system, MAX_STATES)
             .ok()
             .filter(|summary| summary.is_complete);
-        let Some(summary) = summary.filter(|_| representable.is_some()) else {
+        let Some(summary) = summary.filter(|_| is_representable()) else {
             return Ok(None);
         };
         let holds = symbolic::explore(&system, &Limits::default()).is_some();
