@@ -65,7 +65,10 @@ impl Budget {
 
     /// Reserves time for the searches of these plans, which one or more calls of [`Budget::run`] will run.
     pub fn reserve_for(&mut self, plans: &[Arc<CheckPlan>]) {
-        let searches: usize = plans.iter().map(|it| it.search_count()).sum();
+        self.reserve(plans.iter().map(|it| it.search_count()).sum());
+    }
+
+    fn reserve(&mut self, searches: usize) {
         self.waiting = u32::try_from(searches).unwrap_or(u32::MAX);
         self.reserve = self.time_left() / 2 / self.waiting.max(1);
     }
@@ -77,12 +80,38 @@ impl Budget {
     pub fn run<E>(
         &mut self,
         plans: &[Arc<CheckPlan>],
-        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
+        let checks = self.answer(plans.iter().map(|it| it.queries()), search)?;
+        let results = plans.iter().zip(checks);
+        Ok(results.map(|(plan, slots)| result(plan, slots)).collect())
+    }
+
+    /// Answers queries that belong to no plan, with all the time that is left.
+    pub(crate) fn run_queries<E>(
+        &mut self,
+        queries: Vec<Query>,
+        mut search: impl FnMut(&Query, &Limits) -> Result<Search, E>,
+    ) -> Result<Vec<Search>, E> {
+        self.reserve(queries.len());
+        let slots = self.answer([queries], |query, limits| search(query, limits).map(Ok))?;
+        Ok(slots
+            .into_iter()
+            .flatten()
+            .filter_map(|it| it.answer?.0.ok())
+            .collect())
+    }
+
+    /// Answers the queries of each check, up to its first model error.
+    fn answer<E>(
+        &mut self,
+        queries: impl IntoIterator<Item = Vec<Query>>,
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<Vec<Slot>>, E> {
         let mut checks = Vec::new();
-        for plan in plans {
+        for queries in queries {
             let mut slots = Vec::new();
-            for query in plan.queries() {
+            for query in queries {
                 self.waiting = self.waiting.saturating_sub(1);
                 let mut slot = Slot {
                     query,
@@ -96,8 +125,7 @@ impl Budget {
             checks.push(slots);
         }
         while self.may_repeat && self.repeat_stopped(&mut checks, &mut search)? {}
-        let results = plans.iter().zip(checks);
-        Ok(results.map(|(plan, slots)| result(plan, slots)).collect())
+        Ok(checks)
     }
 
     /// Checks one plan, with all the time that is left.

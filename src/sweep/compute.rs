@@ -15,7 +15,7 @@ use fencepost_semantics::property::PropertyId;
 
 use super::grid::{Cell, CellResult, Grid};
 use super::plan::Plan;
-use crate::check::Query;
+use crate::check::{Budget, Query};
 use crate::search::{Engine, adapted};
 
 /// The engine, limits and progress callback of a sweep.
@@ -147,17 +147,21 @@ impl Pool<'_> {
     fn explore(&self, number: usize, model: &Model) -> Result<CellResult, CellFailure> {
         let built_in = self.plan.asked.iter().map(PropertyId::from);
         let properties: Vec<_> = built_in.chain(self.plan.selected.iter().copied()).collect();
-        let (engine, mut limits) = (adapted(self.options.engine), self.limits.clone());
-        let (mut cell, mut words) = (Cell::default(), Vec::new());
-        cell.is_bounded = !model.bounds().is_empty();
-        for query in Query::all(model, &properties) {
-            let search = query
-                .search(&*engine, &limits)
+        let engine = adapted(self.options.engine);
+        let search = |query: &Query, limits: &Limits| {
+            query
+                .search(&*engine, limits)
                 .map_err(|failure| CellFailure {
                     failure,
                     model: Box::new(query.model.clone()),
                     cell: self.plan.name_of(number),
-                })?;
+                })
+        };
+        let searches =
+            Budget::new(&self.limits).run_queries(Query::all(model, &properties), search)?;
+        let (mut cell, mut words) = (Cell::default(), Vec::new());
+        cell.is_bounded = !model.bounds().is_empty();
+        for search in searches {
             for id in search.properties() {
                 match (id.built_in(), search.verdict(id)) {
                     (None, verdict) => words.push((id, verdict.word())),
@@ -171,7 +175,6 @@ impl Pool<'_> {
                 }
                 cell.is_bounded |= id.built_in().is_some() && !search.bounds().is_empty();
             }
-            limits.spent.states += search.findings.statistics.states;
             cell.states += search.findings.statistics.states;
             cell.cut_off = cell.cut_off.or(search.findings.limit());
         }

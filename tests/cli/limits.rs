@@ -274,3 +274,50 @@ fn a_cut_off_search_names_its_largest_variable_and_the_setting_behind_it() {
     assert!(note.contains("try `--set ttl=300`"), "{note}");
     assert!(note.contains("in place of your `--set`"), "{note}");
 }
+
+/// `endless` comes first and has a billion states; `quick` is violated by the first step.
+const SLOW_AND_QUICK: &str = "name = 'meter'
+[parameter]
+top = 200
+[service.meter]
+code = '''
+state
+  n: 0..top per client
+operation add
+  refuse if n[caller] is top
+  n[caller] = n[caller] + 1
+'''
+[client.worker]
+copies = 4
+pace = 'any'
+code = '''
+loop
+  add: meter.add
+'''
+[property.endless]
+always = 'meter.n[A] + meter.n[B] < 1000'
+[property.quick]
+always = 'meter.n[A] is 0'
+";
+
+#[test]
+#[ignore = "exhaustive"]
+fn an_endless_search_leaves_time_for_the_next_property() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("meter.toml");
+    std::fs::write(&path, SLOW_AND_QUICK).unwrap();
+    let run = |arguments: &[&str]| {
+        let common = [path.to_str().unwrap(), "--timeout", "8", "--threads", "1"];
+        let properties = ["--property", "endless", "--property", "quick"];
+        stdout(&crate::process::fencepost(
+            &[arguments, &common, &properties].concat(),
+        ))
+    };
+    let report = run(&["check"]);
+    assert!(
+        report.contains("(unknown: endless; violated: quick)"),
+        "{report}"
+    );
+    let table = run(&["sweep", "top=200..200", "--csv", "-"]);
+    assert!(table.contains("unknown,violated"), "{table}");
+}
