@@ -5,9 +5,7 @@ use std::fmt;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
-use fencepost_language::program::{
-    Delay, Instruction, LossKind, Machine, PauseTarget, Program, ServiceId,
-};
+use fencepost_language::program::{Delay, Instruction, LossKind, Machine, Program, ServiceId};
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
@@ -236,23 +234,14 @@ fn pauses(program: &Program) -> Vec<Target> {
         .iter()
         .flat_map(|client| client.threads.clone());
     let target = |thread| {
-        let scopes = [
-            PauseTarget::Thread(thread),
-            PauseTarget::Node(program.node_of(thread)),
-        ];
-        let mut rules = program.adversary.pauses.iter();
-        let is_on =
-            rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|of| scopes.contains(of)));
+        let is_on = program.allows_pause(&program.pauses_of_thread(thread));
         (program.thread_name(thread), is_on)
     };
-    let with_handlers = program
-        .clients
-        .iter()
-        .filter(|it| !program.kinds[usize::from(it.kind)].handlers.is_empty());
-    let handlers = with_handlers.map(|client| {
-        let mut rules = program.adversary.pauses.iter();
-        let is_on = rules
-            .any(|rule| rule.count != Some(0) && rule.of.contains(&PauseTarget::Node(client.node)));
+    let with_handlers = (0..)
+        .zip(&program.clients)
+        .filter(|(_, it)| !program.kinds[usize::from(it.kind)].handlers.is_empty());
+    let handlers = with_handlers.map(|(id, client)| {
+        let is_on = program.allows_pause(&program.pauses_of_client(id));
         (format!("handlers of {}", client.name), is_on)
     });
     threads.map(target).chain(handlers).collect()

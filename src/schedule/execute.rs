@@ -85,7 +85,7 @@ impl Executor<'_> {
 
     pub(super) fn wake(&mut self, client: ClientId) {
         let is_awake = matches!(self.intent(client), Intent::Act | Intent::Take(..));
-        let resume = Event::Resume(self.node_of(client));
+        let resume = Event::Resume(self.pause_target(client));
         if is_awake && self.is_enabled(&resume) {
             self.fire(resume);
         }
@@ -135,7 +135,7 @@ impl Executor<'_> {
     }
 
     fn keep_paused(&mut self, client: ClientId, spot: SchedulePart) -> Result<(), Obstacle> {
-        let pause = Event::Pause(self.node_of(client));
+        let pause = Event::Pause(self.pause_target(client));
         if self.is_paused(client) {
             return Ok(());
         }

@@ -33,8 +33,21 @@ impl Executor<'_> {
             .start
     }
 
-    pub(super) fn node_of(&self, client: ClientId) -> PauseTarget {
-        PauseTarget::Node(self.model.program.clients[usize::from(client)].node)
+    /// What is paused to pause a client. That is its node if the model allows nothing else, or if the plan stops all
+    /// clients there.
+    pub(super) fn pause_target(&self, client: ClientId) -> PauseTarget {
+        let program = &self.model.program;
+        let targets @ [node, alone] = program.pauses_of_client(client);
+        let mut paused = self.node.state.paused.iter().map(|it| it.of);
+        paused.find(|it| targets.contains(it)).unwrap_or_else(|| {
+            let stops_all = program
+                .clients_paused_by(node)
+                .all(|it| matches!(self.intent(it), Intent::Paused(_) | Intent::Gap));
+            match !program.allows_pause(&[alone]) || stops_all && program.allows_pause(&[node]) {
+                true => node,
+                false => alone,
+            }
+        })
     }
 
     pub(super) fn status(&self, client: ClientId) -> ThreadStatus {

@@ -75,7 +75,7 @@ impl Executor<'_> {
             .iter()
             .filter(|it| matches!(self.intent(**it), Intent::Paused(_)));
         clients
-            .map(|it| Event::Pause(self.node_of(*it)))
+            .map(|it| Event::Pause(self.pause_target(*it)))
             .find(|it| enabled.contains(it))
     }
 
@@ -171,7 +171,7 @@ impl Executor<'_> {
         let thread = self.thread_of(client);
         let is_ready = !self.acts_of(client).is_empty();
         let is_due = self.due(&self.node.state).contains(&Site::Step(thread));
-        let pause = Event::Pause(self.node_of(client));
+        let pause = Event::Pause(self.pause_target(client));
         match self.intent(client) {
             Intent::Act if is_ready && self.may_step(thread, step) => self.turn(client)?,
             Intent::Take(_) if is_ready && !self.has_taken_written_step(client) => {
@@ -194,7 +194,7 @@ impl Executor<'_> {
         for client in self.plan.order.iter().copied() {
             let must_resume = self
                 .due(&self.node.state)
-                .contains(&Site::Pause(self.node_of(client)));
+                .contains(&Site::Pause(self.pause_target(client)));
             let is_blocked = !self.is_up(client)
                 || !self.is_due(client) && matches!(self.status(client), ThreadStatus::Next(_));
             let (spot, reason) = match self.intent(client) {

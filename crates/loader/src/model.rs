@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
-use fencepost_language::program::{ClientId, PauseRule, PauseTarget, Program};
+use fencepost_language::program::{ClientId, PauseRule, Program};
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::{Property, PropertySet};
@@ -92,13 +92,11 @@ impl Model {
     /// Whether the adversary may pause the client, or a thread of it.
     #[must_use]
     pub fn is_pausable(&self, client: ClientId) -> bool {
-        let Some(known) = self.program.clients.get(usize::from(client)) else {
-            return false;
-        };
-        let mut of = self.pauses().flat_map(|rule| &rule.of);
-        of.any(|of| match of {
-            PauseTarget::Node(node) => *node == known.node,
-            PauseTarget::Thread(thread) => known.threads.contains(thread),
+        let known = self.program.clients.get(usize::from(client));
+        let mut threads = known.into_iter().flat_map(|it| it.threads.clone());
+        threads.any(|it| {
+            self.program
+                .allows_pause(&self.program.pauses_of_thread(it))
         })
     }
 

@@ -564,3 +564,28 @@ fn a_thread_pause_rule_overrides_its_node() {
     let one = pauses("pauses = \"any\"\nA.heart.pauses = \"none\"");
     assert_eq!(one, [[PauseTarget::Node(1), PauseTarget::Thread(1)]]);
 }
+
+#[test]
+fn a_pause_rule_on_a_shared_node_stops_what_it_names() {
+    let pauses = |rules: &str| -> Vec<Vec<String>> {
+        let text = format!(
+            "name = 'm'\n[service.s]\ncode = '''\noperation op\n  refuse'''\n[client.worker]\ncode = 's.op'\ncopies = [\
+             {{ name = 'A', on = 'host' }}, {{ name = 'B', on = 'host' }}, {{ name = 'C' }}]\n[adversary]\n{rules}"
+        );
+        let file = ModelFile::parse("a.toml", &text);
+        let file = file.unwrap_or_else(|found| panic!("{rules}: {}", found[0]));
+        let program = file.model(None, &[]).expect("it has no errors").program;
+        let names = |of: &[PauseTarget]| of.iter().map(|it| program.pause_name(*it)).collect();
+        let rules = program.adversary.pauses.iter();
+        rules.map(|rule| names(&rule.of)).collect()
+    };
+    assert_eq!(pauses("A.pauses = 'any'"), [["A"]]);
+    assert_eq!(pauses("host.pauses = 'any'"), [["host"]]);
+    assert_eq!(pauses("worker.pauses = 'any'"), [["C", "A", "B"]]);
+    assert_eq!(pauses("pauses = 'any'"), [["host", "C", "A", "B"]]);
+    assert_eq!(
+        pauses("pauses = 'any'\nC.pauses = 'none'"),
+        [["host", "A", "B"]]
+    );
+    assert_eq!(pauses("pauses = 'any'\nA.pauses = 'none'"), [["C", "B"]]);
+}

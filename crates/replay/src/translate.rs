@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{
-    ClientId, Domain, Instruction, Machine, Operation, PauseTarget, Program, ServerId, ServiceId,
-    ThreadId, Type,
+    ClientId, Domain, Instruction, Machine, Operation, Program, ServerId, ServiceId, ThreadId, Type,
 };
 use fencepost_semantics::interpreter::concrete::{self, Execution};
 use fencepost_semantics::interpreter::{
@@ -313,10 +312,7 @@ impl<'a> Translator<'a> {
     /// The transcript's line for an observation that causes no request.
     fn describe(&self, seen: &Observation) -> Option<String> {
         let machine = |it| self.program.machine_name(it);
-        let target = |it| match it {
-            PauseTarget::Node(node) => machine(Machine::Node(node)),
-            PauseTarget::Thread(thread) => self.program.thread_name(thread),
-        };
+        let target = |it| self.program.pause_name(it);
         Some(match *seen {
             Observation::Paused(it) => format!("{} pauses", target(it)),
             Observation::Resumed(it) => format!("{} resumes", target(it)),

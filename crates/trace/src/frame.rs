@@ -68,12 +68,15 @@ impl Frame {
         usize::from(server) * fields + usize::from(client) % fields
     }
 
-    /// Whether a client is paused: its node, or all of its threads.
+    /// Whether a client is paused: as a whole, with its node, or in all of its threads.
     #[must_use]
     pub fn is_paused(&self, program: &Program, client: ClientId) -> bool {
         let it = &program.clients[usize::from(client)];
         let mut threads = it.threads.clone();
-        self.paused.contains(&PauseTarget::Node(it.node))
+        program
+            .pauses_of_client(client)
+            .iter()
+            .any(|it| self.paused.contains(it))
             || (!threads.is_empty()
                 && threads.all(|thread| self.paused.contains(&PauseTarget::Thread(thread))))
     }

@@ -1,6 +1,7 @@
 //! English phrase helpers shared by all renderers: names, lists and verbs. Names from
 //! the model are escaped for terminals.
 
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     ClientId, DataId, LockId, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
@@ -45,7 +46,7 @@ pub(super) fn thread(program: &Program, thread: ThreadId) -> String {
 
 /// The paused thread's name, if its client has several.
 pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
-    let PauseTarget::Thread(thread) = of else {
+    let PauseScope::Thread(thread) = of.scope() else {
         return None;
     };
     let it = &program.threads[usize::from(thread)];

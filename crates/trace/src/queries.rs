@@ -2,6 +2,7 @@
 //! index into [`Trace::steps`].
 
 use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
 };
@@ -50,12 +51,9 @@ impl Step {
             Event::Deliver {
                 letter: message_id, ..
             } => Some(of_thread(message_id)),
-            Event::Pause(PauseTarget::Thread(thread))
-            | Event::Resume(PauseTarget::Thread(thread)) => Some(of_thread(thread)),
-            Event::Pause(PauseTarget::Node(node)) | Event::Resume(PauseTarget::Node(node)) => (0..)
-                .zip(&program.clients)
-                .find(|(_, it)| it.node == node)
-                .map(|(id, _)| id),
+            Event::Pause(target) | Event::Resume(target) => {
+                paused_by(program, target).first().copied()
+            }
             Event::Handle { client, .. } | Event::Arrive { client, .. } => Some(client),
             Event::Crash(machine)
             | Event::Restart { machine, .. }
@@ -378,8 +376,8 @@ pub(super) fn first_client(program: &Program, machine: Machine) -> Option<Client
 }
 
 pub(super) fn paused_by(program: &Program, target: PauseTarget) -> Vec<ClientId> {
-    match target {
-        PauseTarget::Node(node) => program.inhabitants(node).collect(),
-        PauseTarget::Thread(thread) => vec![program.client_of(thread)],
+    match target.scope() {
+        PauseScope::Thread(thread) => vec![program.client_of(thread)],
+        _ => program.clients_paused_by(target).collect(),
     }
 }

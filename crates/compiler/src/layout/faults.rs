@@ -5,7 +5,8 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{Bound, Machine, PauseTarget, Program};
+use fencepost_language::program::pauses::PauseScope;
+use fencepost_language::program::{Bound, Machine};
 use fencepost_semantics::next_state::Owner;
 
 use super::allocator::{Allocator, to_u16};
@@ -105,11 +106,12 @@ impl Allocator<'_> {
                 .filter_map(|it| all[*it].length)
                 .max()
                 .unwrap_or(0);
-            let owner = match target {
-                PauseTarget::Node(node) => self.owner_of(Machine::Node(node)),
-                PauseTarget::Thread(thread) => Owner::Client(self.program.client_of(thread)),
+            let owner = match target.scope() {
+                PauseScope::Node(node) => self.owner_of(Machine::Node(node)),
+                PauseScope::Client(client) => Owner::Client(client),
+                PauseScope::Thread(thread) => Owner::Client(self.program.client_of(thread)),
             };
-            let name = format!("{} is paused", pause_name(self.program, target));
+            let name = format!("{} is paused", self.program.pause_name(target));
             let state = self.timer(name, TimerKind::Outage, longest, owner, Vec::new());
             self.layout
                 .pauses
@@ -145,12 +147,5 @@ impl Allocator<'_> {
             .iter()
             .map(|it| self.budget("clock jumps left", it.times))
             .collect();
-    }
-}
-
-pub(crate) fn pause_name(program: &Program, target: PauseTarget) -> String {
-    match target {
-        PauseTarget::Node(node) => program.machine_name(Machine::Node(node)),
-        PauseTarget::Thread(thread) => program.thread_name(thread),
     }
 }

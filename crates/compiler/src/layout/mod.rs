@@ -20,7 +20,6 @@ use fencepost_semantics::property::Monitors;
 
 use self::allocator::Allocator;
 pub(crate) use self::clients::location_at;
-pub(crate) use self::faults::pause_name;
 pub(crate) use self::services::{instances, server_name};
 pub use self::shape::Sort;
 pub(crate) use self::shape::{Constant, Scalar, Shape};

@@ -3,9 +3,7 @@
 //! A client has a bounded FIFO queue of mailboxes for each kind of notification. A handler runs atomically,
 //! and blocks the tick while the head of its queue is delivered and its node is not paused.
 
-use fencepost_language::program::{
-    ClientId, ClientKind, CodeId, Handler, Instruction, Machine, PauseTarget,
-};
+use fencepost_language::program::{ClientId, ClientKind, CodeId, Handler, Instruction, Machine};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 
@@ -112,11 +110,9 @@ impl<'a> Builder<'a> {
     }
 
     pub(super) fn can_handle(&self, client: ClientId, handler: &Handler) -> Expr {
-        let pause = self.layout.pauses.get(&PauseTarget::Node(
-            self.program.clients[usize::from(client)].node,
-        ));
+        let unpaused = self.none_paused(&self.program.pauses_of_client(client));
         self.has_notification(client, handler.notice)
-            .and(self.is_zero(pause.map(|it| it.state)))
+            .and(self.all_hold(&unpaused))
     }
 
     pub(super) fn handler_commands(&mut self, client: ClientId) {

@@ -1,4 +1,4 @@
-//! Lowers pauses of nodes and threads.
+//! Lowers pauses of nodes, clients and threads.
 //!
 //! A pause starts only where it can matter: before a ready step or handler or, if it is unbounded, while a
 //! holder idles. It ends at the start of a tick, at the latest when its timer expires.
@@ -9,30 +9,25 @@ use fencepost_semantics::interpreter::observation::Observation;
 use super::builder::Builder;
 use super::command::{Equalities, Priority};
 use crate::ir::{Expr, FALSE, any};
-use crate::layout::{PauseSlots, pause_name};
+use crate::layout::PauseSlots;
 
 impl<'a> Builder<'a> {
-    /// Neither the thread nor its node is paused.
+    /// No pause stops the thread.
     pub(super) fn unpaused(&self, thread: ThreadId) -> Equalities {
-        let targets = [
-            PauseTarget::Node(self.program.node_of(thread)),
-            PauseTarget::Thread(thread),
-        ];
+        self.none_paused(&self.program.pauses_of_thread(thread))
+    }
+
+    pub(super) fn none_paused(&self, targets: &[PauseTarget]) -> Equalities {
         targets
             .iter()
             .filter_map(|it| Some((self.layout.pauses.get(it)?.state, 0)))
             .collect()
     }
 
-    /// The pause of a client's node, if it is the first client there, then those of its threads.
+    /// The pauses whose commands are listed with a client.
     pub(super) fn pauses_of(&self, client: ClientId) -> Vec<(PauseTarget, &'a PauseSlots)> {
-        let declared = &self.program.clients[usize::from(client)];
-        let is_first = self.program.inhabitants(declared.node).next() == Some(client);
-        let targets = is_first
-            .then_some(PauseTarget::Node(declared.node))
-            .into_iter();
-        let targets = targets.chain(declared.threads.clone().map(PauseTarget::Thread));
-        targets
+        self.program
+            .pause_targets(client)
             .filter_map(|it| Some((it, self.layout.pauses.get(&it)?)))
             .collect()
     }
@@ -44,7 +39,7 @@ impl<'a> Builder<'a> {
             .into_iter()
             .chain(self.start_of_tick())
             .collect();
-        let label = format!("{} resumes", pause_name(self.program, target));
+        let label = format!("{} resumes", self.program.pause_name(target));
         self.command(
             label,
             Priority::Normal,
@@ -59,20 +54,11 @@ impl<'a> Builder<'a> {
 
     pub(super) fn pause_command(&mut self, target: PauseTarget, pause: &PauseSlots) {
         let program = self.program;
-        let (mut threads, mut handlers) = (Vec::new(), Vec::new());
-        match target {
-            PauseTarget::Thread(thread) => threads.push(thread),
-            PauseTarget::Node(node) => {
-                for client in program.inhabitants(node) {
-                    threads.extend(program.clients[usize::from(client)].threads.clone());
-                    handlers.extend(
-                        self.kind_of(client)
-                            .handlers
-                            .iter()
-                            .map(|it| self.can_handle(client, it)),
-                    );
-                }
-            }
+        let threads: Vec<_> = program.threads_paused_by(target).collect();
+        let mut handlers = Vec::new();
+        for client in program.clients_paused_by(target) {
+            let declared = self.kind_of(client).handlers.iter();
+            handlers.extend(declared.map(|it| self.can_handle(client, it)));
         }
         let idles = any(threads
             .iter()
@@ -99,7 +85,7 @@ impl<'a> Builder<'a> {
             });
             ready.or(any(handlers))
         };
-        let label = format!("{} pauses", pause_name(program, target));
+        let label = format!("{} pauses", program.pause_name(target));
         self.command(
             label,
             Priority::Normal,

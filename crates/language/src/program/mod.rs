@@ -10,6 +10,7 @@ pub mod initial_state;
 pub mod network;
 pub mod operands;
 pub mod partition;
+pub mod pauses;
 pub mod properties;
 pub mod sharing;
 pub mod timing;
@@ -1080,7 +1081,7 @@ pub struct PauseRule {
 pub enum PauseTarget {
     /// A node with all threads of all its clients.
     Node(u8),
-    /// One thread alone.
+    /// One thread alone, or one client of a shared node: see [`PauseTarget::scope`].
     Thread(ThreadId),
 }
 

@@ -5,6 +5,7 @@ use super::env::Env;
 use super::number::to_id;
 use crate::document::wording::{listed, quoted};
 use crate::program::partition::MOST_APART;
+use crate::program::pauses::PauseScope;
 use crate::program::{
     Adversary, Bound, CrashRule, LossRule, Machine, PartitionRule, PauseRule, PauseTarget, Service,
     Thread,
@@ -41,6 +42,7 @@ pub(super) fn adversary(
             of = (0..env.nodes.len())
                 .filter(|node| env.clients.iter().any(|client| client.node == *node))
                 .map(|node| PauseTarget::Node(to_id(node)))
+                .chain((0..env.clients.len()).map(|client| client_pause(client, env)))
                 .collect();
         }
         let mut of: Vec<PauseTarget> = of
@@ -229,10 +231,22 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
     nodes.into_iter().map(to_id).collect()
 }
 
+/// As [`Program::client_pause`](crate::program::Program::client_pause).
+fn client_pause(client: usize, env: &Env<'_>) -> PauseTarget {
+    let node = env.clients[client].node;
+    match env.clients.iter().filter(|it| it.node == node).count() {
+        1 => PauseTarget::Node(to_id(node)),
+        _ => PauseTarget::of_client(to_id(client)),
+    }
+}
+
 fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarget>> {
-    let nodes = nodes_named(name, env);
-    if !nodes.is_empty() {
-        return Some(nodes.into_iter().map(PauseTarget::Node).collect());
+    let clients = clients_named(name, env);
+    if !clients.is_empty() {
+        return Some(clients.iter().map(|it| client_pause(*it, env)).collect());
+    }
+    if let Some(node) = env.nodes.iter().position(|node| node.name == name) {
+        return Some(vec![PauseTarget::Node(to_id(node))]);
     }
     let (owner, thread) = match name.split_once('.') {
         Some((owner, thread)) => (Some(clients_named(owner, env)), thread),
@@ -252,19 +266,17 @@ fn paused(name: &str, env: &Env<'_>, threads: &[Thread]) -> Option<Vec<PauseTarg
     (!found.is_empty()).then_some(found)
 }
 
-/// If some threads of a node have their own rule, the others are paused individually.
+/// If some threads of a node or client have their own rule, the others are paused individually.
 fn without(
     of: PauseTarget,
     apart: &[PauseTarget],
     env: &Env<'_>,
     threads: &[Thread],
 ) -> Vec<PauseTarget> {
-    let PauseTarget::Node(node) = of else {
-        return vec![of];
-    };
-    let lives_here = |thread: &Thread| {
-        let client = &env.clients[usize::from(thread.client)];
-        client.node == usize::from(node)
+    let lives_here = |thread: &Thread| match of.scope() {
+        PauseScope::Node(node) => env.clients[usize::from(thread.client)].node == usize::from(node),
+        PauseScope::Client(client) => thread.client == client,
+        PauseScope::Thread(_) => false,
     };
     let here = (0..).zip(threads).filter(|(_, thread)| lives_here(thread));
     let here: Vec<PauseTarget> = here.map(|(at, _)| PauseTarget::Thread(at)).collect();

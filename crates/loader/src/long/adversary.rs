@@ -3,6 +3,8 @@
 //! A rule for a name (`worker.pauses`, `lock.crash`) replaces the global rule for that target.
 //! `SERVICE.FAULT = 1` enables a fault declared in the service's code.
 
+use std::collections::BTreeMap;
+
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
@@ -58,6 +60,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
                 if rule.of.is_empty() {
                     continue;
                 }
+                rule.of.extend(shared_nodes_within(reader, &rule.of));
             }
             push(reader, rule, limits);
         }
@@ -346,6 +349,19 @@ fn all_but(reader: &Reader<'_>, exceptions: &[String]) -> Vec<String> {
         .map(|(_, copy)| copy.name.clone())
         .filter(|name| !is_named(name))
         .collect()
+}
+
+/// The nodes that have several clients, all of which are among these.
+fn shared_nodes_within(reader: &Reader<'_>, clients: &[String]) -> Vec<String> {
+    let mut nodes = BTreeMap::<&str, Vec<&String>>::new();
+    for client in &reader.decl.clients {
+        for copy in &client.copies {
+            let node = client.node_of(copy).unwrap_or(&copy.name);
+            nodes.entry(node).or_default().push(&copy.name);
+        }
+    }
+    nodes.retain(|_, here| here.len() > 1 && here.iter().all(|it| clients.contains(it)));
+    nodes.into_keys().map(str::to_string).collect()
 }
 
 fn unknown_target(reader: &Reader<'_>, word: &str, node: &Node) -> SpecError {

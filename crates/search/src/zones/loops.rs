@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use fencepost_language::program::{PauseTarget, ThreadId};
+use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
@@ -87,10 +87,7 @@ impl Automaton {
         loops: Loops,
         may_pause: bool,
     ) -> impl Iterator<Item = usize> + use<> {
-        let targets = [
-            PauseTarget::Thread(thread),
-            PauseTarget::Node(self.program().node_of(thread)),
-        ];
+        let targets = self.program().pauses_of_thread(thread);
         let has_deadline = self
             .timers(at)
             .iter()

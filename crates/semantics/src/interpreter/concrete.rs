@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::program::{CodeId, Machine, PauseTarget, Pc, Program};
+use fencepost_language::program::{CodeId, Machine, Pc, Program};
 
 use super::signal::Signal;
 use super::{Event, Interpreter, ModelError, Observation, State};
@@ -79,10 +79,7 @@ impl Execution {
             .filter(|(_, left)| **left != Some(0))
             .flat_map(|(rule, _)| &rule.of)
         {
-            let node = match *of {
-                PauseTarget::Node(node) => node,
-                PauseTarget::Thread(thread) => program.node_of(thread),
-            };
+            let node = program.node_of_pause(*of);
             let is_running =
                 state.is_up(Machine::Node(node)) && state.paused.iter().all(|it| it.of != *of);
             if is_running && !events.contains(&Event::Pause(*of)) {

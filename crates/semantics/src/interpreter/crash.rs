@@ -4,8 +4,7 @@
 //! `durable state`. A lease stays live for the monitors even if its server has forgotten it.
 
 use fencepost_language::program::{
-    ClientId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
-    Type, Variable,
+    ClientId, Instruction, LockId, Machine, Program, ServerId, ServiceId, ThreadId, Type, Variable,
 };
 
 use super::run::{Executor, Fallible, Frame, Run};
@@ -83,14 +82,9 @@ impl<'a> Run<'a> {
                 lose(program, variables, value);
                 self.inhabitants(node)
                     .for_each(|client| self.lose_client(client));
-                let of_node = |of: PauseTarget| match of {
-                    PauseTarget::Node(other) => other == node,
-                    PauseTarget::Thread(thread) => {
-                        let client = program.threads[usize::from(thread)].client;
-                        program.clients[usize::from(client)].node == node
-                    }
-                };
-                self.state.paused.retain(|paused| !of_node(paused.of));
+                self.state
+                    .paused
+                    .retain(|it| program.node_of_pause(it.of) != node);
             }
         }
     }

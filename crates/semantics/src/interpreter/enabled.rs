@@ -15,7 +15,6 @@ use super::instance::{Instance, actions, faults};
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::{Activity, Signal};
 use super::state::{BlockedOperation, Reply, State};
-use super::time::stopped_by;
 use super::{Interpreter, Observation, Successor};
 use crate::cancel;
 
@@ -208,11 +207,8 @@ impl State {
     }
 
     pub(super) fn can_handle(&self, program: &Program, client: ClientId, notice: u8) -> bool {
-        let node = program.clients[usize::from(client)].node;
-        let is_paused = self
-            .paused
-            .iter()
-            .any(|paused| paused.of == PauseTarget::Node(node));
+        let targets = program.pauses_of_client(client);
+        let is_paused = self.paused.iter().any(|it| targets.contains(&it.of));
         let inbox = &self.clients[usize::from(client)].notices[usize::from(notice)];
         !is_paused && inbox.as_ref().is_some_and(|pending| pending.late.is_none())
     }
@@ -687,17 +683,9 @@ impl<'a> EventList<'a> {
         }
     }
 
-    /// A client's pause targets that have a rule. A node is listed with its first client.
+    /// A client's pause targets that have a rule.
     fn pausable(&self, client: ClientId) -> Vec<PauseTarget> {
         let program = self.program();
-        let it = &program.clients[usize::from(client)];
-        let first = program
-            .clients
-            .iter()
-            .position(|other| other.node == it.node);
-        let is_first = first == Some(usize::from(client));
-        let node = is_first.then_some(PauseTarget::Node(it.node));
-        let threads = it.threads.clone().map(PauseTarget::Thread);
         let has_rule = |of: &PauseTarget| {
             program
                 .adversary
@@ -705,7 +693,7 @@ impl<'a> EventList<'a> {
                 .iter()
                 .any(|rule| rule.of.contains(of))
         };
-        node.into_iter().chain(threads).filter(has_rule).collect()
+        program.pause_targets(client).filter(has_rule).collect()
     }
 
     /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
@@ -727,8 +715,8 @@ impl<'a> EventList<'a> {
                 .iter()
                 .any(|it| state.can_handle(program, client, it.notice))
         };
-        stopped_by(program, of).into_iter().any(delays_thread)
-            || matches!(of, PauseTarget::Node(node) if program.inhabitants(node).any(delays_handler))
+        program.threads_paused_by(of).any(delays_thread)
+            || program.clients_paused_by(of).any(delays_handler)
     }
 
     fn handlers(&mut self, client: ClientId) {

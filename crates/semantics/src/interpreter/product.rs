@@ -389,13 +389,19 @@ impl Product {
             .map(|((thread, mark), fact)| (thread, mark, fact))
     }
 
-    /// Whether neither the client's node nor all of its threads are paused.
+    /// Whether neither the client, nor its node, nor all of its threads are paused.
     fn is_running(&self, node: &ProductState, client: ClientId) -> bool {
         let it = &self.world.program.clients[usize::from(client)];
         let paused = |of: PauseTarget| node.state.paused.iter().any(|paused| paused.of == of);
         let mut threads = it.threads.clone();
         let all = !threads.is_empty() && threads.all(|thread| paused(PauseTarget::Thread(thread)));
-        !paused(PauseTarget::Node(it.node)) && !all
+        !self
+            .world
+            .program
+            .pauses_of_client(client)
+            .into_iter()
+            .any(paused)
+            && !all
     }
 
     /// The highest number of each class, monitors included.

@@ -1,6 +1,6 @@
 //! Read-only views of thread status, pauses and values, for traces and schedules.
 
-use fencepost_language::program::{Instruction, PauseTarget, Program, ThreadId, Ticks};
+use fencepost_language::program::{Instruction, Program, ThreadId, Ticks};
 
 use super::{ObservedValue, State, Value};
 
@@ -46,16 +46,13 @@ impl State {
         }
     }
 
-    /// The remaining ticks of the pause of a thread or its node; `Some(None)` if it is unbounded.
+    /// The remaining ticks of the pause of a thread, its client or its node; `Some(None)` if it is unbounded.
     #[must_use]
     pub fn pause_of(&self, program: &Program, id: ThreadId) -> Option<Option<Ticks>> {
-        let client = program.threads[usize::from(id)].client;
-        let node = program.clients[usize::from(client)].node;
-        let stops =
-            |of: PauseTarget| of == PauseTarget::Thread(id) || of == PauseTarget::Node(node);
+        let targets = program.pauses_of_thread(id);
         self.paused
             .iter()
-            .find(|pause| stops(pause.of))
+            .find(|pause| targets.contains(&pause.of))
             .map(|pause| pause.left)
     }
 }

@@ -1,28 +1,16 @@
 //! Discrete time: the tick, which counts down timers, leases and delays, and the start and end of
 //! pauses.
 
-use fencepost_language::program::{ClientId, LockId, PauseTarget, Program, ThreadId, Ticks, Type};
+use fencepost_language::program::{ClientId, LockId, PauseTarget, Ticks, Type};
 
 use super::Observation;
 use super::run::{Fallible, Run};
 use super::state::{PausedState, Value};
 
-pub(super) fn stopped_by(program: &Program, of: PauseTarget) -> Vec<ThreadId> {
-    match of {
-        PauseTarget::Thread(thread) => vec![thread],
-        PauseTarget::Node(node) => program
-            .clients
-            .iter()
-            .filter(|client| client.node == node)
-            .flat_map(|client| client.threads.clone())
-            .collect(),
-    }
-}
-
 impl Run<'_> {
     /// A pause begins: the threads that are due lose their step.
     pub(super) fn pause(&mut self, of: PauseTarget, rule: usize) {
-        for thread in stopped_by(self.program(), of) {
+        for thread in self.program().threads_paused_by(of) {
             if self.state.is_due(self.program(), thread) {
                 self.state.threads[usize::from(thread)].acted = true;
             }

@@ -1,8 +1,9 @@
 //! Static applicability of properties: one that nothing in a program could violate is reported as
 //! *not asked*, with a reason, instead of *proved*.
 
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, PauseTarget, Place, Program, Type,
+    Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, Place, Program, Type,
 };
 
 use super::count::count;
@@ -225,7 +226,7 @@ impl Applicability<'_> {
         let pauses_threads = self.program.adversary.pauses.iter().any(|rule| {
             rule.length.is_none()
                 && rule.of.iter().any(
-                    |of| matches!(of, PauseTarget::Thread(it) if self.program.siblings(*it).len() > 1),
+                    |of| matches!(of.scope(), PauseScope::Thread(it) if self.program.siblings(it).len() > 1),
                 )
         });
         let acquisitions = self.program.acquisitions();

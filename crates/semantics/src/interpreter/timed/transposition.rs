@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::hash::Hash;
 
 use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     ClientId, Domain, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId, Type,
 };
@@ -207,9 +208,10 @@ impl Transposition {
             .flatten()
             .for_each(|it| it.thread = pair.thread(program, it.thread));
         for pause in &mut state.paused {
-            pause.of = match pause.of {
-                PauseTarget::Thread(it) => PauseTarget::Thread(pair.thread(program, it)),
-                PauseTarget::Node(it) => PauseTarget::Node(pair.node(program, it)),
+            pause.of = match pause.of.scope() {
+                PauseScope::Thread(it) => PauseTarget::Thread(pair.thread(program, it)),
+                PauseScope::Client(it) => program.client_pause(pair.client(it)),
+                PauseScope::Node(it) => PauseTarget::Node(pair.node(program, it)),
             };
         }
         state.paused.sort_unstable();

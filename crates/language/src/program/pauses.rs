@@ -1,0 +1,110 @@
+//! What a pause stops: a node, a client or a thread.
+
+use crate::program::{ClientId, Machine, PauseTarget, Program, ThreadId};
+
+/// The meaning of a [`PauseTarget`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum PauseScope {
+    /// All threads and handlers of all clients on a node.
+    Node(u8),
+    /// All threads and handlers of one client on a shared node.
+    Client(ClientId),
+    /// One thread.
+    Thread(ThreadId),
+}
+
+/// [`PauseTarget`] cannot gain a variant, so a client is stored as this thread id plus its own. No thread has such an id.
+const FIRST_CLIENT: ThreadId = 128;
+
+impl PauseTarget {
+    /// The target for a client that shares its node. See [`Program::client_pause`].
+    pub(crate) fn of_client(client: ClientId) -> PauseTarget {
+        PauseTarget::Thread(FIRST_CLIENT + client)
+    }
+
+    /// What it stands for. Match on this, because [`PauseTarget::Thread`] also encodes clients.
+    #[must_use]
+    pub fn scope(self) -> PauseScope {
+        match self {
+            PauseTarget::Node(node) => PauseScope::Node(node),
+            PauseTarget::Thread(id) => id
+                .checked_sub(FIRST_CLIENT)
+                .map_or(PauseScope::Thread(id), PauseScope::Client),
+        }
+    }
+}
+
+impl Program {
+    /// The target that pauses one whole client and no other: its node, if it is alone there.
+    #[must_use]
+    pub fn client_pause(&self, client: ClientId) -> PauseTarget {
+        let node = self.clients[usize::from(client)].node;
+        match self.inhabitants(node).count() {
+            1 => PauseTarget::Node(node),
+            _ => PauseTarget::of_client(client),
+        }
+    }
+
+    /// The targets that stop a client's handlers and all its threads.
+    #[must_use]
+    pub fn pauses_of_client(&self, client: ClientId) -> [PauseTarget; 2] {
+        let node = self.clients[usize::from(client)].node;
+        [PauseTarget::Node(node), PauseTarget::of_client(client)]
+    }
+
+    /// The targets that stop a thread.
+    #[must_use]
+    pub fn pauses_of_thread(&self, thread: ThreadId) -> [PauseTarget; 3] {
+        let [node, client] = self.pauses_of_client(self.threads[usize::from(thread)].client);
+        [node, client, PauseTarget::Thread(thread)]
+    }
+
+    /// The targets whose events are listed with a client, in order. A node is listed with its first client.
+    pub fn pause_targets(&self, client: ClientId) -> impl Iterator<Item = PauseTarget> + use<> {
+        let declared = &self.clients[usize::from(client)];
+        let is_first = self.inhabitants(declared.node).next() == Some(client);
+        let whole = self.pauses_of_client(client).into_iter();
+        whole
+            .skip(usize::from(!is_first))
+            .chain(declared.threads.clone().map(PauseTarget::Thread))
+    }
+
+    /// The threads that a pause stops.
+    pub fn threads_paused_by(&self, target: PauseTarget) -> impl Iterator<Item = ThreadId> + '_ {
+        let threads = (0..).take(self.threads.len());
+        threads.filter(move |it| self.pauses_of_thread(*it).contains(&target))
+    }
+
+    /// The clients whose handlers a pause stops.
+    pub fn clients_paused_by(&self, target: PauseTarget) -> impl Iterator<Item = ClientId> + '_ {
+        let clients = (0..).take(self.clients.len());
+        clients.filter(move |it| self.pauses_of_client(*it).contains(&target))
+    }
+
+    /// Whether a rule allows a pause of one of these targets.
+    #[must_use]
+    pub fn allows_pause(&self, targets: &[PauseTarget]) -> bool {
+        let mut rules = self.adversary.pauses.iter();
+        rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|it| targets.contains(it)))
+    }
+
+    /// The node on which a pause happens.
+    #[must_use]
+    pub fn node_of_pause(&self, target: PauseTarget) -> u8 {
+        match target.scope() {
+            PauseScope::Node(node) => node,
+            PauseScope::Client(client) => self.clients[usize::from(client)].node,
+            PauseScope::Thread(thread) => self.node_of(thread),
+        }
+    }
+
+    /// A target's display name.
+    #[must_use]
+    pub fn pause_name(&self, target: PauseTarget) -> String {
+        match target.scope() {
+            PauseScope::Node(node) => self.machine_name(Machine::Node(node)),
+            PauseScope::Client(client) => self.clients[usize::from(client)].name.clone(),
+            PauseScope::Thread(thread) => self.thread_name(thread),
+        }
+    }
+}
