@@ -556,13 +556,10 @@ impl Lower<'_, '_> {
             return typed;
         }
         if let StateWord::Up | StateWord::Down = word.node {
-            let up = match self.context {
-                Context::Property => self.machine_is_up(of),
-                _ => self.is_up(of, word),
-            };
-            return match word.node {
-                StateWord::Up => up,
-                _ => negated(up),
+            return match (self.context, word.node) {
+                (Context::Property, state) => self.machine_is(of, state == StateWord::Up),
+                (_, StateWord::Up) => self.is_up(of, word),
+                _ => negated(self.is_up(of, word)),
             };
         }
         if let ast::Expr::Name(name) = &of.node

@@ -476,15 +476,18 @@ impl<'a> Lower<'a, '_> {
         }))
     }
 
-    /// `A is up`, `lock[2] is up`, `lock.primary is up`: whether the machine has not crashed.
-    pub(in crate::resolve) fn machine_is_up(&mut self, of: &SpannedExpr) -> Typed {
+    /// `A is up`, `lock[2] is up`, `lock.primary is up`: whether the machine has not crashed or, if `up` is false,
+    /// whether it has. `nobody` and `none` are neither up nor down.
+    pub(in crate::resolve) fn machine_is(&mut self, of: &SpannedExpr, up: bool) -> Typed {
         let program = self.global().program;
         let node = |client: ClientId| Machine::Node(program.clients[usize::from(client)].node);
-        let is_up = |lower: &mut Self, machine| {
-            lower.boolean_probe(
-                &format!("{} is up", program.machine_name(machine)),
-                Probe::Up(machine),
-            )
+        let is_so = |lower: &mut Self, machine| {
+            let name = format!("{} is up", program.machine_name(machine));
+            let is_up = lower.boolean_probe(&name, Probe::Up(machine));
+            match up {
+                true => is_up,
+                false => Expr::Not(Box::new(is_up)),
+            }
         };
         if self.is_owner(of) {
             let machine = match self.subject(of) {
@@ -497,19 +500,19 @@ impl<'a> Lower<'a, '_> {
                 }
                 None => return Typed::unknown(),
             };
-            return Typed::yes_no(is_up(self, machine));
+            return Typed::yes_no(is_so(self, machine));
         }
         let typed = self.expr(of, None);
         match typed.ty {
             _ if !self.charge_copies(&typed.expr, &of.span) => Typed::unknown(),
             Ty::Is(Type::Server(service)) => {
                 self.dispatch(&typed.expr, &Domain::Server(service), |lower, it| {
-                    is_up(lower, Machine::Server(service, it))
+                    is_so(lower, Machine::Server(service, it))
                 })
             }
             _ if self.check(of, &typed, &Type::Client) => {
                 self.dispatch(&typed.expr, &Domain::Client, |lower, it| {
-                    is_up(lower, node(it))
+                    is_so(lower, node(it))
                 })
             }
             _ => Typed::unknown(),
