@@ -68,7 +68,7 @@ impl Query {
 
     fn confirmed(&self, checked: Checked) -> Result<Search, Failure> {
         let Checked {
-            program,
+            mut program,
             findings,
             earlier,
         } = checked;
@@ -82,6 +82,9 @@ impl Query {
                 ),
                 choices: choices.clone(),
             })?;
+        }
+        if program.keyed_classes().next().is_some() {
+            Arc::make_mut(&mut program).remove_counter_keys();
         }
         let mut query = self.clone();
         query.model.program = program;

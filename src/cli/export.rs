@@ -120,6 +120,9 @@ impl Export {
         if self.exact_notices {
             program = program.without_merged_notices().unwrap_or(program);
         }
+        for class in (0..=u8::MAX).take(program.classes.len()) {
+            program.add_counter_keys(class);
+        }
         if self.bound_counters {
             program
                 .classes

@@ -410,6 +410,13 @@ impl NextState for Compiled {
         }
     }
 
+    fn key_stride(&self, class: u8) -> u16 {
+        self.system
+            .key_strides
+            .get(&class)
+            .map_or(u16::MAX, |it| *it)
+    }
+
     fn note_live_ids(&self, count: usize) {
         if count >= self.system.fresh_id.into() {
             self.cutoffs().note(Cutoff::LiveIds);

@@ -22,7 +22,7 @@ pub fn all() -> PropertySet {
 }
 
 /// Compares up to `max_states` states, and returns their number or the first difference with its path.
-/// Like a search, it restarts with bounded counters if ranks are inexact.
+/// Like a search, it restarts with finer counters if ranks are inexact.
 pub fn lockstep(
     program: &Arc<Program>,
     asked: PropertySet,
@@ -32,8 +32,12 @@ pub fn lockstep(
     let compiled = Compiled::new(program, asked, options)?;
     let result = compare(&compiled, program, asked, max_states);
     if compiled.has_lagged() {
-        let bounded = Arc::new(compiled.bounded(program));
-        return lockstep(&bounded, asked, options, max_states);
+        let classes = compiled.bounded(program).classes;
+        let mut classes = (0..).zip(classes.iter().zip(&program.classes));
+        let finer = classes.find(|(_, (after, before))| after != before);
+        let finer = finer.and_then(|(class, _)| program.with_finer_counters(class));
+        let finer = Arc::new(finer.ok_or("no class has lagged")?);
+        return lockstep(&finer, asked, options, max_states);
     }
     result
 }

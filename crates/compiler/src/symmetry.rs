@@ -75,6 +75,7 @@ fn distinguishes_clients(program: &Program) -> bool {
     };
     count_literals(program, |it| matches!(it, Literal::Client(_))) > 0
         || indexes_monitors(program, &Domain::Client)
+        || program.has_counter_keys_in(&Domain::Client)
         || has_type(
             program,
             |ty| matches!(ty, Type::Set(it, _) if matches!(**it, Type::Id | Type::Record(_)) && has_client(it)),
@@ -100,6 +101,7 @@ pub(crate) fn services(program: &Program, unpermuted: &[Domain]) -> Vec<ServiceI
             && !distinguishes_servers(program, *id)
             && !orders_servers(program, *id, service)
             && !indexes_monitors(program, &Domain::Server(*id))
+            && !program.has_counter_keys_in(&Domain::Server(*id))
             && !quorums_depend_on_order(program, *id)
             && has_symmetric_clocks(program, *id, service)
     };

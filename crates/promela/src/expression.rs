@@ -39,8 +39,8 @@ impl Frame {
 pub(crate) enum Temp {
     Scratch(usize),
     Old(String),
-    /// The highest counter of a class that the monitors hold in the source state.
-    Highest(u8),
+    /// The highest counter of a class and key that the monitors hold in the source state.
+    Highest(u8, u16),
     /// The result of a query, by a unique number.
     Query(usize),
     /// The call site to which the subroutine at a depth returns.
@@ -106,19 +106,30 @@ impl<'a> Expressions<'a> {
     }
 
     /// The IR reads the checker's monitors only to find the highest counter of a class in the source state, so the
-    /// highest one in the exported monitors can stand in for each slot.
+    /// highest one in the exported monitors can stand in for each slot. If the class has keys, its slots stand for
+    /// them in turn: each key that the monitors can hold has slots of its own, so there are enough.
     fn monitor_slot(&mut self, slot: u16) -> String {
-        let (SlotType::Rank(class, lowest) | SlotType::WeakRank(class, lowest)) =
-            self.system.slots[usize::from(slot)].meaning
-        else {
+        let meaning = self.system.slots[usize::from(slot)].meaning;
+        let (SlotType::Rank(class, lowest) | SlotType::WeakRank(class, lowest)) = meaning else {
             unreachable!("the IR reads no monitor slot other than a rank");
         };
         let ghosts = self.variables.all[self.slots.len()..]
             .iter()
             .filter_map(classify);
         let members = ghosts.filter(|it| it.0 == Class::Counter(class));
-        let highest = self.precomputed(Temp::Highest(class), |temp| {
-            members.map(|it| set_max(temp, &it.1.value())).collect()
+        let earlier = (0..slot).filter(|it| !self.slots.contains_key(it));
+        let earlier = earlier.filter(|it| self.system.slots[usize::from(*it)].meaning == meaning);
+        let position: u16 = earlier.map(|_| 1).sum();
+        let key = position % self.system.program.counter_keys(class);
+        let end = self.system.key_strides.get(&class).map(|it| (key + 1) * it);
+        let of_key = |value: String| match end {
+            Some(end) => format!("({value} < {end} -> {value} : 0)"),
+            None => value,
+        };
+        let highest = self.precomputed(Temp::Highest(class, key), |temp| {
+            members
+                .map(|it| set_max(temp, &of_key(it.1.value())))
+                .collect()
         });
         format!("({highest} + {})", lowest - 1)
     }

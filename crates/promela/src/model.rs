@@ -37,7 +37,7 @@ impl Model {
         );
         let transitions = transitions(system, &monitors, &mut translator);
         let subroutines = translator.take_subroutines();
-        let (normalise, rank_length) = normalise::counters_and_ids(&variables, system.fresh_id);
+        let (normalise, rank_length) = normalise::counters_and_ids(&variables, system);
 
         let mut text: String = variables.all.iter().map(Variable::declaration).collect();
         text += &format!(

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_compiler::ir::System;
 use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
 
 use crate::syntax::{Block, for_range, set, set_if, ternary, unknown, when};
@@ -57,7 +58,7 @@ pub(crate) fn classify(variable: &Variable) -> Option<(Class, Member<'_>)> {
 }
 
 /// Normalises all counters and ids. Also returns the length that `rank_` needs.
-pub(crate) fn counters_and_ids(variables: &Variables, fresh_id: u16) -> (Block, u32) {
+pub(crate) fn counters_and_ids(variables: &Variables, system: &System) -> (Block, u32) {
     let mut classes = BTreeMap::<Class, (Vec<Member<'_>>, u32)>::new();
     for variable in &variables.all {
         if let Some((class, member)) = classify(variable) {
@@ -67,11 +68,11 @@ pub(crate) fn counters_and_ids(variables: &Variables, fresh_id: u16) -> (Block, 
         }
     }
     let block = classes.iter().flat_map(|(class, (members, end))| {
-        renumber(
-            members,
-            &end.to_string(),
-            (*class == Class::Ids).then_some(fresh_id),
-        )
+        let (stride, fresh_id) = match class {
+            Class::Counter(class) => (system.key_strides.get(class).copied(), None),
+            Class::Ids => (Some(IDS_PER_POOL), Some(system.fresh_id)),
+        };
+        renumber_blocks(members, &end.to_string(), stride, fresh_id)
     });
     (
         block.collect(),
@@ -79,8 +80,18 @@ pub(crate) fn counters_and_ids(variables: &Variables, fresh_id: u16) -> (Block, 
     )
 }
 
-/// Renumbers values below `end` from 1. Ids start again in each pool, and must stay below `fresh_id` there.
-pub(crate) fn renumber(members: &[Member<'_>], end: &str, fresh_id: Option<u16>) -> Block {
+/// Renumbers values below `end` from 1.
+pub(crate) fn renumber(members: &[Member<'_>], end: &str) -> Block {
+    renumber_blocks(members, end, None, None)
+}
+
+/// As [`renumber`], but starts again at each multiple of `stride`. Ids must stay below `fresh_id` in their pool.
+fn renumber_blocks(
+    members: &[Member<'_>],
+    end: &str,
+    stride: Option<u16>,
+    fresh_id: Option<u16>,
+) -> Block {
     let entry = |member: &Member<'_>| format!("rank_[{}]", member.value());
     let mut block = for_range(0, end, vec![set("rank_[i_]", 0)]);
     block.extend(
@@ -93,11 +104,10 @@ pub(crate) fn renumber(members: &[Member<'_>], end: &str, fresh_id: Option<u16>)
         set("n_", "n_ + rank_[i_]"),
         set_if("rank_[i_]", "rank_[i_]", "n_"),
     ];
+    if let Some(stride) = stride {
+        step.insert(0, set_if(&format!("(i_ % {stride} == 0)"), "n_", "i_"));
+    }
     if let Some(fresh_id) = fresh_id {
-        step.insert(
-            0,
-            set_if(&format!("(i_ % {IDS_PER_POOL} == 0)"), "n_", "i_"),
-        );
         let collides = format!("(n_ % {IDS_PER_POOL} >= {fresh_id})");
         step.extend(when(
             &collides,

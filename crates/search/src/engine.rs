@@ -105,7 +105,7 @@ pub enum Restart {
     AsymmetricCycle,
     /// More ids were live than the compiled model has room for.
     TooManyIds,
-    /// A counter of this class was raised although it was not the highest.
+    /// A counter of this class was raised although it was not the highest, or different keys were compared.
     InexactRanks(ClassId),
     /// A proof may depend on merged notices.
     MergedNotices,

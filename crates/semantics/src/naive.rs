@@ -113,9 +113,9 @@ pub fn walk(model: &dyn NextState, max_states: usize) -> Result<SearchSummary, S
 /// Normalises counters and ids to their ranks.
 pub fn rename(model: &dyn NextState, state: &mut Slots) {
     let slots = model.slots();
-    let names = names(slots, state);
+    let names = names(model, state);
     for (slot, value) in slots.iter().zip(state.iter_mut()) {
-        let Some((class, offset, number)) = number(slot, *value) else {
+        let Some((class, offset, number)) = number(model, slot, *value) else {
             continue;
         };
         *value = match names
@@ -125,7 +125,7 @@ pub fn rename(model: &dyn NextState, state: &mut Slots) {
             Some(rank) => {
                 let rank = u16::try_from(rank).unwrap_or(u16::MAX);
                 match class {
-                    Class::Counter(_) => offset + rank,
+                    Class::Counter(_, first) => offset + first + rank,
                     Class::Pool(pool) => offset + pool * IDS_PER_POOL + rank + 1,
                 }
             }
@@ -140,16 +140,17 @@ pub fn rename(model: &dyn NextState, state: &mut Slots) {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Class {
-    Counter(u8),
+    /// A class, and the first value of a key.
+    Counter(u8, u16),
     Pool(u16),
 }
 
 /// The live values of each counter class and id pool, sorted.
-fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
+fn names(model: &dyn NextState, state: &Slots) -> HashMap<Class, Vec<u16>> {
     let mut names: HashMap<Class, Vec<u16>> = HashMap::new();
-    for (slot, value) in slots.iter().zip(state) {
+    for (slot, value) in model.slots().iter().zip(state) {
         if matches!(slot.meaning, SlotType::Rank(..) | SlotType::Id(_))
-            && let Some((class, _, number)) = number(slot, *value)
+            && let Some((class, _, number)) = number(model, slot, *value)
         {
             names.entry(class).or_default().push(number);
         }
@@ -162,11 +163,12 @@ fn names(slots: &[Slot], state: &Slots) -> HashMap<Class, Vec<u16>> {
 }
 
 /// The class, offset and value of a slot that is subject to normalisation.
-fn number(slot: &Slot, value: u16) -> Option<(Class, u16, u16)> {
+fn number(model: &dyn NextState, slot: &Slot, value: u16) -> Option<(Class, u16, u16)> {
     match slot.meaning {
         SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => {
             let number = value.checked_sub(offset)?;
-            Some((Class::Counter(class), offset, number))
+            let first = number - number % model.key_stride(class);
+            Some((Class::Counter(class, first), offset, number))
         }
         SlotType::Id(offset) | SlotType::WeakId(offset) => {
             let id = value.checked_sub(offset).filter(|id| *id > 0)?;

@@ -177,6 +177,12 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
         &[]
     }
 
+    /// The distance between the keys of a counter class. The values of a [`SlotType::Rank`] slot, counted from its
+    /// offset, are normalised separately in each block of this length.
+    fn key_stride(&self, _: u8) -> u16 {
+        u16::MAX
+    }
+
     /// Called during normalisation with the number of live ids in a pool, which the model may
     /// limit.
     fn note_live_ids(&self, _: usize) {}

@@ -54,6 +54,8 @@ pub struct System {
     pub initial: Vec<u16>,
     /// The number, within its pool, of the first id that a transition creates. Fewer ids must be live.
     pub fresh_id: u16,
+    /// For each counter class that has several keys, the distance between them.
+    pub key_strides: std::collections::BTreeMap<ClassId, u16>,
     /// The slots that count down as time passes.
     pub timers: Vec<TimerDecl>,
     /// Monitor slots that are computed instead of stored.

@@ -294,9 +294,10 @@ impl Allocator<'_> {
         for mut slot in monitors.slots().iter().cloned() {
             if let SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) = slot.meaning
             {
+                let ranks = self.shapes.limits.ranks[usize::from(class)].max(1);
                 slot.most = slot
                     .most
-                    .min(offset + self.shapes.limits.ranks[usize::from(class)].max(1) - 1);
+                    .min(offset + self.shapes.last_key(class) + ranks - 1);
             }
             self.layout.slots.push(slot);
         }

@@ -45,6 +45,16 @@ impl Shapes<'_> {
         i32::from(self.limits.ranks[usize::from(class)]) + 1
     }
 
+    /// The distance between the keys of a counter class. A raised counter is key × stride + rank.
+    pub(crate) fn key_stride(&self, class: ClassId) -> u16 {
+        self.limits.ranks[usize::from(class)] + 1 + MAX_RAISES
+    }
+
+    /// The offset of the last key of a counter class.
+    pub(super) fn last_key(&self, class: ClassId) -> u16 {
+        (self.program.counter_keys(class) - 1) * self.key_stride(class)
+    }
+
     /// The most that can remain of a duration after clocks are set back.
     pub(super) fn stretched(&self, ticks: u16) -> u16 {
         ticks.saturating_add(self.program.adversary.clocks.set_back())
@@ -124,7 +134,7 @@ impl Shapes<'_> {
             Type::Counter(class) => match &self.program.classes[usize::from(class)] {
                 it if !it.ranks => (Sort::Counter(class), 0, it.bound.into(), true, Plain),
                 _ => {
-                    let high = self.fresh_counter(class) + i32::from(MAX_RAISES) - 1;
+                    let high = i32::from(self.last_key(class) + self.key_stride(class)) - 1;
                     (
                         Sort::Counter(class),
                         0,

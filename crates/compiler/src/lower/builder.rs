@@ -98,8 +98,8 @@ pub(super) struct Output {
     pub(super) commands: Vec<Command>,
     pub(super) groups: Vec<Group>,
     pub(super) urgent: Vec<Urgent>,
-    /// The counters of each class that are raised; `None` is a local.
-    pub(super) raised: BTreeMap<ClassId, BTreeSet<Option<u16>>>,
+    /// The counters of each class that are raised, each after the key of its entry; `None` is a local.
+    pub(super) raised: BTreeMap<ClassId, BTreeSet<(u16, Option<u16>)>>,
     /// The slots that are written other than by `raise`.
     pub(super) assigned: BTreeSet<u16>,
 }

@@ -69,13 +69,16 @@ impl Builder<'_> {
             }
             Source::Is(left, right) => {
                 let first = self.value(scope, left, type_of(right));
-                Value::boolean(first.equals(&self.value(scope, right, type_of(left))))
+                let second = self.value(scope, right, type_of(left));
+                self.check_keys(left, &first, &second);
+                Value::boolean(first.equals(&second))
             }
             Source::Less(left, right) | Source::Plus(left, right) | Source::Minus(left, right) => {
                 let operands = [
                     self.value(scope, left, type_of(right)),
                     self.value(scope, right, type_of(left)),
                 ];
+                self.check_keys(left, &operands[0], &operands[1]);
                 let [a, b] =
                     operands.map(|it| self.require_number(&it, "`none` is used as a number"));
                 match source {

@@ -150,7 +150,7 @@ impl Builder<'_> {
         token: Option<&Source>,
     ) {
         let client = self.client(scope.actor);
-        let token = token.map_or((-1).into(), |it| self.value(scope, it, None).number_or(-1));
+        let token = token.map_or((-1).into(), |it| self.token(scope, lock, it));
         let timer = timer
             .map(|it| self.address(scope, it))
             .map(|it| self.cell(&it, 0));

@@ -79,6 +79,10 @@ pub fn lower(
             .collect(),
         derived: builder.derived_promises(&monitors),
         fresh_id: layout.shapes(&program).fresh_id(),
+        key_strides: program
+            .keyed_classes()
+            .map(|it| (it, layout.shapes(&program).key_stride(it)))
+            .collect(),
         scratch: builder.out.scratch.len(),
         procedures: builder.out.procedures,
         commands: builder.out.commands,

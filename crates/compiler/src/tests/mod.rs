@@ -1,6 +1,7 @@
 //! Tests of the compiler.
 
 mod constructs;
+mod counter_keys;
 mod dependencies;
 mod lockstep;
 mod random_models;

@@ -9,18 +9,13 @@ use crate::program::{Call, CodeId, Expr, Instruction, Program, ReplyMode, Type};
 impl Type {
     /// How many scalars of a kind a value of this type can contain.
     pub fn count(&self, is_kind: fn(&Type) -> bool, program: &Program) -> usize {
-        use crate::program::Domain;
         match self {
             Type::Queue(of, max) | Type::Set(of, max) => {
                 usize::from(*max).saturating_mul(of.count(is_kind, program))
             }
-            Type::Table(domain, of) => of.count(is_kind, program).saturating_mul(match domain {
-                Domain::Client => program.clients.len(),
-                Domain::Server(service) => program.services[usize::from(*service)].servers.into(),
-                Domain::Number(low, high) => (*low..=*high).count(),
-                Domain::Choice(words) => (*words).into(),
-                Domain::YesNo => 2,
-            }),
+            Type::Table(domain, of) => of
+                .count(is_kind, program)
+                .saturating_mul(domain.size(program)),
             Type::Record(fields) => fields
                 .iter()
                 .map(|(_, of)| of.count(is_kind, program))

@@ -289,6 +289,21 @@ pub enum Domain {
     YesNo,
 }
 
+impl Domain {
+    /// The number of its members.
+    #[must_use]
+    #[inline]
+    pub fn size(&self, program: &Program) -> usize {
+        match *self {
+            Domain::Client => program.clients.len(),
+            Domain::Server(service) => program.services[usize::from(service)].servers.into(),
+            Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(0),
+            Domain::Choice(words) => words.into(),
+            Domain::YesNo => 2,
+        }
+    }
+}
+
 /// A constant. Each engine has its own representation of runtime values.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Literal {

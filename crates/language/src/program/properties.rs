@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::program::initial_state::VariableOwner;
 use crate::program::{
-    Base, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program, ServiceId,
-    ThreadId, Ticks, Variable,
+    Base, ClassId, ClientId, Code, CodeId, Expr, Instruction, LockId, Machine, Pc, Program,
+    ServiceId, ThreadId, Ticks, Variable,
 };
 use crate::syntax::ast::Span;
 
@@ -21,6 +21,8 @@ pub struct Properties {
     pub assertions: Vec<(u16, Span)>,
     /// Set by [`Program::select`].
     pub selected: Option<Selection>,
+    /// The number of [keys](crate::transform::counter_keys) of each class of counters that has any in this search.
+    pub(crate) counter_keys: BTreeMap<ClassId, u16>,
 }
 
 /// A property that has a search of its own.

@@ -1,6 +1,7 @@
 //! Passes that complete a resolved [`Program`](crate::program::Program), or derive another from it.
 
 mod concrete;
+pub mod counter_keys;
 pub mod instants;
 mod links;
 pub mod notifications;

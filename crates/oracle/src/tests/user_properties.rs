@@ -182,6 +182,31 @@ fn responses_assume_fair_threads_but_not_the_end_of_a_fault() {
 }
 
 #[test]
+fn an_absent_client_or_server_is_neither_up_nor_down() {
+    let with_primary = LEASE.replace("  last:  counter", "  last:  counter\n  primary: server");
+    let with_primary = with_primary.replace("# release", "primary = me");
+    for (text, variable) in [(LEASE, "lock.owner"), (&with_primary, "lock.primary")] {
+        let never_down = format!("always = 'not ({variable} is down)'");
+        assert_result(&with_property(text, &never_down), "proved");
+        let up_if_present = format!("always = '({variable} is up) is ({variable} is not none)'");
+        assert_result(&with_property(text, &up_if_present), "proved");
+    }
+    let crashed = "reachable = 'lock.owner is down'\n[adversary]\nA.crash = 1";
+    assert_result(&with_property(LEASE, crashed), "found");
+}
+
+#[test]
+fn a_loop_that_raises_the_counters_of_a_table_is_a_counterexample() {
+    let text = include_str!("../../../../tests/soundness/token-per-key.toml");
+    let table =
+        "whenever = 'A at take'\neventually = 'A holds pool.slot[0] and A holds pool.slot[1]'";
+    assert_result(
+        &with_property(&text.replace("  wait any\n", ""), table),
+        "found",
+    );
+}
+
+#[test]
 fn assertions_fail_with_the_values_at_their_line() {
     let text = LEASE.replace("# release", "assert owner is caller");
     assert_result(&text, "proved");

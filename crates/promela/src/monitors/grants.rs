@@ -188,6 +188,6 @@ impl Grants {
                 is_weak: false,
             })
             .collect();
-        renumber(&members, &format!("({newest} + 1)"), None)
+        renumber(&members, &format!("({newest} + 1)"))
     }
 }

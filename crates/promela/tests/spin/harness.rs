@@ -122,9 +122,8 @@ pub(crate) fn compare(
             (summary, findings.statistics.states)
         }
         Err(Abort::Restart(Restart::InexactRanks(class))) => {
-            let mut bounded = program.clone();
-            bounded.classes[usize::from(class)].ranks = false;
-            return compare(&bounded, asked, engine, max_states);
+            let finer = program.with_finer_counters(class).unwrap();
+            return compare(&finer, asked, engine, max_states);
         }
         Err(Abort::Failure(failure)) if failure.cause == Cause::Model => {
             (Summary::Error, max_states)

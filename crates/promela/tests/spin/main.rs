@@ -163,6 +163,29 @@ fn cutoffs_fail_an_assertion() {
 
 #[test]
 #[ignore = "needs spin and cc"]
+fn a_table_of_counters_is_ranked_per_key() {
+    let keyed = |name| {
+        let model = soundness_case(name);
+        (
+            model.program.with_finer_counters(0).unwrap(),
+            safety(&model),
+        )
+    };
+    let (program, asked) = keyed("token-per-key");
+    let summary = compare(&program, asked, &Reference, 10_000).unwrap();
+    assert!(matches!(summary, Some(Summary::Complete { violated, .. }) if violated.is_empty()));
+    for name in ["fence-of-another-key", "counter-per-key-reset"] {
+        let (program, asked) = keyed(name);
+        let output = Spin::new(&program, asked).verify("", 10_000);
+        assert!(
+            output.contains("unknown: a counter cannot be stored as a rank"),
+            "{output}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
 fn exact_notices_reveal_the_violation_that_merging_hides() {
     let model = soundness_case("merged-notices");
     let spin = Spin::new(

@@ -29,7 +29,8 @@ pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
 /// The result of [`check`].
 #[derive(Clone, Debug)]
 pub struct Checked {
-    /// The program that was searched last, in which the counterexamples replay.
+    /// The program that was searched last, in which the counterexamples replay. Traces need it
+    /// [without keys](Program::remove_counter_keys).
     pub program: Arc<Program>,
     /// What the searches of that program established.
     pub findings: Findings,
@@ -116,9 +117,16 @@ impl<'a> Driver<'a> {
     ) -> Result<Checked, Failure> {
         loop {
             let findings = self.all_passes().map(|it| self.qualify(it));
+            let keyed = self.task.program.keyed_classes().next();
             match findings.and_then(|it| confirm(&self, it)) {
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
+                // The error may be a comparison of different keys. Any other is found again.
+                Err(Abort::Failure(failure))
+                    if failure.cause == Cause::Model && keyed.is_some() =>
+                {
+                    self.restart(Restart::InexactRanks(keyed.unwrap_or_default()))?;
+                }
                 // The path to this error does not replay in the caller's program.
                 Err(Abort::Failure(failure))
                     if self.is_unmerged && failure.cause == Cause::Model =>
@@ -199,7 +207,7 @@ impl<'a> Driver<'a> {
                 self.engine = &Reference;
                 return Ok(());
             }
-            Restart::InexactRanks(class) => self.with_bounded_counters(class),
+            Restart::InexactRanks(class) => self.with_finer_counters(class),
             Restart::MergedNotices => {
                 // Only the reporting process of a cluster gets here.
                 (self.is_unmerged, self.task.is_local) = (true, true);
@@ -218,12 +226,12 @@ impl<'a> Driver<'a> {
         Ok(())
     }
 
-    fn with_bounded_counters(&mut self, class: ClassId) -> Option<Program> {
-        let mut program = Program::clone(&self.task.program);
-        let class = program.classes.get_mut(usize::from(class))?;
+    fn with_finer_counters(&mut self, class: ClassId) -> Option<Program> {
+        let program = self.task.program.with_finer_counters(class)?;
+        let class = &program.classes[usize::from(class)];
         let bound = Bound::Counters(class.members.clone(), class.bound.into());
-        self.bounds.push(bound);
-        mem::take(&mut class.ranks).then_some(program)
+        self.bounds.extend((!class.ranks).then_some(bound));
+        Some(program)
     }
 
     /// Adds what follows from the program itself: its bounds and cutoffs, and the doubt about merged notices.

@@ -4,6 +4,7 @@
 //! class are renumbered consecutively. A weak slot keeps no value alive, and is cleared when its
 //! value dies.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, SlotType, Slots};
@@ -21,10 +22,12 @@ pub(super) struct RankedSlot {
 /// How a slot encodes a counter or id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Coding {
-    /// For ids, the class of the first pool.
+    /// The class of the first key or pool.
     class: u16,
     offset: u16,
-    /// An id also encodes its pool.
+    /// The distance between keys or pools.
+    stride: u16,
+    /// Ids start at 1.
     is_id: bool,
 }
 
@@ -37,9 +40,9 @@ pub(super) struct Number {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Normaliser {
     pub(super) named: Vec<RankedSlot>,
-    /// Number of classes: counters first, then id pools.
+    /// Number of classes: the keys of counters first, then id pools.
     pub(super) classes: usize,
-    /// Number of counter classes.
+    /// Number of classes that are keys of counters.
     pub(super) counters: usize,
     /// Slot ranges that are kept sorted.
     pub(super) lists: Vec<Range<u16>>,
@@ -51,14 +54,14 @@ pub(super) type Ranks = Vec<Vec<u16>>;
 impl Normaliser {
     pub(super) fn of(system: &dyn NextState) -> Normaliser {
         let slots = system.slots();
-        let mut counters: Vec<u8> = Vec::new();
+        let mut keys = BTreeMap::<u8, u16>::new();
         let mut pools = 0;
         for slot in slots {
             match slot.meaning {
-                SlotType::Rank(class, _) | SlotType::WeakRank(class, _) => {
-                    if !counters.contains(&class) {
-                        counters.push(class);
-                    }
+                SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => {
+                    let own = slot.most.saturating_sub(offset) / system.key_stride(class) + 1;
+                    let keys = keys.entry(class).or_default();
+                    *keys = own.max(*keys);
                 }
                 SlotType::Id(offset) | SlotType::WeakId(offset) => {
                     pools = pools.max(slot.most.saturating_sub(offset) / IDS_PER_POOL + 1);
@@ -69,21 +72,18 @@ impl Normaliser {
                 | SlotType::Clients => {}
             }
         }
-        let class_of = |class: u8| {
-            counters
-                .iter()
-                .position(|other| *other == class)
-                .unwrap_or(0)
-        };
+        let counters: u16 = keys.values().sum();
         let coding = |meaning: SlotType| match meaning {
             SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => Some(Coding {
-                class: narrow(class_of(class)),
+                class: keys.range(..class).map(|it| it.1).sum(),
                 offset,
+                stride: system.key_stride(class),
                 is_id: false,
             }),
             SlotType::Id(offset) | SlotType::WeakId(offset) => Some(Coding {
-                class: narrow(counters.len()),
+                class: counters,
                 offset,
+                stride: IDS_PER_POOL,
                 is_id: true,
             }),
             SlotType::Plain | SlotType::Client(_) | SlotType::Server(..) | SlotType::Clients => {
@@ -99,8 +99,8 @@ impl Normaliser {
         });
         Normaliser {
             named: named.collect(),
-            classes: counters.len() + usize::from(pools),
-            counters: counters.len(),
+            classes: usize::from(counters + pools),
+            counters: counters.into(),
             lists: system.lists().to_vec(),
         }
     }
@@ -147,21 +147,19 @@ impl Coding {
     #[inline]
     pub(super) fn number(self, value: u16) -> Option<Number> {
         let number = value.checked_sub(self.offset)?;
-        if !self.is_id {
+        if number < self.stride {
+            // The common case needs no division.
             let class = self.class;
-            return Some(Number { class, number });
+            return (number > 0 || !self.is_id).then_some(Number { class, number });
         }
-        (number > 0).then(|| Number {
-            class: self.class + number / IDS_PER_POOL,
-            number: number % IDS_PER_POOL,
+        Some(Number {
+            class: self.class + number / self.stride,
+            number: number % self.stride,
         })
     }
 
     #[inline]
     pub(super) fn value(self, number: Number) -> u16 {
-        match self.is_id {
-            false => self.offset + number.number,
-            true => self.offset + (number.class - self.class) * IDS_PER_POOL + number.number,
-        }
+        self.offset + (number.class - self.class) * self.stride + number.number
     }
 }

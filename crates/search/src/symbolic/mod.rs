@@ -120,7 +120,7 @@ impl<'a> SymbolicSearch<'a> {
             done: vec![NONE; groups.len()],
             begin: Instant::now(),
             diagrams: Diagrams::new(),
-            names: Normaliser::default(),
+            names: Normaliser::new(system),
             ticks: 0,
             system,
             limits,

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
 
-use fencepost_semantics::next_state::{IDS_PER_POOL, SlotType};
+use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, SlotType};
 use foldhash::fast::FixedState;
 
 use super::blocks::Blocks;
@@ -23,7 +23,8 @@ struct Name {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 enum Class {
-    Counter(u8),
+    /// A class and a key.
+    Counter(u8, u16),
     Pool(u16),
 }
 
@@ -32,6 +33,8 @@ type Parts = Arc<[(u32, Set)]>;
 
 #[derive(Debug, Default)]
 pub(super) struct Normaliser {
+    /// [`NextState::key_stride`] of each counter class.
+    strides: Vec<u16>,
     /// Interned sets of names.
     all: Vec<Vec<Name>>,
     numbers: HashMap<Vec<Name>, u32, FixedState>,
@@ -44,6 +47,13 @@ pub(super) struct Normaliser {
 }
 
 impl Normaliser {
+    pub(super) fn new(system: &dyn NextState) -> Normaliser {
+        Normaliser {
+            strides: (0..=u8::MAX).map(|it| system.key_stride(it)).collect(),
+            ..Normaliser::default()
+        }
+    }
+
     /// Approximate memory use.
     pub(super) fn bytes(&self) -> usize {
         64 * self.partitions.capacity() + 32 * self.renamed.capacity()
@@ -106,7 +116,7 @@ impl Normaliser {
         }
         let sort_of = &blocks.sorts[sort];
         let numbers = sort_of.values[value as usize].iter().zip(&sort_of.meaning);
-        let names = numbers.filter_map(|(number, meaning)| name(*meaning, *number));
+        let names = numbers.filter_map(|(number, meaning)| name(&self.strides, *meaning, *number));
         let names = self.number_of(names.collect());
         self.of.insert((sort, value), names);
         names
@@ -182,11 +192,14 @@ impl Normaliser {
         let all = &self.all[names as usize];
         let sort_of = &mut blocks.sorts[sort];
         let numbers = sort_of.values[value as usize].iter().zip(&sort_of.meaning);
-        let renamed = numbers.map(|(number, meaning)| match name(*meaning, *number) {
-            None => *number,
-            // A value with only weak occurrences is cleared.
-            Some(name) => rank(all, name).map_or(0, |rank| number + rank - name.number),
-        });
+        let renamed =
+            numbers.map(
+                |(number, meaning)| match name(&self.strides, *meaning, *number) {
+                    None => *number,
+                    // A value with only weak occurrences is cleared.
+                    Some(name) => rank(all, name).map_or(0, |rank| number + rank - name.number),
+                },
+            );
         let renamed = sort_of.number_of(renamed.collect());
         self.values.insert((sort, value, names), renamed);
         renamed
@@ -194,11 +207,12 @@ impl Normaliser {
 }
 
 /// Decodes a slot value, if it is a counter or id.
-fn name(meaning: SlotType, value: u16) -> Option<Name> {
+fn name(strides: &[u16], meaning: SlotType, value: u16) -> Option<Name> {
     let is_weak = matches!(meaning, SlotType::WeakRank(..) | SlotType::WeakId(_));
     let (class, number) = match meaning {
         SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset) => {
-            (Class::Counter(class), value.checked_sub(offset)?)
+            let (number, stride) = (value.checked_sub(offset)?, strides[usize::from(class)]);
+            (Class::Counter(class, number / stride), number % stride)
         }
         SlotType::Id(offset) | SlotType::WeakId(offset) => {
             let id = value.checked_sub(offset).filter(|id| *id > 0)?;
@@ -221,7 +235,7 @@ fn rank(names: &[Name], name: Name) -> Option<u16> {
         .iter()
         .filter(|other| !other.is_weak && other.class == name.class);
     let first = match name.class {
-        Class::Counter(_) => 0,
+        Class::Counter(..) => 0,
         Class::Pool(_) => 1,
     };
     let mut ranks = (first..).zip(alive);

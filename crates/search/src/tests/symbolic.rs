@@ -69,6 +69,15 @@ fn matches_the_explicit_search_on_random_programs() {
 }
 
 #[test]
+fn matches_the_explicit_search_on_a_table_of_counters() {
+    let text = include_str!("../../../../tests/soundness/token-per-key.toml");
+    let file = fencepost_loader::ModelFile::parse("test.toml", text).unwrap();
+    let program = file.model(None, &[]).unwrap().program;
+    let keyed = Arc::new(program.with_finer_counters(0).unwrap());
+    assert!(agrees(&keyed).unwrap() > 100);
+}
+
+#[test]
 fn detects_safety_violations_in_random_programs() {
     let found = each_random_program(seeds(12, 150), |program| {
         let bare = compiled(program, PropertySet::EMPTY)?;

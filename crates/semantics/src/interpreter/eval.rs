@@ -7,12 +7,11 @@ use fencepost_language::program::{
 use fencepost_language::resolve::{can_be_none, type_name};
 
 use super::cutoff::Cutoff;
-use super::domain::size;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::state::{Value, from_value, unset};
 
 pub(super) fn members(program: &Program, domain: &Domain) -> Vec<Value> {
-    let ids = (0..=u8::MAX).take(size(program, domain));
+    let ids = (0..=u8::MAX).take(domain.size(program));
     match *domain {
         Domain::Client => ids.map(Value::Client).collect(),
         Domain::Server(_) => ids.map(Value::Server).collect(),
@@ -61,11 +60,11 @@ impl<'a> Run<'a> {
                 Value::YesNo(self.is_true(frame, one)? || self.is_true(frame, other)?)
             }
             Expr::Is(one, other) => {
-                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                let (one, other) = self.compared(frame, one, other)?;
                 Value::YesNo(one == other)
             }
             Expr::Less(one, other) => {
-                let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
+                let (one, other) = self.compared(frame, one, other)?;
                 Value::YesNo(self.less(&one, &other)?)
             }
             Expr::Plus(one, other) => {
@@ -352,7 +351,7 @@ impl<'a> Run<'a> {
     }
 
     /// Evaluates the indices and fields of a place.
-    fn path(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Vec<usize>> {
+    pub(super) fn path(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Vec<usize>> {
         let mut path = Vec::with_capacity(place.path.len());
         for step in &place.path {
             path.push(match step {

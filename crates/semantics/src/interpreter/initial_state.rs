@@ -47,7 +47,7 @@ impl Run<'_> {
     fn any_value(&mut self, ty: &Type) -> Fallible<Value> {
         let program = self.program();
         if let Type::Table(domain, of) = ty {
-            let members = 0..super::domain::size(program, domain);
+            let members = 0..domain.size(program);
             let each = members
                 .map(|_| self.any_value(of))
                 .collect::<Fallible<_>>()?;

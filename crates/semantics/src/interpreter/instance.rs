@@ -4,7 +4,6 @@
 use fencepost_language::program::{Domain, Program, ServerId, ServiceId};
 
 use super::Choices;
-use super::domain::size;
 
 /// An internal action or fault with its server and binder values.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,11 +45,11 @@ fn instances<'a>(
     servers: u8,
     binders: &'a [Domain],
 ) -> impl Iterator<Item = Instance> + 'a {
-    let is_empty = binders.iter().any(|it| size(program, it) == 0);
+    let is_empty = binders.iter().any(|it| it.size(program) == 0);
     let first = (!is_empty).then(|| Choices::from_elem(0, binders.len()));
     // The last binder changes fastest.
     let next = move |bound: &Choices| {
-        let has_more = |at: &usize| usize::from(bound[*at]) + 1 < size(program, &binders[*at]);
+        let has_more = |at: &usize| usize::from(bound[*at]) + 1 < binders[*at].size(program);
         let at = (0..bound.len()).rfind(has_more)?;
         let mut next = bound.clone();
         next[at] += 1;

@@ -6,11 +6,12 @@
 //! is current.
 //!
 //! Raising a counter that lags behind its class breaks this argument. That is detected at run time
-//! and reported in [`Successor::lagged`](super::Successor::lagged).
+//! and reported in [`Successor::lagged`](super::Successor::lagged). In a class with keys, each key is ranked alone.
 
 use fencepost_language::program::{ClassId, DataId, Program, Type, Variable};
 use smallvec::SmallVec;
 
+use super::counter::{key_offset, note_maximum};
 use super::run::Frame;
 use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
 use crate::next_state::{IDS_PER_POOL, SlotType};
@@ -102,23 +103,20 @@ impl State {
 
     pub(super) fn highest(&self, program: &Program) -> Vec<u16> {
         let mut highest = vec![0; program.classes.len()];
-        if let [max] = &mut highest[..] {
+        match program.classes.len() {
+            0 => {}
             // With one class the types are not needed, nor a copy of the state.
-            self.visit_values(&mut |value| {
+            1 => self.visit_values(&mut |value| {
                 if let Value::Counter(number) = value {
-                    *max = (*max).max(*number);
+                    note_maximum(program, &mut highest, 0, *number);
                 }
-            });
+            }),
+            _ => self.clone().for_each(program, &mut |ty, value| {
+                if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
+                    note_maximum(program, &mut highest, *class, *number);
+                }
+            }),
         }
-        if highest.len() <= 1 {
-            return highest;
-        }
-        self.clone().for_each(program, &mut |ty, value| {
-            if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
-                let max = &mut highest[usize::from(*class)];
-                *max = (*max).max(*number);
-            }
-        });
         highest
     }
 
@@ -186,17 +184,22 @@ impl State {
 /// Numbers that are ranked among each other.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Series {
-    Class(ClassId),
+    /// A class, and the offset of a key.
+    Class(ClassId, u16),
     Pool(u16),
 }
 
 type Ranked = (Series, u16);
 
-/// The rank of a number among the live ones of its series, from 1; 0 if it is dead.
+/// The rank of a number among the live ones of its series, from 1 above the offset of its key; 0 if it is dead.
 fn rank(live: &[Ranked], it: Ranked) -> u16 {
     live.binary_search(&it).map_or(0, |place| {
         let first = live.partition_point(|other| other.0 < it.0);
-        u16::try_from(place - first + 1).unwrap_or(u16::MAX)
+        let offset = match it.0 {
+            Series::Class(_, offset) => offset,
+            Series::Pool(_) => 0,
+        };
+        u16::try_from(place - first + 1).map_or(u16::MAX, |rank| offset + rank)
     })
 }
 
@@ -205,7 +208,10 @@ fn ranked<'a>(program: &Program, ty: &Type, value: &'a mut Value) -> Option<(Ser
     match value {
         Value::Counter(number) => match *ty {
             Type::Counter(class) if *number > 0 && program.classes[usize::from(class)].ranks => {
-                Some((Series::Class(class), number))
+                Some((
+                    Series::Class(class, key_offset(program, class, *number)),
+                    number,
+                ))
             }
             _ => None,
         },
@@ -221,7 +227,11 @@ fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked>
         SlotType::Rank(class, offset) | SlotType::WeakRank(class, offset)
             if slot >= offset && program.classes[usize::from(class)].ranks =>
         {
-            Some((Series::Class(class), slot - offset + 1))
+            let number = slot - offset + 1;
+            Some((
+                Series::Class(class, key_offset(program, class, number)),
+                number,
+            ))
         }
         SlotType::Id(offset) | SlotType::WeakId(offset) if slot > offset => {
             let id = slot - offset;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{ClassId, ClientId, CodeId, PauseTarget, Pc, Program, ThreadId};
 
+use super::counter::note_maximum;
 use super::cutoff::{Cutoff, Cutoffs};
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
@@ -404,13 +405,13 @@ impl Product {
             && !all
     }
 
-    /// The highest number of each class, monitors included.
+    /// The highest number of each class and key, monitors included.
     pub fn highest(&self, node: &ProductState) -> Vec<u16> {
         let mut highest = node.state.highest(&self.world.program);
         for (slot, meaning) in node.memory.iter().zip(self.meanings.iter()) {
             if let SlotType::Rank(class, offset) = meaning {
-                let max = &mut highest[usize::from(*class)];
-                *max = (*max).max((slot + 1).saturating_sub(*offset));
+                let number = (slot + 1).saturating_sub(*offset);
+                note_maximum(&self.world.program, &mut highest, *class, number);
             }
         }
         highest

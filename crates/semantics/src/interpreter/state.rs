@@ -408,15 +408,11 @@ pub(super) fn initial(program: &Program, variable: &Variable) -> Value {
 pub(super) fn from_value(program: &Program, value: &Literal, ty: &Type) -> Value {
     match (ty, value) {
         (Type::Table(domain, of), Literal::Each(each)) => {
-            Value::Table(vec![
-                from_value(program, each, of);
-                super::domain::size(program, domain)
-            ])
+            Value::Table(vec![from_value(program, each, of); domain.size(program)])
         }
-        (Type::Table(domain, of), value) => Value::Table(vec![
-            from_value(program, value, of);
-            super::domain::size(program, domain)
-        ]),
+        (Type::Table(domain, of), value) => {
+            Value::Table(vec![from_value(program, value, of); domain.size(program)])
+        }
         (Type::Record(fields), Literal::Record(values)) => {
             let parts = fields.iter().zip(values);
             Value::Record(
@@ -485,10 +481,7 @@ pub(super) fn absent(program: &Program, ty: &Type) -> Value {
         Type::Record(fields) => {
             Value::Record(fields.iter().map(|(_, ty)| absent(program, ty)).collect())
         }
-        Type::Table(domain, of) => Value::Table(vec![
-            absent(program, of);
-            super::domain::size(program, domain)
-        ]),
+        Type::Table(domain, of) => Value::Table(vec![absent(program, of); domain.size(program)]),
         Type::Grant(_) => Value::Grant {
             to: None,
             left: None,
@@ -502,10 +495,7 @@ pub(super) fn absent(program: &Program, ty: &Type) -> Value {
 pub(super) fn unset(program: &Program, ty: &Type) -> Value {
     match ty {
         Type::Record(_) => Value::None,
-        Type::Table(domain, of) => Value::Table(vec![
-            unset(program, of);
-            super::domain::size(program, domain)
-        ]),
+        Type::Table(domain, of) => Value::Table(vec![unset(program, of); domain.size(program)]),
         _ => absent(program, ty),
     }
 }

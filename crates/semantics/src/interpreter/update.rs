@@ -2,8 +2,7 @@
 //! reads, writes, notifications and beliefs.
 
 use fencepost_language::program::{
-    Base, Basis, ClassId, CodeId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot,
-    ThreadId, Type,
+    Base, Basis, CodeId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
 
 use super::cutoff::Cutoff;
@@ -236,7 +235,7 @@ impl Run<'_> {
         let mut at = 0;
         for step in &place.path {
             if let fencepost_language::program::PathStep::Index(index, domain) = step {
-                let size = super::domain::size(self.program(), domain);
+                let size = domain.size(self.program());
                 let index = self.eval(frame, index)?;
                 let members = super::eval::members(self.program(), domain);
                 let position = members.iter().position(|member| *member == index);
@@ -251,35 +250,6 @@ impl Run<'_> {
             _ => 0,
         };
         Ok((lock, server))
-    }
-
-    /// Increments a counter.
-    fn raise(&mut self, frame: &mut Frame, place: &Place) -> Fallible<()> {
-        let Type::Counter(class) = place.ty else {
-            return Err(self.error("`raise` of something that is no counter"));
-        };
-        let before = match self.load(frame, place)? {
-            Value::Counter(number) => number,
-            _ => 0,
-        };
-        let number = self.raised(class, before);
-        self.store(frame, place, Value::Counter(number))
-    }
-
-    /// The next counter value. Detects an exceeded bound or a lagging counter.
-    fn raised(&mut self, class: ClassId, before: u16) -> u16 {
-        let it = &self.program().classes[usize::from(class)];
-        let next = before.saturating_add(1);
-        if !it.ranks {
-            if next > it.bound {
-                self.cut(Cutoff::CounterBound);
-            }
-            return next;
-        }
-        if before < self.highest[usize::from(class)] {
-            self.inexact_class = Some(class);
-        }
-        next
     }
 
     fn push(&mut self, frame: &mut Frame, place: &Place, value: &Expr) -> Fallible<()> {
@@ -413,7 +383,7 @@ impl Run<'_> {
             return Ok(());
         };
         let token = match with {
-            Some(token) => match self.eval(frame, token)? {
+            Some(token) => match self.token(frame, lock, token)? {
                 Value::Counter(number) => Some(number),
                 Value::Number(number) => u16::try_from(number).ok(),
                 _ => None,

@@ -106,6 +106,11 @@ impl Faults {
         lines.is_some_and(|it| it.lines().any(|line| line.starts_with(start)))
     }
 
+    /// Whether a rule for the service `lock` alone lets a server stay down.
+    pub(super) fn can_crash_lock(&self) -> bool {
+        self.has("adversary", "lock.crash")
+    }
+
     /// The number of settings.
     pub(super) fn count(&self) -> usize {
         self.0.values().map(|it| it.lines().count()).sum()

@@ -177,6 +177,20 @@ pub(super) const SERVICE: &[Fragment] = &[
         conditions: &["follower < source", "follower is source"],
         ..EMPTY
     },
+    // Each entry is ranked alone, until the last statement makes a condition compare different ones.
+    Fragment {
+        variable: "epochs: counter per 0..1",
+        items: "state\n  fences: counter per 0..1",
+        statements: &[
+            "entry = any n in 0..1\nfences[entry] = epochs[entry]\nraise epochs[entry]",
+            "raise epochs[1]",
+            "fences[0] = epochs[0]",
+            "raise fences[1]",
+            "fences[0] = epochs[1]",
+        ],
+        conditions: &["fences[0] < epochs[0]", "fences[1] is epochs[1]"],
+        ..EMPTY
+    },
     Fragment {
         variable: "leader: client",
         statements: &[

@@ -182,6 +182,9 @@ impl Generator {
         if self.faults.has_clocks() && self.rng.once_in(2) {
             candidates.extend(all.iter().find(|it| it.variable.ends_with("instant")));
         }
+        if self.faults.can_crash_lock() {
+            candidates.extend(all.iter().find(|it| it.variable == "primary: server"));
+        }
         let mut chosen = Vec::new();
         for fragment in candidates {
             if !chosen.contains(&fragment) && self.adopt(&fragment) {

@@ -57,7 +57,7 @@ pub(super) fn signatures(
     let mut builder = SignatureBuilder {
         program,
         domain,
-        signatures: SmallVec::from_elem(0, crate::interpreter::domain::size(program, domain)),
+        signatures: SmallVec::from_elem(0, domain.size(program)),
     };
     builder.services(&node.state);
     builder.clients(&node.state);
