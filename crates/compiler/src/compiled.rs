@@ -28,6 +28,7 @@ pub struct Compiled {
     urgent_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
     acceptance: Vec<AcceptanceCondition>,
+    relaxed: Vec<AcceptanceCondition>,
     /// The status slot and the fact of each instance of a response without a deadline.
     pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<u8>>,
@@ -66,7 +67,8 @@ impl Compiled {
             .map(|(slot, it)| (*slot, it.with))
             .collect();
         acceptance.extend(responses);
-        for condition in &mut acceptance {
+        let mut relaxed = system.monitors.relaxed_loops();
+        for condition in acceptance.iter_mut().chain(&mut relaxed) {
             condition
                 .fair
                 .extend(weak_fairness(&system, pending.len()).map(|(mark, fact, _)| (mark, fact)));
@@ -75,7 +77,8 @@ impl Compiled {
         Ok(Compiled {
             findings: Findings::new(&system.program),
             symmetric_clients: match system.monitors.names_clients()
-                || system.unpermuted.contains(&Domain::Client)
+ // Weak fairness names threads.
+ || !relaxed.is_empty() && weak_fairness(&system, 0).next().is_some() || system.unpermuted.contains(&Domain::Client)
             {
                 true => Vec::new(),
                 false => symmetry::clients(&system.program),
@@ -93,6 +96,7 @@ impl Compiled {
             urgent_reads,
             tick_reads,
             acceptance,
+            relaxed,
             pending,
             system,
         })
@@ -182,20 +186,16 @@ impl Compiled {
     }
 
     fn activity(&self, thread: ThreadId, state: &Slots) -> Activity {
-        let (status, code) = (
-            &self.system.threads[usize::from(thread)],
-            self.program().thread_code(thread),
-        );
-        match code
-            .rests
-            .get(usize::from(state[usize::from(status.location)]))
-        {
-            None => Activity::Stopped,
-            Some(_) if is_paused(status, state) => Activity::Paused,
-            Some(location) if self.holds(&status.blocked, state) => Activity::Blocked(location.pc),
-            Some(location) => code
-                .retry_before(location.pc)
-                .map_or(Activity::Active, Activity::Retrying),
+        let status = &self.system.threads[usize::from(thread)];
+        let location = usize::from(state[usize::from(status.location)]);
+        Activity {
+            at: self
+                .program()
+                .thread_code(thread)
+                .rests
+                .get(location)
+                .map(|it| it.pc),
+            is_paused: is_paused(status, state),
         }
     }
 }
@@ -335,7 +335,7 @@ impl NextState for Compiled {
         for thread in &system.threads {
             reads.push(thread.location);
             reads.extend(&thread.pauses);
-            for query in [&thread.blocked].into_iter().chain(&thread.idle) {
+            if let Some(query) = &thread.idle {
                 unite(&mut reads, &analysis.reads(query));
             }
         }
@@ -353,6 +353,10 @@ impl NextState for Compiled {
 
     fn loops(&self) -> &[AcceptanceCondition] {
         &self.acceptance
+    }
+
+    fn relaxed_loops(&self) -> &[AcceptanceCondition] {
+        &self.relaxed
     }
 
     fn like_clients(&self) -> &[Vec<u8>] {
@@ -405,7 +409,7 @@ impl NextState for Compiled {
 
     fn execute(&self, executed: &[u8]) {
         if let Some((cutoffs, lines)) = executed.split_first_chunk() {
-            self.cutoffs().merge(u16::from_le_bytes(*cutoffs));
+            self.cutoffs().merge(u32::from_le_bytes(*cutoffs));
             self.coverage().merge(lines);
         }
     }

@@ -164,21 +164,6 @@ fn durations_can_be_returned_compared_and_passed() {
 }
 
 #[test]
-fn an_interval_keeps_a_retry_recognisable() {
-    let retries = |code| {
-        let program = with_code(code, &[]).unwrap().program;
-        (0..20)
-            .filter(|pc| program.thread_code(0).is_retry(*pc))
-            .count()
-    };
-    assert_eq!(retries("retry lock.renew every 1s"), 1);
-    assert_eq!(
-        retries("loop\n  if lock.acquire(ttl)\n    break\n  wait 1s"),
-        0
-    );
-}
-
-#[test]
 fn the_short_form_takes_durations() {
     let model = load(
         SHORT,

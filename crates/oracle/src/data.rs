@@ -16,13 +16,13 @@ struct Write {
     data: DataId,
     lock: LockId,
     client: ClientId,
-    /// The client's latest grant when it issued the write.
+    /// The grant that its thread was under when it issued the write.
     grant: Option<Position>,
 }
 
 impl Write {
     fn action(&self, grants: &Grants<'_>) -> Action {
-        grants.action(self.lock, self.client, self.at)
+        grants.action(self.lock, self.client, self.at, self.grant)
     }
 }
 
@@ -40,7 +40,7 @@ fn writes(history: &History<'_>, grants: &Grants<'_>, accepted: bool) -> Vec<Wri
             data,
             lock,
             client,
-            grant: grants.under(lock, client, history.issued(at)),
+            grant: grants.under(lock, at),
         })
     };
     history.seen().filter_map(write).collect()
@@ -78,7 +78,9 @@ pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Opt
             .max();
         it.grant == newest
             && history.program.sharing.permits(it.lock) == 1
-            && grants.holds(it.lock, it.client, it.at)
+            && newest
+                .and_then(|it| grants.grantee(it))
+                .is_some_and(|holder| grants.holds(it.lock, holder, it.at))
     })?;
     Some(Witness::FalseRejection(write.data, write.action(grants)))
 }

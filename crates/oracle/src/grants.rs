@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
-use super::history::{History, Position};
+use super::agents::Agents;
+use super::history::{History, Position, What};
 use super::witness::{Action, Claim, Witness};
 
 /// One promise of one server. A renewal is another lease.
@@ -21,6 +22,9 @@ struct Lease {
     is_copy: bool,
 }
 
+/// Whom the `grant` fields name. A server may forget a lease that still runs.
+type Fields = BTreeMap<(LockId, ServerId, Option<ClientId>), ClientId>;
+
 pub(super) struct Grants<'a> {
     history: &'a History<'a>,
     leases: Vec<Lease>,
@@ -28,6 +32,7 @@ pub(super) struct Grants<'a> {
     pub(super) begun: Vec<(Position, LockId, ClientId)>,
     /// A running lease is cleared by another client's call, or by a late one of its own.
     pub(super) foreign_release: Option<Witness>,
+    pub(super) agents: Agents<'a>,
 }
 
 impl<'a> Grants<'a> {
@@ -37,115 +42,130 @@ impl<'a> Grants<'a> {
             leases: Vec::new(),
             begun: Vec::new(),
             foreign_release: None,
+            agents: Agents::new(history),
         };
-        // Whom the `grant` fields name. A server may forget a lease that still runs.
-        let mut fields = BTreeMap::new();
-        let sharing = &history.program.sharing;
+        let mut agents = Agents::new(history);
+        let mut fields = Fields::new();
+        for (at, record) in history.records.iter().enumerate() {
+            if let What::Seen(seen) = record.what {
+                grants.follow(&agents, &mut fields, at, seen);
+            }
+            (0..)
+                .take(history.program.locks.len())
+                .for_each(|lock| agents.follow(&grants, lock, at));
+        }
+        Grants { agents, ..grants }
+    }
+
+    fn follow(
+        &mut self,
+        agents: &Agents<'_>,
+        fields: &mut Fields,
+        at: Position,
+        seen: &Observation,
+    ) {
+        let (history, sharing) = (self.history, &self.history.program.sharing);
         let field =
             |lock, server, client| (lock, server, sharing.is_shared(lock).then_some(client));
-        for (at, seen) in history.seen() {
-            match *seen {
-                Observation::Granted {
+        match *seen {
+            Observation::Granted {
+                lock,
+                server,
+                client,
+                lease,
+                ..
+            } => {
+                let is_renewal = fields.insert(field(lock, server, client), client) == Some(client);
+                let named = fields
+                    .iter()
+                    .filter(|(key, to)| key.0 == lock && **to == client)
+                    .count();
+                let expires =
+                    lease.map_or(u64::MAX, |ticks| history.tick(at) + history.duration(ticks));
+                let lease = Lease {
                     lock,
                     server,
                     client,
-                    lease,
-                    ..
-                } => {
-                    let is_renewal =
-                        fields.insert(field(lock, server, client), client) == Some(client);
-                    let named = fields
-                        .iter()
-                        .filter(|(key, to)| key.0 == lock && **to == client)
-                        .count();
-                    let expires =
-                        lease.map_or(u64::MAX, |ticks| history.tick(at) + history.duration(ticks));
-                    let lease = Lease {
+                    from: at,
+                    expires,
+                    released: None,
+                    is_copy: false,
+                };
+                self.add(lease, !is_renewal && named == self.quorum(lock));
+            }
+            Observation::Joined {
+                lock,
+                server,
+                client,
+            } => {
+                fields.insert(field(lock, server, client), client);
+                let expires = self
+                    .running(lock, client, at)
+                    .map(|it| it.expires)
+                    .max()
+                    .unwrap_or(0);
+                self.add(
+                    Lease {
                         lock,
                         server,
                         client,
                         from: at,
                         expires,
                         released: None,
-                        is_copy: false,
-                    };
-                    grants.add(lease, !is_renewal && named == grants.quorum(lock));
-                }
-                Observation::Joined {
-                    lock,
-                    server,
-                    client,
-                } => {
-                    fields.insert(field(lock, server, client), client);
-                    let expires = grants
-                        .running(lock, client, at)
-                        .map(|it| it.expires)
-                        .max()
-                        .unwrap_or(0);
-                    grants.add(
-                        Lease {
-                            lock,
-                            server,
-                            client,
-                            from: at,
-                            expires,
-                            released: None,
-                            is_copy: true,
-                        },
-                        false,
-                    );
-                }
-                Observation::Held {
-                    client,
-                    lock,
-                    now: true,
-                    ..
-                }
-                | Observation::Believes {
-                    client,
-                    lock,
-                    now: true,
-                } if sharing.is_implicit() && !history.believes(client, lock, at) => {
-                    grants.begun.push((at, lock, client));
-                }
-                Observation::Expired {
-                    lock,
-                    server,
-                    client,
-                } => {
-                    fields.remove(&field(lock, server, client));
-                }
-                Observation::Cleared {
-                    lock,
-                    server,
-                    client,
-                    by,
-                    ..
-                } => {
-                    fields.remove(&field(lock, server, client));
-                    let is_own = by == ClearedBy::Client(client)
-                        && !grants.is_late(lock, server, client, at);
-                    if is_own || by == ClearedBy::Contract {
-                        grants.release(lock, server, client, at);
-                    } else if let ClearedBy::Client(by) = by
-                        && let Some(lease) = grants.lease(lock, server, client, at)
-                    {
-                        let witness = Witness::ForeignRelease(history.action(by, at), lease);
-                        grants.foreign_release.get_or_insert(witness);
-                    }
-                }
-                Observation::GivenBack {
-                    lock,
-                    server,
-                    client,
-                    ..
-                } if !grants.is_late(lock, server, client, at) => {
-                    grants.release(lock, server, client, at);
-                }
-                _ => {}
+                        is_copy: true,
+                    },
+                    false,
+                );
             }
+            Observation::Held {
+                client,
+                lock,
+                now: true,
+                ..
+            }
+            | Observation::Believes {
+                client,
+                lock,
+                now: true,
+            } if sharing.is_implicit() && !history.believes(client, lock, at) => {
+                self.begun.push((at, lock, client));
+            }
+            Observation::Expired {
+                lock,
+                server,
+                client,
+            } => {
+                fields.remove(&field(lock, server, client));
+            }
+            Observation::Cleared {
+                lock,
+                server,
+                client,
+                by,
+                ..
+            } => {
+                fields.remove(&field(lock, server, client));
+                let is_own = by == ClearedBy::Client(client)
+                    && !self.is_late(agents, lock, server, client, at);
+                if is_own || by == ClearedBy::Contract {
+                    self.release(lock, server, client, at);
+                } else if let ClearedBy::Client(by) = by
+                    && let Some(lease) = self.lease(lock, server, client, at)
+                {
+                    let witness = Witness::ForeignRelease(history.action(by, at), lease);
+                    self.foreign_release.get_or_insert(witness);
+                }
+            }
+            Observation::GivenBack {
+                lock,
+                server,
+                client,
+                ..
+            } if !self.is_late(agents, lock, server, client, at) => {
+                self.release(lock, server, client, at);
+            }
+            _ => {}
         }
-        grants
     }
 
     fn add(&mut self, lease: Lease, is_new: bool) {
@@ -181,19 +201,31 @@ impl<'a> Grants<'a> {
     }
 
     /// Whether a release was meant for an earlier lease: it precedes the acquiring request on their connection,
-    /// or it came another way and was sent while the earlier lease ran.
-    fn is_late(&self, lock: LockId, server: ServerId, client: ClientId, at: Position) -> bool {
+    /// or it came another way and was sent while the earlier lease ran, or its thread was under an older grant.
+    fn is_late(
+        &self,
+        agents: &Agents<'_>,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        at: Position,
+    ) -> bool {
         let history = self.history;
+        let sent = history.issued(at);
+        let under = history
+            .issuer(at)
+            .and_then(|it| agents.grant(it, lock, sent));
+        let has_missed_grant = under.is_some() && under < self.latest(lock, client, sent);
         let Some(release) = history.records[at].message else {
-            return false;
+            return has_missed_grant;
         };
         let everywhere = self.is_replicated(lock);
         let is_here = |it: &Lease| {
             (it.lock, it.client) == (lock, client) && (everywhere || it.server == server)
         };
         let is_leased = |at| self.running(lock, client, at).any(is_here);
-        let sent = history.issued(at);
-        let (mut means_a_lease, mut is_late) = (is_leased(sent), false);
+        let (mut means_a_lease, mut is_late) =
+            (is_leased(sent) || has_missed_grant, has_missed_grant);
         for lease in self
             .leases
             .iter()
@@ -236,7 +268,7 @@ impl<'a> Grants<'a> {
     }
 
     /// On how many servers a client has a lease just before a position.
-    pub(super) fn servers(&self, lock: LockId, client: ClientId, at: Position) -> usize {
+    fn servers(&self, lock: LockId, client: ClientId, at: Position) -> usize {
         let servers = self.running(lock, client, at).map(|it| it.server);
         servers.collect::<std::collections::BTreeSet<_>>().len()
     }
@@ -258,15 +290,15 @@ impl<'a> Grants<'a> {
         latest.map(|it| it.0)
     }
 
-    /// The grant under which a client acts at a position: its latest, unless it has begun a new round since.
-    pub(super) fn under(&self, lock: LockId, client: ClientId, at: Position) -> Option<Position> {
-        let grant = self.latest(lock, client, at)?;
-        let mut wants = self
-            .history
-            .wants
-            .range((client, lock, grant)..(client, lock, at));
-        let starts_over = wants.any(|(.., want)| !self.holds(lock, client, *want));
-        (!(starts_over && self.history.program.has_separate_rounds(client, lock))).then_some(grant)
+    /// The grant under which the request that causes a record was issued.
+    pub(super) fn under(&self, lock: LockId, at: Position) -> Option<Position> {
+        self.agents
+            .grant(self.history.issuer(at)?, lock, self.history.issued(at))
+    }
+
+    /// The client that a grant was made to.
+    pub(super) fn grantee(&self, grant: Position) -> Option<ClientId> {
+        self.begun.iter().find(|it| it.0 == grant).map(|it| it.2)
     }
 
     /// A client's latest lease at one server that runs just before a position.
@@ -313,10 +345,15 @@ impl<'a> Grants<'a> {
     }
 
     /// The action at a position, with the grant under which it was issued.
-    pub(super) fn action(&self, lock: LockId, client: ClientId, at: Position) -> Action {
-        let grant = self.under(lock, client, self.history.issued(at));
+    pub(super) fn action(
+        &self,
+        lock: LockId,
+        client: ClientId,
+        at: Position,
+        grant: Option<Position>,
+    ) -> Action {
         Action {
-            grant: grant.map(|it| self.history.claim(client, lock, it)),
+            grant: grant.and_then(|it| Some(self.history.claim(self.grantee(it)?, lock, it))),
             ..self.history.action(client, at)
         }
     }
@@ -359,10 +396,10 @@ impl<'a> Grants<'a> {
             else {
                 continue;
             };
-            let grant = self.under(lock, client, at);
+            let grant = self.latest(lock, client, at);
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
-            let hold = (self.action(lock, client, at), token);
+            let hold = (self.action(lock, client, at, grant), token);
             let conflict = earlier().find_map(|&(_, other, its, was_first)| match other < grant {
                 true => (token <= its.1).then_some([its, hold]),
                 false => (was_first && its.1 <= token).then_some([hold, its]),

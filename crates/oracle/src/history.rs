@@ -1,11 +1,11 @@
 //! The history of a concrete execution: its observations in order, with absolute times and message identities.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::witness::{Action, Claim, Conflict, Witness};
 
@@ -19,8 +19,7 @@ pub(super) struct History<'a> {
     pub(super) ends: Vec<Position>,
     /// The tick at the end of the history.
     pub(super) now: u64,
-    /// Where each client asks for each lock.
-    pub(super) wants: BTreeSet<(ClientId, LockId, Position)>,
+
     /// For each client and lock, where its belief begins (`true`) and ends.
     beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
 }
@@ -45,7 +44,7 @@ impl<'a> History<'a> {
             records: Vec::new(),
             ends: Vec::new(),
             now: 0,
-            wants: BTreeSet::new(),
+
             beliefs: BTreeMap::new(),
         };
         let mut in_flight = BTreeMap::new();
@@ -85,9 +84,7 @@ impl<'a> History<'a> {
         });
         match *seen {
             Observation::Ticked => self.now += 1,
-            Observation::Wanted(client, lock) => {
-                self.wants.insert((client, lock, at));
-            }
+
             Observation::Sent { letter: slot, .. } | Observation::Doubled { copy: slot, .. } => {
                 in_flight.insert(slot, at);
             }
@@ -122,6 +119,34 @@ impl<'a> History<'a> {
                 What::Seen(seen) => Some((at, seen)),
                 What::Signal(_) => None,
             })
+    }
+
+    /// All signals with their positions.
+    pub(super) fn signals(&self) -> impl DoubleEndedIterator<Item = (Position, &'a Signal)> {
+        self.records
+            .iter()
+            .enumerate()
+            .filter_map(|(at, record)| match record.what {
+                What::Signal(signal) => Some((at, signal)),
+                What::Seen(_) => None,
+            })
+    }
+
+    /// The thread or handler whose request causes a record.
+    pub(super) fn issuer(&self, at: Position) -> Option<Agent> {
+        let issued = self.issued(at);
+        let What::Seen(seen) = self.records[issued].what else {
+            return None;
+        };
+        let handler = self.records[..issued]
+            .iter()
+            .rev()
+            .find_map(|it| match it.what {
+                What::Signal(Signal::HandlerBegins(client)) => Some(Some(Agent::Handler(*client))),
+                What::Signal(Signal::HandlerEnds(_)) => Some(None),
+                _ => None,
+            });
+        actor(seen).map(|thread| handler.flatten().unwrap_or(Agent::Thread(thread)))
     }
 
     /// A duration of the program in the history's unit: ticks, or nanoseconds if the program is timed.

@@ -3,6 +3,7 @@
 //! It shares no code with the monitors of [`fencepost_semantics::property`] and uses none of the search's abstractions. Every
 //! counterexample is confirmed here before it is reported, and tests look for executions that contradict a proof.
 
+mod agents;
 mod data;
 mod grants;
 mod history;

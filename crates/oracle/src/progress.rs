@@ -2,21 +2,21 @@
 
 mod starvation;
 
-use fencepost_language::analysis::acquisitions::{Acquisitions, CallSite};
-use fencepost_language::program::{ClientId, Instruction, LockId, ThreadId};
+use fencepost_language::program::{ClientId, CodeId, DataField, Instruction, LockId, Pc, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
-use fencepost_semantics::interpreter::signal::{CallStage, Signal};
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{Event, Observation};
 
+use super::agents::has_hold;
 use super::grants::Grants;
-use super::history::{History, Position, What};
+use super::history::{History, Position};
 use super::witness::{Claim, Contention, Witness};
 
 /// The repeating part of an execution.
 pub(super) struct Cycle<'a> {
     history: &'a History<'a>,
     grants: &'a Grants<'a>,
-    acquisitions: Acquisitions,
+
     steps: &'a [Step],
     /// The position of its first record.
     begin: Position,
@@ -37,7 +37,7 @@ impl<'a> Cycle<'a> {
         let cycle = Cycle {
             history,
             grants,
-            acquisitions: history.program.acquisitions(),
+
             steps,
             begin,
             ends,
@@ -54,13 +54,14 @@ impl<'a> Cycle<'a> {
         is_fair.then_some(cycle)
     }
 
-    /// A running client acts as holder for ever, and no promise to it runs.
+    /// A running client acts as holder for ever without a quorum.
     pub(super) fn belief_without_end(&self) -> Option<Witness> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
-                self.ends.iter().all(|at| {
+                let mut ends = self.ends.iter();
+                ends.all(|at| {
                     self.history.believes(*client, lock, *at)
-                        && self.grants.servers(lock, *client, *at) == 0
+                        && !self.grants.holds(lock, *client, *at)
                 })
             })?;
             let belief = |at| self.history.belief(client, lock, at);
@@ -70,289 +71,203 @@ impl<'a> Cycle<'a> {
         })
     }
 
-    /// A client asks for ever, nobody is granted the lock, and no live holder has it.
+    /// A client keeps asking and is not excused, and nobody gets the lock.
     pub(super) fn stuck_lock(&self) -> Option<Witness> {
-        let lock = self.locks().find(|&lock| {
-            self.is_asked(lock) && !self.is_granted(lock) && !self.has_live_holder(lock)
-        })?;
-        Some(Witness::StuckLock(self.contention(lock)))
+        let mut stuck = self.locks().filter(|it| self.winners(*it).next().is_none());
+        stuck
+            .find_map(|it| self.contention(it))
+            .map(Witness::StuckLock)
     }
 
-    /// A client asks for ever, no write is accepted, and it is not just waiting for a live holder that keeps the lock.
+    /// A client keeps asking and is not excused, and no write is accepted to the data that the lock guards.
     pub(super) fn no_work_done(&self) -> Option<Witness> {
-        let is_excused = |lock| {
-            !self.is_granted(lock)
-                && self.has_live_holder(lock)
-                && !self
-                    .wants(lock)
-                    .any(|(at, client)| self.grants.holds(lock, client, at))
+        let program = self.history.program;
+        let is_idle = |lock: &LockId| {
+            let guards = |data: &DataField| self.family(*lock).any(|it| data.guard == Some(it));
+            let counts =
+                |data| guards(&program.data[usize::from(data)]) || !program.data.iter().any(guards);
+            let mut seen = self.steps.iter().flat_map(|step| &step.seen);
+            !program.sharing.is_read_lock(*lock)
+                && !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if counts(*data)))
         };
-        let writes = self
-            .seen()
-            .any(|seen| matches!(seen, Observation::Wrote { .. }));
-        let lock = self.locks().find(|&lock| {
-            !writes
-                && !self.history.program.sharing.is_read_lock(lock)
-                && self.is_asked(lock)
-                && !is_excused(lock)
-        })?;
-        Some(Witness::NoWorkDone(self.contention(lock)))
+        self.locks()
+            .filter(is_idle)
+            .find_map(|it| self.contention(it))
+            .map(Witness::NoWorkDone)
     }
 
-    fn contention(&self, lock: LockId) -> Contention {
+    /// Who waits for a lock and who has it, if some waiter is not excused.
+    fn contention(&self, lock: LockId) -> Option<Contention> {
         let clients = || self.history.clients();
-        let keeps = |it: &Claim| {
-            self.ends
-                .iter()
-                .all(|at| self.grants.holds(it.lock, it.client, *at))
+        let waiters: Vec<ClientId> = clients()
+            .filter(|it| self.keeps_asking(*it, lock))
+            .collect();
+        let holders: Vec<Claim> = self
+            .family(lock)
+            .flat_map(|lock| clients().filter_map(move |it| self.grants.live(lock, it, self.begin)))
+            .filter(|it| {
+                self.ends
+                    .iter()
+                    .all(|at| self.grants.holds(it.lock, it.client, *at))
+            })
+            .collect();
+        let is_waiter = |client| {
+            self.family(lock).any(|it| {
+                self.keeps_asking(client, it) || self.attempts(client, it).next().is_some()
+            })
         };
-        Contention {
-            lock,
-            waiters: clients().filter(|it| self.asks(*it, lock)).collect(),
-            holders: self
-                .family(lock)
-                .flat_map(|lock| {
-                    clients().filter_map(move |it| self.grants.live(lock, it, self.begin))
-                })
-                .filter(keeps)
-                .collect(),
-        }
-    }
-
-    /// The lock or a conflicting one has a holder that is not itself a waiter, and every holder is live.
-    fn has_live_holder(&self, lock: LockId) -> bool {
-        let holders = || {
+        let is_in_order = holders
+            .iter()
+            .all(|it| self.is_healthy(it.client, lock) || is_waiter(it.client));
+        let is_excused = |waiter: &ClientId| {
+            is_in_order && clients().any(|it| it != *waiter && self.is_healthy(it, lock))
+        };
+        let believes = |client: &ClientId| {
+            let holds = |lock, at| {
+                self.history.believes(*client, lock, at) && self.grants.holds(lock, *client, at)
+            };
             self.family(lock)
-                .flat_map(|held| self.holders(held).map(move |it| (it, held)))
+                .any(|lock| self.ends.iter().any(|at| holds(lock, *at)))
         };
-        let is_waiter = |(client, held)| {
-            self.ends
-                .iter()
-                .all(|at| self.is_converting(client, held, *at))
-        };
-        let is_live = |(client, held)| {
-            let mut working = self
-                .threads(client)
-                .filter(|it| self.history.program.is_working_thread(*it));
-            let is_stuck = working.any(|it| self.is_hung(it))
-                || self.has_finished_work(client)
-                || self.locks().any(|it| self.stays_open(client, it));
-            (!is_stuck || is_waiter((client, held)))
-                && !self
-                    .locks()
-                    .any(|other| self.asks_without_success(client, held, other))
-        };
-        !holders().all(is_waiter) && holders().all(is_live)
+        let unmarked = clients()
+            .filter(|it| believes(it) && !self.asks_in_vain(*it) && !self.is_at_mark(*it, lock));
+        (!waiters.iter().all(is_excused)).then(|| Contention {
+            lock,
+            unmarked: unmarked
+                .flat_map(|it| self.threads(it))
+                .filter_map(|it| self.stays_at(it))
+                .collect(),
+            waiters,
+            holders,
+        })
     }
 
-    /// Whether a client has an attempt open for a lock that conflicts with `held`.
-    fn is_converting(&self, client: ClientId, held: LockId, at: Position) -> bool {
-        self.history
-            .program
-            .sharing
-            .conflicts(held)
-            .any(|it| self.is_open(client, it, at))
+    /// The statement at which a thread that is not paused stays, or the outermost one to which it keeps returning.
+    fn stays_at(&self, thread: ThreadId) -> Option<(ThreadId, Pc)> {
+        let (program, state) = (
+            self.history.program,
+            &self.steps[0].after.threads[usize::from(thread)],
+        );
+        let own = program.threads[usize::from(thread)].code;
+        let lines = self.steps_of(thread).flat_map(|step| &step.lines);
+        let last = lines.filter(|it| it.0 == own).map(|it| it.1).max();
+        (state.running && !self.is_paused(thread)).then(|| (thread, last.unwrap_or(state.pc)))
     }
 
     fn family(&self, lock: LockId) -> impl Iterator<Item = LockId> {
         self.history.program.sharing.family(lock)
     }
 
-    /// Whether the lock, or one that conflicts with it, is granted in the loop.
-    fn is_granted(&self, lock: LockId) -> bool {
-        self.family(lock)
-            .any(|it| self.grantees(it).next().is_some())
+    /// Who gets the lock, or one that conflicts with it, in the loop.
+    fn winners(&self, lock: LockId) -> impl Iterator<Item = (ClientId, LockId)> {
+        let gets = self.grants.agents.gets.iter();
+        gets.filter(move |it| it.0 >= self.begin && self.family(lock).any(|lock| lock == it.2))
+            .map(|it| (it.1, it.2))
     }
 
-    /// The running clients that have not ended and act as holders under a live quorum.
-    fn holders(&self, lock: LockId) -> impl Iterator<Item = ClientId> {
-        self.running().filter(move |client| {
-            self.steps.iter().zip(self.ends).any(|(step, at)| {
-                self.threads(*client)
-                    .any(|it| step.after.threads[usize::from(it)].running)
-                    && self.history.believes(*client, lock, *at)
-                    && self.grants.holds(lock, *client, *at)
+    fn is_healthy(&self, client: ClientId, lock: LockId) -> bool {
+        self.is_at_mark(client, lock) && !self.asks_in_vain(client)
+    }
+
+    fn asks_in_vain(&self, client: ClientId) -> bool {
+        self.locks().any(|lock| {
+            self.keeps_asking(client, lock) && self.winners(lock).all(|it| it != (client, lock))
+        })
+    }
+
+    /// Whether a client acts as holder with a quorum while one of its threads is at, or passes, a marked statement.
+    fn is_at_mark(&self, client: ClientId, lock: LockId) -> bool {
+        let annotations = self.history.program.annotations();
+        let passes = self
+            .signals()
+            .filter(|it| *it.1 == Signal::PassesMark(client))
+            .map(|it| it.0);
+        let stays = self
+            .suspensions(client)
+            .filter(|it| annotations.is_marked(it.1, it.2))
+            .map(|it| it.0);
+        passes.chain(stays).any(|at| {
+            self.family(lock).any(|it| {
+                self.history.believes(client, it, at) && self.grants.holds(it, client, at)
             })
         })
     }
 
-    /// Whether only threads such as heartbeats are left of a client.
-    fn has_finished_work(&self, client: ClientId) -> bool {
-        let stays_stopped = |thread: &ThreadId| {
-            let mut steps = self.steps.iter();
-            steps.all(|step| !step.after.threads[usize::from(*thread)].running)
-        };
-        let working = self.history.program.threads_that_end_work(client);
-        working.is_some_and(|threads| threads.iter().all(stays_stopped))
-    }
-
-    fn is_hung(&self, thread: ThreadId) -> bool {
-        let is_alive = self
-            .steps
+    /// After each step, where the running threads of a client are that are not paused.
+    fn suspensions(&self, client: ClientId) -> impl Iterator<Item = (Position, CodeId, Pc)> {
+        self.steps
             .iter()
-            .all(|step| step.after.threads[usize::from(thread)].running);
-        is_alive && (self.is_paused(thread) || self.stays_at_call(thread)) || self.stalls(thread)
-    }
-
-    /// Whether a thread keeps issuing a call that it never completes, even if it is restarted in between.
-    fn stalls(&self, thread: ThreadId) -> bool {
-        let program = self.history.program;
-        let own = program.threads[usize::from(thread)].code;
-        self.calls(CallStage::Issued).any(|(_, site)| {
-            (site.thread, site.code) == (thread, own)
-                && matches!(
-                    program.thread_code(thread).lines[usize::from(site.pc)],
-                    Instruction::Call(_)
-                )
-                && self.calls(CallStage::Completed).all(|(_, it)| it != site)
-        })
-    }
-
-    /// The calls that reach a stage in the loop.
-    fn calls(&self, stage: CallStage) -> impl Iterator<Item = (Position, CallSite)> {
-        let records = self.history.records.iter().enumerate().skip(self.begin);
-        records.filter_map(move |(at, record)| match record.what {
-            What::Signal(Signal::Call(site, it)) if *it == stage => Some((at, *site)),
-            _ => None,
-        })
-    }
-
-    /// Where in the loop a client that does not act as holder of a lock repeats an acquisition of it, or waits at one.
-    fn acquires(&self, lock: LockId) -> Vec<(Position, ClientId)> {
-        let mut found = Vec::new();
-        for acquisition in self.acquisitions.of(lock) {
-            let CallSite { thread, pc, .. } = acquisition.site;
-            let client = self.history.program.client_of(thread);
-            let issued = self
-                .calls(CallStage::Issued)
-                .filter(|it| acquisition.repeats && it.1 == acquisition.site);
-            found.extend(issued.map(|(at, _)| (at, client)));
-            for (step, at) in self.steps.iter().zip(self.ends) {
-                let (program, state) = (
-                    self.history.program,
-                    &step.after.threads[usize::from(thread)],
-                );
-                let waits = || match acquisition.is_retry {
-                    true => !step.after.has_positive_answer(program, thread),
-                    false => step.after.has_nothing_to_do(program, thread),
-                };
-                if acquisition.blocks
-                    && state.running
-                    && state.pc == pc
-                    && !self.is_paused(thread)
-                    && waits()
-                {
-                    found.push((*at, client));
-                }
-            }
-        }
-        found.retain(|(at, client)| !self.history.believes(*client, lock, *at));
-        found
-    }
-
-    /// Whether a thread stays at a call for ever: it gets no answer, or retries without a positive one.
-    fn stays_at_call(&self, thread: ThreadId) -> bool {
-        let program = self.history.program;
-        let (code, own) = (
-            program.thread_code(thread),
-            program.threads[usize::from(thread)].code,
-        );
-        let at = self.steps[0].after.threads[usize::from(thread)].pc;
-        let call = code.retry_before(at).unwrap_or(at);
-        let lines = if code.is_retry(call) {
-            call..call + 4
-        } else {
-            0..0
-        };
-        let mut executed = self.steps_of(thread).flat_map(|step| &step.lines);
-        let stays = executed.all(|(code, pc)| *code != own || lines.contains(pc));
-        let succeeds = code.is_retry(call)
-            && self
-                .steps
-                .iter()
-                .any(|step| step.after.has_positive_answer(program, thread));
-        stays && !succeeds && matches!(code.lines[usize::from(call)], Instruction::Call(_))
-    }
-
-    fn is_asked(&self, lock: LockId) -> bool {
-        self.history.clients().any(|it| self.asks(it, lock))
-    }
-
-    fn asks(&self, client: ClientId, lock: LockId) -> bool {
-        let retries = |thread| {
-            self.steps.iter().any(|step| {
-                let (program, state) = (
-                    self.history.program,
-                    &step.after.threads[usize::from(thread)],
-                );
-                let call = program.thread_code(thread).retry_before(state.pc);
-                !self.is_paused(thread)
-                    && self.acquisitions.of(lock).any(|it| {
-                        it.is_retry && it.site.thread == thread && call == Some(it.site.pc)
+            .zip(self.ends)
+            .flat_map(move |(step, at)| {
+                self.threads(client)
+                    .filter(|it| !self.is_paused(*it))
+                    .filter_map(|thread| {
+                        let (state, known) = (
+                            &step.after.threads[usize::from(thread)],
+                            &self.history.program.threads[usize::from(thread)],
+                        );
+                        state.running.then_some((*at, known.code, state.pc))
                     })
             })
+    }
+
+    fn keeps_asking(&self, client: ClientId, lock: LockId) -> bool {
+        let is_awake = |agent| match agent {
+            Agent::Thread(thread) => !self.is_paused(thread),
+            Agent::Handler(_) => self.running().any(|it| it == client),
         };
-        self.wants(lock).any(|(_, it)| it == client)
-            || self.running().any(|it| it == client)
-                && (self.stays_open(client, lock) || self.threads(client).any(retries))
-            || !self.is_granted(lock) && self.acquires(lock).iter().any(|it| it.1 == client)
-    }
-
-    /// A holder of `held` asks for a lock for ever, and neither is granted it nor holds it.
-    fn asks_without_success(&self, client: ClientId, held: LockId, lock: LockId) -> bool {
-        let holds = |seen: &Observation| matches!(*seen, Observation::Held { client: c, lock: l, .. } if (c, l) == (client, lock));
-        let is_served = self.grantees(lock).any(|it| it == client) || self.seen().any(holds);
-        let wants_again = self.wants(lock).chain(self.acquires(lock)).any(|(at, it)| {
-            it == client
-                && self.history.believes(client, held, at)
-                && !self.is_converting(client, held, at)
-        });
-        wants_again && !is_served
-    }
-
-    /// Where in the loop, and by whom, `want` is executed for a lock.
-    fn wants(&self, lock: LockId) -> impl Iterator<Item = (Position, ClientId)> {
-        self.history
-            .seen()
-            .filter_map(move |(at, seen)| match *seen {
-                Observation::Wanted(client, it) if at >= self.begin && it == lock => {
-                    Some((at, client))
-                }
-                _ => None,
+        let assumed = &self.history.program.annotations().assumed_wants;
+        self.says_want(client, lock)
+            || self.attempts(client, lock).any(is_awake)
+            || self.suspensions(client).any(|(at, code, pc)| {
+                assumed.contains(&(code, pc, lock)) && !self.history.believes(client, lock, at)
             })
     }
 
-    /// Whether an attempt is open after every step of the loop.
-    fn stays_open(&self, client: ClientId, lock: LockId) -> bool {
-        self.ends.iter().all(|at| self.is_open(client, lock, *at))
-    }
-
-    /// Whether an attempt is open just before a position.
-    fn is_open(&self, client: ClientId, lock: LockId, end: Position) -> bool {
-        let mut changes = self.history.seen().filter_map(|(at, seen)| match *seen {
-            Observation::Wanted(c, l) => ((c, l) == (client, lock)).then_some((at, true)),
-            Observation::Held {
-                client: c, lock: l, ..
+    fn says_want(&self, client: ClientId, lock: LockId) -> bool {
+        self.signals().any(|(at, signal)| match *signal {
+            Signal::Wants(agent, it) => (agent.client(self.history.program), it) == (client, lock),
+            Signal::AssumedWant(c, l) => {
+                (c, l) == (client, lock) && !self.history.believes(client, lock, at)
             }
-            | Observation::Dropped(c, l) => ((c, l) == (client, lock)).then_some((at, false)),
-            Observation::Rests(c) => (c == client).then_some((at, false)),
-            _ => None,
-        });
-        changes
-            .rfind(|it| it.0 < end)
-            .is_some_and(|(at, opens)| opens && self.grants.latest(lock, client, end) < Some(at))
+            _ => false,
+        })
     }
 
-    fn grantees(&self, lock: LockId) -> impl Iterator<Item = ClientId> {
-        self.grants
-            .begun
-            .iter()
-            .filter(move |it| it.0 >= self.begin && it.1 == lock)
-            .map(|it| it.2)
+    /// The agents of a client that have an attempt open after some step of the loop.
+    fn attempts(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = Agent> {
+        let program = self.history.program;
+        let can_get = move |thread| {
+            program
+                .thread_code(thread)
+                .lines
+                .iter()
+                .any(|line| match line {
+                    Instruction::Hold { lock: held, .. } => *held == lock,
+                    Instruction::Call(_) | Instruction::Await { .. } => {
+                        !has_hold(self.history, client, lock)
+                    }
+                    line => matches!(line, Instruction::StartThread(_)),
+                })
+        };
+        Agent::all_of(program, client).filter(move |agent| {
+            self.steps.iter().zip(self.ends).any(|(step, at)| {
+                let mut running = self
+                    .threads(client)
+                    .filter(|it| step.after.threads[usize::from(*it)].running);
+                let has_handlers = !program
+                    .kind_of_thread(self.threads(client).start)
+                    .handlers
+                    .is_empty();
+                self.grants.agents.has_attempt(*agent, lock, *at)
+                    && (has_handlers
+                        || running.any(|it| Agent::Thread(it) == *agent || can_get(it)))
+            })
+        })
     }
 
-    fn seen(&self) -> impl Iterator<Item = &Observation> {
-        self.steps.iter().flat_map(|step| &step.seen)
+    fn signals(&self) -> impl Iterator<Item = (Position, &Signal)> {
+        self.history.signals().filter(|it| it.0 >= self.begin)
     }
 
     fn steps_of(&self, thread: ThreadId) -> impl Iterator<Item = &Step> {

@@ -1,6 +1,6 @@
 //! Witnesses: the events of a history that make a predicate true. A step is an index into the execution.
 
-use fencepost_language::program::{ClientId, DataId, LockId, ServerId};
+use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, ThreadId};
 
 /// A client's lease, grant or belief.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,6 +62,9 @@ pub struct Contention {
     pub waiters: Vec<ClientId>,
     /// The grants that are live throughout the loop.
     pub holders: Vec<Claim>,
+    /// The threads of the holders that would be healthy with a mark, each with the instruction at which it stays or
+    /// the last one of the loop that it repeats.
+    pub unmarked: Vec<(ThreadId, Pc)>,
 }
 
 /// A client that is passed over throughout a loop.
@@ -72,7 +75,7 @@ pub struct Starvation {
     pub client: ClientId,
     /// The lock that it requests.
     pub lock: LockId,
-    /// The grants of that lock, or of a conflicting one, that begin in the loop.
+    /// The other clients that get that lock, or a conflicting one, in the loop.
     pub winners: std::collections::BTreeSet<(ClientId, LockId)>,
     /// Whether the lock is free for the client at some point of the loop.
     pub is_ever_free: bool,
@@ -105,9 +108,9 @@ pub enum Witness {
     FalseRejection(DataId, Action),
     /// A write accepted without a live quorum.
     UnlockedWrite(DataId, Action),
-    /// A belief that lasts for ever without a lease.
+    /// A belief that lasts for ever without a quorum.
     BeliefWithoutEnd(Claim),
-    /// The lock is never granted again.
+    /// Nobody gets the lock again.
     StuckLock(Contention),
     /// No write is accepted again.
     NoWorkDone(Contention),

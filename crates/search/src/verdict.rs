@@ -97,7 +97,11 @@ impl Findings {
         match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
             Cutoff::InFlightBound => property.is_about_loops() || self.vacuity(property).is_some(),
-            Cutoff::LockIndex => matches!(property, Property::StuckLock | Property::WorkDone),
+            Cutoff::MissingWant => matches!(property, Property::StuckLock | Property::WorkDone),
+            Cutoff::MissingUnder => matches!(
+                property,
+                Property::StaleOverwrite | Property::FalseRejection
+            ),
             Cutoff::Jobs => property == Property::DuplicateEffect,
             Cutoff::WaitingWrite | Cutoff::WaitingRead => {
                 property.level() == Level::Effects && property != Property::DuplicateEffect

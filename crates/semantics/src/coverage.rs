@@ -75,7 +75,7 @@ pub enum Trigger {
     Serve,
     /// An external effect happens.
     Effect,
-    /// A client begins an attempt, or asks for a lock without one.
+    /// A client executes `want`.
     Want,
 }
 
@@ -155,7 +155,7 @@ impl Coverage {
         };
         let mut never = Vec::new();
         let mut occurred = BTreeSet::new();
-        let acquisitions = program.acquisitions().known;
+
         for (code, it) in (0..).zip(&program.codes) {
             if program.is_condition(code) {
                 continue;
@@ -179,12 +179,6 @@ impl Coverage {
                 let (executed, was_true, was_false) = was(code, pc);
                 if executed {
                     occurred.extend(triggers(line));
-                    if acquisitions
-                        .iter()
-                        .any(|it| (it.site.code, it.site.pc) == (code, pc))
-                    {
-                        occurred.insert(Trigger::Want);
-                    }
                 }
                 if !executed && before_was_taken && is_written(pc) && !is_glue(line) {
                     never.push(Uncovered {

@@ -164,6 +164,11 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     }
     /// The acceptance conditions of the liveness properties.
     fn loops(&self) -> &[AcceptanceCondition];
+    /// For the properties whose conditions tell clients apart, weaker conditions that do not. A cycle that meets one of
+    /// the former meets one of these.
+    fn relaxed_loops(&self) -> &[AcceptanceCondition] {
+        &[]
+    }
     /// The classes of symmetric clients, each with at least two.
     fn like_clients(&self) -> &[Vec<u8>];
     /// The services whose servers are symmetric.

@@ -38,9 +38,9 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
                 .any(|it| it.is_read && it.beats.iter().any(|phase| phase.rate != Rate::TRUE)),
         ),
         (
-            Cutoff::LockIndex,
+            Cutoff::MissingWant,
             (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
-                && program.acquisitions().is_incomplete,
+                && program.missing_want().is_some(),
         ),
         (Cutoff::Jobs, Property::has_untracked_jobs(program)),
         (

@@ -303,10 +303,10 @@ impl<'a> Analysis<'a> {
         let both = |slots: Vec<u16>| (slots.clone(), slots);
         let (reads, writes) = match event {
             Event::Tick(part) => both(monitors.parts().swap_remove(*part).slots),
-            Event::Call(site, stage) => (
-                monitors.call_reads(*site, *stage).unwrap_or_default(),
-                Vec::new(),
-            ),
+            Event::Signal(signal) => {
+                let footprint = monitors.signal_footprint(signal).unwrap_or_default();
+                (footprint.reads, footprint.writes)
+            }
             Event::ReadBegins(thread, data) => both(monitors.signal_slots(*thread, *data)),
             Event::ReadEnds(thread, data, replied) => {
                 operand(replied);

@@ -319,15 +319,19 @@ impl<'a> Evaluator<'a> {
         match event {
             Event::Fixed(observation) => self.run_monitors(observation, false),
             Event::Tick(part) => monitors.tick_part(*part, self.monitor_state()),
-            Event::Call(site, stage) => {
-                self.kind.marks |= monitors.call_marks(self.monitor_state(), *site, *stage);
+            Event::Signal(signal) => {
+                let output = monitors.observe_signal(self.monitor_state(), signal);
+                self.kind.marks |= output.marks;
+                if output.lacks_under {
+                    self.findings.cutoffs.note(Cutoff::MissingUnder);
+                }
             }
             Event::ReadBegins(thread, data) => {
-                monitors.signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data));
+                monitors.observe_signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data));
             }
             Event::ReadEnds(thread, data, replied) => {
                 let signal = Signal::ReadEnds(*thread, *data, self.value(replied) != 0);
-                monitors.signal(self.monitor_state(), &signal);
+                monitors.observe_signal(self.monitor_state(), &signal);
             }
             _ => {
                 if let Some((observation, is_new)) = event.observation(|it| self.value(it)) {
@@ -421,7 +425,7 @@ impl Event {
                     false,
                 )
             }
-            Event::ReadBegins(..) | Event::ReadEnds(..) | Event::Call(..) | Event::Tick(_) => {
+            Event::ReadBegins(..) | Event::ReadEnds(..) | Event::Signal(_) | Event::Tick(_) => {
                 return None;
             }
         })

@@ -17,13 +17,12 @@ mod fold;
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     ClassId, ClientId, CodeId, DataId, Domain, LockId, Pc, Program, ServerId, ThreadId,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::CallStage;
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::{Group, Slot};
 use fencepost_semantics::property::{Monitors, Property, PropertySet};
 
@@ -131,8 +130,7 @@ pub struct ThreadStatus {
     pub location: u16,
     /// It is paused while one of these slots is not 0.
     pub pauses: Vec<u16>,
-    /// It waits for a reply, or for a retried call to succeed.
-    pub blocked: Query,
+
     /// Fairness does not require it to step. Only for threads with `pace = "any"`.
     pub idle: Option<Query>,
 }
@@ -395,8 +393,8 @@ pub enum Event {
     ReadBegins(ThreadId, DataId),
     /// That call ends. The condition says whether the value's server replied.
     ReadEnds(ThreadId, DataId, Expr),
-    /// A call that matters to liveness reaches a stage.
-    Call(CallSite, CallStage),
+    /// A signal without run-time operands.
+    Signal(Signal),
     /// One tick passes for one of [`Monitors::parts`].
     Tick(usize),
 }

@@ -9,6 +9,7 @@ use fencepost_language::program::{ClassId, ClientId, CodeId, DataId, Pc, Program
 use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::Group;
 use fencepost_semantics::property::Monitors;
 
@@ -116,6 +117,18 @@ impl Builder<'_> {
 
     pub(super) fn observe(&mut self, observation: Observation) {
         self.event(Event::Fixed(observation));
+    }
+
+    /// Emits the signals that mean something to the monitors.
+    pub(super) fn signal_all(&mut self, signals: impl IntoIterator<Item = Signal>) {
+        signals.into_iter().for_each(|it| self.signal(it));
+    }
+
+    /// Emits a signal, if it means something to the monitors.
+    pub(super) fn signal(&mut self, signal: Signal) {
+        if self.monitors.signal_footprint(&signal).is_some() {
+            self.event(Event::Signal(signal));
+        }
     }
 
     pub(super) fn fail(&mut self, error: impl ToString) {

@@ -139,7 +139,6 @@ impl Builder<'_> {
         for (lock, _) in (0..).zip(&self.program.locks) {
             self.drop_belief(client, lock);
         }
-        self.observe(Observation::Rests(client));
     }
 
     /// Starts a machine and runs `on restart`. Its threads may have to wait for the next tick.

@@ -35,6 +35,12 @@ impl Builder<'_> {
             .map(|_| scope.actor.thread(self.program));
         let grant = |b: &mut Self, field: &Address, client| {
             let (lock, server) = (field.lock, b.grantor(scope.actor, field.lock));
+            // A holder that passes the lock on releases it.
+            if let Some(caller) = scope.actor.caller().filter(|it| *it != client && !joins) {
+                b.when(b.get(field.offset).is(caller + 1), |b| {
+                    b.release(scope.actor, field, false)
+                });
+            }
             b.event(match joins {
                 true => Event::Fixed(Observation::Joined {
                     lock,

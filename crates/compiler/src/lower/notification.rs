@@ -6,6 +6,7 @@
 use fencepost_language::program::{ClientId, ClientKind, CodeId, Handler, Instruction, Machine};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::Signal;
 
 use super::builder::{Builder, EXIT, Key};
 use super::command::Priority;
@@ -160,6 +161,7 @@ impl<'a> Builder<'a> {
                         scope.locals.first().filter(|_| handler.takes_value),
                     );
                 }
+                b.signal(Signal::HandlerBegins(client));
                 b.lines(
                     scope,
                     Point {
@@ -172,6 +174,7 @@ impl<'a> Builder<'a> {
                         _ => b.statement(scope, point, line),
                     },
                 );
+                b.signal(Signal::HandlerEnds(client));
             },
         );
     }

@@ -3,12 +3,11 @@
 //! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
 //! all replies of its call are kept in the caller's slots until the caller resumes.
 
-use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     Call, CallTarget, DataId, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode,
     ServerId, ThreadId, Type,
 };
-use fencepost_semantics::interpreter::signal::CallStage;
+use fencepost_semantics::interpreter::signal::Signal;
 
 use super::builder::{Builder, Scratch};
 use super::command::Priority;
@@ -66,22 +65,10 @@ impl<'a> Builder<'a> {
         self.program.network.delay(call.service).is_some()
     }
 
-    /// Reports the stage of the call at a line, if a liveness property depends on it.
-    pub(super) fn signal_call(&mut self, scope: &Scope, pc: Pc, stage: CallStage) {
-        let site = CallSite {
-            thread: scope.actor.thread(self.program),
-            code: scope.code,
-            pc,
-        };
-        if scope.actor.server.is_none() && self.monitors.call_reads(site, stage).is_some() {
-            self.event(Event::Call(site, stage));
-        }
-    }
-
-    /// Reports the call that is completed by going from one line to the next, if any.
-    pub(super) fn signal_completion(&mut self, scope: &Scope, from: Pc, to: Pc) {
-        if let Some(call) = self.program.codes[usize::from(scope.code)].completed_call(from, to) {
-            self.signal_call(scope, call, CallStage::Completed);
+    /// Reports that a client issues the request at a line.
+    pub(super) fn signal_call(&mut self, scope: &Scope, pc: Pc) {
+        if let Some(agent) = scope.actor.agent() {
+            self.signal_all(agent.signals_of_call(self.program, scope.code, pc));
         }
     }
 
@@ -255,6 +242,13 @@ impl<'a> Builder<'a> {
         self.end_reads(scope.actor, call, replies);
         let positive: Vec<Expr> = replies.iter().map(|it| it.status.is(status::YES)).collect();
         let has_quorum = sum(&positive).lt(call.enough).not();
+        if let Some(agent) = scope.actor.agent() {
+            self.branch(
+                has_quorum.clone(),
+                |b| b.signal(Signal::Answered(agent, true)),
+                |b| b.signal(Signal::Answered(agent, false)),
+            );
+        }
         let has_values = !self.program.callee(call).answers.is_empty();
         for (index, place) in call.into.iter().enumerate() {
             let values: Vec<_> = positive

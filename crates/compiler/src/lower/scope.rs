@@ -9,6 +9,8 @@ use fencepost_language::program::{
     ClientId, CodeId, DataId, LockId, Machine, Pc, Program, ServerId, ServiceId, ThreadId,
 };
 
+use fencepost_semantics::interpreter::signal::Agent;
+
 use crate::ir::{Expr, Var};
 use crate::layout::{Shape, Storage};
 
@@ -48,6 +50,12 @@ impl Actor {
                 .threads
                 .start
         })
+    }
+
+    /// The thread or handler that executes; `None` for a server.
+    pub(super) fn agent(self) -> Option<Agent> {
+        let client = self.client.filter(|_| self.server.is_none())?;
+        Some(self.thread.map_or(Agent::Handler(client), Agent::Thread))
     }
 
     /// The client whose call is being served.

@@ -6,7 +6,7 @@ use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue, Provenance};
-use fencepost_semantics::interpreter::signal::CallStage;
+use fencepost_semantics::interpreter::signal::Signal;
 
 use super::builder::{Builder, EXIT, Flag, Scratch};
 use super::expression::{member_type, type_of};
@@ -41,6 +41,9 @@ impl<'a> Builder<'a> {
         let mut next = Some((EXIT - 1, start));
         while let Some((label, point)) = next {
             self.emit(Stmt::Line(scope.code, point.pc));
+            if let Some(agent) = scope.actor.agent() {
+                self.signal_all(agent.signals_at(self.program, scope.code, point.pc));
+            }
             lower(
                 self,
                 point,
@@ -79,7 +82,7 @@ impl<'a> Builder<'a> {
                     if !taken && b.program.checks_assertion(scope.code, pc) {
                         b.violate();
                     }
-                    b.signal_completion(scope, pc, target);
+
                     b.goto_line(target, progressed);
                 };
                 self.branch(
@@ -96,7 +99,7 @@ impl<'a> Builder<'a> {
             }
             _ => {
                 if let Instruction::Call(_) | Instruction::Send(_) = line {
-                    self.signal_call(scope, pc, CallStage::Issued);
+                    self.signal_call(scope, pc);
                 }
                 if *line == Instruction::Step {
                     self.enter_label(
@@ -184,22 +187,27 @@ impl<'a> Builder<'a> {
             Instruction::Want(lock) => {
                 let client = self.client(actor);
                 self.observe(Observation::Wanted(client, *lock));
+                self.signal_all(actor.agent().map(|it| Signal::Wants(it, *lock)));
             }
             Instruction::Hold { lock, while_, with } => {
                 self.hold(scope, *lock, while_.as_ref(), with.as_ref());
+                self.signal_all(actor.agent().map(|it| Signal::TakesGrant(it, *lock)));
             }
             Instruction::Drop(lock) => {
                 let client = self.client(actor);
                 self.drop_belief(client, *lock);
+                self.signal_all(actor.agent().map(|it| Signal::Drops(it, *lock)));
             }
             Instruction::StartThread(other) => {
                 let other = self.sibling(actor, *other);
                 self.set_label(other, None);
                 self.start_thread(other);
+                self.signal_all(actor.agent().map(|it| Signal::Starts(it, other)));
             }
             Instruction::StopThread(other) => {
                 let other = self.sibling(actor, *other);
                 self.set_label(other, None);
+                self.signal(Signal::GivesUp(other));
                 self.stop_thread(other);
             }
             Instruction::Send(call) => {

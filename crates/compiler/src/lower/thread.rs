@@ -6,7 +6,7 @@
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::CallStage;
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::property::marks;
 
 use super::builder::{Builder, EXIT, Key};
@@ -199,16 +199,6 @@ impl<'a> Builder<'a> {
             line if b.has_timeout(line) => TRUE,
             _ => b.can_leave(thread, pc),
         };
-        let blocked = |b: &mut Self, pc| match (
-            b.line_of(thread, pc),
-            b.program.thread_code(thread).is_retry(pc),
-        ) {
-            (Instruction::Call(call), true) if b.is_blocking(thread, pc, call) => {
-                b.has_quorum(thread, pc, call).not()
-            }
-            (Instruction::Call(_), false) => will_step(b, pc).not(),
-            (_, is_retry) => is_retry.into(),
-        };
         ThreadStatus {
             location: self.slots_of(thread).location,
             pauses: self
@@ -216,7 +206,7 @@ impl<'a> Builder<'a> {
                 .iter()
                 .map(|(slot, _)| *slot)
                 .collect(),
-            blocked: self.query(|b| b.by_location(thread, blocked)),
+
             idle: self.has_any_pace(thread).then(|| {
                 self.query(|b| {
                     b.and_then(unpaused, |b| b.by_location(thread, will_step))
@@ -288,11 +278,8 @@ impl<'a> Builder<'a> {
                 Instruction::StopThread(other) if *other != declared.number => {
                     b.statement(scope, point, line);
                 }
-                Instruction::Stop if b.program.hands_over_attempt(thread, point.pc) => {
-                    b.halt_thread(thread);
-                    b.goto(EXIT);
-                }
                 Instruction::Stop | Instruction::End | Instruction::StopThread(_) => {
+                    b.signal_giving_up(thread, point.pc);
                     b.stop_thread(thread);
                     b.goto(EXIT);
                 }
@@ -313,7 +300,7 @@ impl<'a> Builder<'a> {
         };
         let finish = |b: &mut Self, replies: &[Reply], progressed| {
             b.finish_call(scope, call, replies);
-            b.signal_completion(scope, point.pc, point.pc + 1);
+
             b.goto_line(point.pc + 1, progressed);
         };
         let resume = |b: &mut Self| {
@@ -324,7 +311,7 @@ impl<'a> Builder<'a> {
             finish(b, &replies, call.stores_in_state());
         };
         self.branch(is_pending, resume, |b| {
-            b.signal_call(scope, point.pc, CallStage::Issued);
+            b.signal_call(scope, point.pc);
             let request = b.request(scope, call);
             if let Some(states) = states {
                 let replies = b.invoke(scope, &request, Some(point.pc), true);
@@ -374,21 +361,16 @@ impl<'a> Builder<'a> {
             dead.flat_map(|it| &slots.locals[usize::from(*it)])
                 .flat_map(Storage::slots),
         );
-        if *self.line_of(thread, pc) == Instruction::WaitAny {
-            self.withdraw_wants(thread);
-        }
+        self.signal_giving_up(thread, pc);
         self.goto(EXIT);
     }
 
-    fn withdraw_wants(&mut self, thread: ThreadId) {
+    fn signal_giving_up(&mut self, thread: ThreadId, pc: Pc) {
         if self
             .program
-            .thread_code(thread)
-            .lines
-            .iter()
-            .any(|it| matches!(it, Instruction::Want(_)))
+            .gives_up(self.program.threads[usize::from(thread)].code, pc)
         {
-            self.observe(Observation::Rests(self.program.client_of(thread)));
+            self.signal(Signal::GivesUp(thread));
         }
     }
 
@@ -405,16 +387,11 @@ impl<'a> Builder<'a> {
     pub(super) fn stop_thread(&mut self, thread: ThreadId) {
         self.shared(&Key::Stop(thread), |b| {
             b.when(b.is_stopped(thread).not(), |b| {
-                b.halt_thread(thread);
-                b.withdraw_wants(thread);
+                b.clear_thread(thread);
+                b.abandon_messages(thread);
+                b.observe(Observation::Stopped(thread));
             });
         });
-    }
-
-    fn halt_thread(&mut self, thread: ThreadId) {
-        self.clear_thread(thread);
-        self.abandon_messages(thread);
-        self.observe(Observation::Stopped(thread));
     }
 
     /// Puts a thread's slots into the stopped state.

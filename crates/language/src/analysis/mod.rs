@@ -1,11 +1,12 @@
 //! Static analyses of a resolved [`Program`](crate::program::Program). Most are methods of it.
 
-pub mod acquisitions;
 mod assumptions;
 pub(crate) mod capacity;
 mod comparisons;
+mod grants;
 mod holding;
 pub mod live_variables;
+pub mod missing_annotations;
 pub mod queries;
 mod reachable;
 mod roles;

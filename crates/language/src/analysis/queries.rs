@@ -1,6 +1,7 @@
-//! Small questions about the code of services.
+//! Small questions about code, for the wording of traces and the layout of states.
 
-use crate::program::{Expr, Instruction, Program, Service, ServiceId};
+use crate::program::control_flow::reach;
+use crate::program::{Expr, Instruction, LockId, Pc, Program, Service, ServiceId, ThreadId};
 
 impl Program {
     /// Whether the service has a lock and the operation compares a value with its caller.
@@ -11,6 +12,20 @@ impl Program {
         let lines = self.codes[usize::from(operation.code)].lines.iter();
         let compares = lines.flat_map(Instruction::expressions).any(is_with_caller);
         has_lock && !self.sharing.is_implicit() && compares
+    }
+
+    /// Whether a thread's call can grant a lock, and follows a `want` for it that no `hold` or `drop` has ended.
+    #[must_use]
+    pub fn is_in_attempt(&self, thread: ThreadId, pc: Pc, lock: LockId) -> bool {
+        let (code, lines) = (
+            self.threads[usize::from(thread)].code,
+            &self.thread_code(thread).lines,
+        );
+        let ends = |line: &Instruction| matches!(line, Instruction::Hold { lock: it, .. } | Instruction::Drop(it) if *it == lock);
+        let call = lines.get(usize::from(pc)).and_then(Instruction::request);
+        call.is_some_and(|it| self.granted_by(self.callee(it).code).contains(&lock))
+            && (reach(lines, &|line| *line == Instruction::Want(lock), &ends)[usize::from(pc)]
+                || self.annotations().assumed_wants.contains(&(code, pc, lock)))
     }
 
     /// Whether an internal action, fault or `on restart` of a service creates ids.

@@ -44,7 +44,7 @@ pub(crate) fn falls_through(line: &Instruction) -> bool {
 }
 
 /// The lines that can follow a line.
-pub(crate) fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
+pub fn successors(lines: &[Instruction], at: usize) -> Vec<usize> {
     let line = &lines[at];
     let next = (falls_through(line) && at + 1 < lines.len()).then_some(at + 1);
     next.into_iter()
@@ -65,6 +65,21 @@ pub(crate) fn reach(
             if !std::mem::replace(&mut reached[next], true) && !closes(&lines[next]) {
                 todo.push(next);
             }
+        }
+    }
+    reached
+}
+
+/// For each line, whether a path leads there from one of the lines in `todo` without leaving a barrier.
+pub fn reach_from(
+    lines: &[Instruction],
+    mut todo: Vec<usize>,
+    is_barrier: &dyn Fn(usize) -> bool,
+) -> Vec<bool> {
+    let mut reached = vec![false; lines.len()];
+    while let Some(at) = todo.pop() {
+        if !std::mem::replace(&mut reached[at], true) && !is_barrier(at) {
+            todo.extend(successors(lines, at));
         }
     }
     reached

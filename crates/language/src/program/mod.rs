@@ -4,8 +4,9 @@
 //! flat list of [`Instruction`]s with jumps. A thread runs atomically from one [`YieldPoint`] to
 //! the next; that is one step.
 
+pub mod annotations;
 pub mod clocks;
-pub(crate) mod control_flow;
+pub mod control_flow;
 pub mod initial_state;
 pub mod network;
 pub mod operands;

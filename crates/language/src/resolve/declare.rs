@@ -66,6 +66,7 @@ pub(super) fn declare<'p>(
             ..SourceScope::default()
         },
         assertions: Vec::new(),
+        annotations: Default::default(),
         thread_names: BTreeMap::new(),
     };
     for parameter in all_parameters(decl) {

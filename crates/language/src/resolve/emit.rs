@@ -27,7 +27,17 @@ struct Emitted {
     line: Instruction,
     span: Span,
     label: Option<Rc<str>>,
-    bounded: bool,
+    kind: JumpKind,
+}
+
+/// Only a plain jump may be threaded.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum JumpKind {
+    Plain,
+    /// The back edge of a loop that terminates.
+    Bounded,
+    /// A jump to the next instruction that stands for a source line.
+    Placeholder,
 }
 
 #[derive(Debug, Default)]
@@ -59,14 +69,26 @@ impl Emitter {
     }
 
     pub(super) fn line(&mut self, line: Instruction, span: &Span) {
-        self.add(line, span, false);
+        self.add(line, span, JumpKind::Plain);
     }
 
     pub(super) fn bounded_jump(&mut self, mark: Mark, span: &Span) {
-        self.add(Instruction::Jump(mark), span, true);
+        self.add(Instruction::Jump(mark), span, JumpKind::Bounded);
     }
 
-    fn add(&mut self, line: Instruction, span: &Span, bounded: bool) {
+    /// Emits an instruction that does nothing and is not optimised away.
+    pub(super) fn placeholder(&mut self, span: &Span) {
+        let next = self.mark();
+        self.add(Instruction::Jump(next), span, JumpKind::Placeholder);
+        self.place(next);
+    }
+
+    /// The instructions from a position on, with their spans.
+    pub(super) fn since(&self, from: usize) -> impl Iterator<Item = (&Instruction, &Span)> {
+        self.lines[from..].iter().map(|it| (&it.line, &it.span))
+    }
+
+    fn add(&mut self, line: Instruction, span: &Span, kind: JumpKind) {
         if self.lines.len() >= limits::INSTRUCTIONS.max {
             self.too_long = true;
             return;
@@ -75,7 +97,7 @@ impl Emitter {
             line,
             span: span.clone(),
             label: self.label.clone(),
-            bounded,
+            kind,
         });
     }
 
@@ -109,7 +131,7 @@ impl Emitter {
             line: Instruction::Step,
             span: 0..0,
             label,
-            bounded: false,
+            kind: JumpKind::Plain,
         };
         self.lines.insert(0, step);
         self.marks.iter_mut().flatten().for_each(|at| *at += 1);
@@ -134,7 +156,7 @@ impl Emitter {
             line: ending,
             span: 0..0,
             label: None,
-            bounded: false,
+            kind: JumpKind::Plain,
         });
         let targets = self.resolved();
         let reached = self.reached(&targets);
@@ -144,6 +166,7 @@ impl Emitter {
         for (order, position) in positions.iter().enumerate() {
             let next = positions.get(order + 1).copied();
             let needless = matches!(self.lines[*position].line, Instruction::Jump(_))
+                && self.lines[*position].kind != JumpKind::Placeholder
                 && next.is_some_and(|next| {
                     self.end_of_jumps(*position, &targets) == self.end_of_jumps(next, &targets)
                 });
@@ -168,7 +191,7 @@ impl Emitter {
                 *mark = Pc::try_from(numbers[end]).unwrap_or(Pc::MAX);
             }
             let emitted = &self.lines[*position];
-            if emitted.bounded {
+            if emitted.kind == JumpKind::Bounded {
                 finished.bounded.insert(number);
             }
             finished.lines.push(line);
@@ -208,8 +231,7 @@ impl Emitter {
         let mut at = from;
         for _ in 0..self.lines.len() {
             match self.lines[at].line {
-                // Keep bounded back edges, which show that their loop terminates.
-                Instruction::Jump(mark) if !self.lines[at].bounded => {
+                Instruction::Jump(mark) if self.lines[at].kind == JumpKind::Plain => {
                     at = targets[usize::from(mark)];
                 }
                 _ => return at,

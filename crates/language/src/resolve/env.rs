@@ -67,6 +67,8 @@ pub(super) struct Env<'p> {
     pub property_scope: SourceScope<'p>,
     /// The source and span of each `assert` in this pass.
     pub assertions: Vec<(u16, Span)>,
+    /// The lines with `indefinitely` or `under` in this pass.
+    pub annotations: super::statement::Sites,
     /// By routine.
     pub thread_names: BTreeMap<usize, ThreadNames>,
 }

@@ -237,18 +237,6 @@ impl Lower<'_, '_> {
         self.env.thread_names.insert(self.code, names);
     }
 
-    /// The arguments of a call of `assert`, unless the code defines a procedure of that name.
-    pub(super) fn as_assertion<'e>(&self, expr: &'e SpannedExpr) -> Option<&'e [SpannedExpr]> {
-        let (name, args) = match &expr.node {
-            ast::Expr::Name(name) => (name, &[][..]),
-            ast::Expr::Call(call) if call.service.is_none() => {
-                (&call.operation.node, &call.args[..])
-            }
-            _ => return None,
-        };
-        (name == "assert" && !self.text().procedures.contains_key("assert")).then_some(args)
-    }
-
     pub(super) fn assertion(&mut self, args: &[SpannedExpr], span: &Span) {
         let [condition] = args else {
             self.report

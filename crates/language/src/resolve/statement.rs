@@ -1,6 +1,7 @@
 //! Type-checks and lowers statements. Assignments, timers, threads and collections are handled
 //! here, the rest in submodules.
 
+mod annotations;
 mod control_flow;
 mod grants;
 mod holders;
@@ -18,12 +19,18 @@ use crate::document::wording::{listed, quoted};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
 use crate::syntax::limits;
+pub(super) use annotations::Sites;
 use grants::Lease;
 
 impl Lower<'_, '_> {
     pub(super) fn block(&mut self, block: &Block) {
         self.depth += 1;
+        let mut marked = Vec::new();
         for statement in block {
+            if annotations::is_mark(&statement.node) {
+                marked.push(&statement.span);
+                continue;
+            }
             self.report
                 .within(limits::INLINED_DEPTH, self.depth, &statement.span);
             if self.report.has_exceeded_limit() {
@@ -31,7 +38,13 @@ impl Lower<'_, '_> {
             }
             self.env.code_size += 1;
             let emitted = self.emit.len();
-            with_stack(|| self.statement(statement));
+            with_stack(|| match &statement.node {
+                Stmt::Loop(body) => self.loop_(body, marked.first().copied(), &statement.span),
+                _ => self.statement(statement),
+            });
+            for line in marked.drain(..) {
+                self.indefinitely(line, emitted);
+            }
             if self.emit.len() == emitted {
                 self.omit(&statement.span);
             }
@@ -76,9 +89,10 @@ impl Lower<'_, '_> {
             Stmt::Refuse(guard) => self.guarded(guard, Instruction::Refuse, "refuse", span),
             Stmt::NoAnswer(guard) => self.guarded(guard, Instruction::NoAnswer, "no answer", span),
             Stmt::Return(values) => self.returned(values, span),
-            Stmt::Do(expr) => match self.as_assertion(expr) {
-                Some(args) => self.assertion(args, span),
-                None => self.call_statement(expr, span),
+            Stmt::Do(expr) => match self.as_keyword(expr) {
+                Some(("assert", args)) => self.assertion(args, span),
+                Some(("under", args)) => self.under(args, span),
+                _ => self.call_statement(expr, span),
             },
             Stmt::Send(call) => self.send(call, span),
             Stmt::Retry { targets, call } => self.retry(targets, call, None, span),
@@ -99,7 +113,7 @@ impl Lower<'_, '_> {
                 within,
             } => self.await_notice(targets, notice, within.as_ref(), span),
             Stmt::If { arms, otherwise } => self.if_(arms, otherwise.as_ref(), span),
-            Stmt::Loop(body) => self.loop_(body, span),
+            Stmt::Loop(body) => self.loop_(body, None, span),
             Stmt::Repeat {
                 times,
                 body,

@@ -549,7 +549,7 @@ pub enum Expr {
     Error,
 }
 
-/// The operators of properties and assertions.
+/// The operators of properties and assertions, and the mark `indefinitely`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Formula {
@@ -561,6 +561,9 @@ pub enum Formula {
     Holds(SpannedExpr, Option<SpannedExpr>),
     /// `c at LABEL`.
     At(SpannedExpr, Name),
+    /// `indefinitely`, as the operand of a [`Stmt::Do`] in front of the statement that it marks. The span of that
+    /// `Do` is the marked line.
+    Indefinitely,
 }
 
 /// A quantifier.

@@ -193,7 +193,7 @@ impl<'a> Monitors<'a> {
             }
             // These number the parts of the checker's monitors. `tick` stands in for all of them.
             // Calls matter only to liveness, which is not exported.
-            Event::Tick(_) | Event::Call(..) => Vec::new(),
+            Event::Tick(_) | Event::Signal(_) => Vec::new(),
         }
     }
 
@@ -227,9 +227,6 @@ impl<'a> Monitors<'a> {
                     block.extend(self.lock(lock).beliefs.end_attempt(client));
                 }
                 block
-            }
-            Observation::Wanted(client, lock) if program.has_separate_rounds(client, lock) => {
-                self.end_lapsed_grant(lock, client)
             }
             Observation::Idle(client, lock) if program.may_extend(lock) => {
                 self.end_lapsed_grant(lock, client)

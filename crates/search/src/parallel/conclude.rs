@@ -126,6 +126,26 @@ impl Job {
             }
         };
         let (mut lassos, mut open) = (Vec::new(), PropertySet::EMPTY);
+        // The relaxed conditions are fewer, and unlike the exact ones they can be checked under client symmetry.
+        let relaxed = Family::all(self.system.relaxed_loops());
+        let mut suspected = PropertySet::EMPTY;
+        for family in &relaxed {
+            if !suspected.contains(family.property()) {
+                match family.find(space, &recurrent, threads, LivenessMode::RuleOut) {
+                    Ok(CycleVerdict::None) => {}
+                    Ok(_) => suspected.insert(family.property()),
+                    Err(limit) => findings.stop = Stop::Limit(limit),
+                }
+            }
+        }
+        if self.merges_clients {
+            open = suspected;
+        }
+        families.retain(|family| {
+            let property = family.property();
+            relaxed.iter().all(|it| it.property() != property)
+                || suspected.contains(property) && !open.contains(property)
+        });
         while !families.is_empty() && findings.limit().is_none() {
             let batch: Vec<_> = families.drain(..threads.min(families.len())).collect();
             let results = threads::each(&batch, |family| {

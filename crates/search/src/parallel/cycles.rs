@@ -11,7 +11,8 @@
 //! `never` and `each` must not, and the set of conditions must be closed under client
 //! permutations.) Conditions that differ only in those two fields form a family, whose union is
 //! symmetric. If no component satisfies the union, no member has a cycle. Otherwise the property
-//! stays open, and the caller searches again without client symmetry.
+//! stays open, and the caller searches again without client symmetry. A property whose conditions name clients
+//! in other fields is decided in the same way by its relaxed conditions.
 
 use std::cell::RefCell;
 

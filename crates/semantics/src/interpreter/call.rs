@@ -257,6 +257,7 @@ impl Run<'_> {
             })
             .collect();
         let is_enough = positive.len() >= usize::from(call.enough);
+        self.signal_all(self.agent(frame).map(|it| Signal::Answered(it, is_enough)));
         for (at, place) in call.into.iter().enumerate() {
             let all = positive
                 .iter()

@@ -2,7 +2,7 @@
 //!
 //! Counterexamples stay valid after a cutoff. Proofs of the properties that it affects become *unknown*.
 
-use std::sync::atomic::{AtomicU16, Ordering};
+use std::sync::atomic::{AtomicU32, Ordering};
 
 /// Why some executions were not explored, or not checked.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,8 +33,10 @@ pub enum Cutoff {
     BufferedSnapshot,
     /// In continuous time, a running timer is passed to a machine with another clock.
     MovedTimer,
-    /// It is not known which lock of a table a call asks for.
-    LockIndex,
+    /// A client can be granted a lock, or hold it, without a `want`.
+    MissingWant,
+    /// A thread writes guarded data without ever taking a grant that its node has.
+    MissingUnder,
     /// A bound has cut executions off, which a response property with a deadline needs.
     Deadline,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
@@ -43,7 +45,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 16] = [
+    pub const ALL: [Cutoff; 17] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -57,7 +59,8 @@ impl Cutoff {
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
         Cutoff::MovedTimer,
-        Cutoff::LockIndex,
+        Cutoff::MissingWant,
+        Cutoff::MissingUnder,
         Cutoff::Deadline,
         Cutoff::LiveIds,
     ];
@@ -104,8 +107,11 @@ impl Cutoff {
             Cutoff::MovedTimer => {
                 "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"
             }
-            Cutoff::LockIndex => {
-                "a call asks for a lock whose index is only known at run time, or a `send` waits for one; put a `want` before each try"
+            Cutoff::MissingWant => {
+                "the model does not say where a client asks for the lock; add `want` there"
+            }
+            Cutoff::MissingUnder => {
+                "a thread writes under no grant although its node has had one; add `under` where it decides to write"
             }
             Cutoff::Deadline => {
                 "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"
@@ -119,31 +125,31 @@ impl Cutoff {
 
 /// The cutoffs that a search has met, in any of its threads.
 #[derive(Debug, Default)]
-pub struct Cutoffs(AtomicU16);
+pub struct Cutoffs(AtomicU32);
 
 // Each cutoff needs a bit and its place in `ALL`. The last one stays last, so that this notices a new one.
 const _: () = assert!(
-    Cutoff::ALL.len() == Cutoff::LiveIds as usize + 1 && Cutoff::ALL.len() <= u16::BITS as usize
+    Cutoff::ALL.len() == Cutoff::LiveIds as usize + 1 && Cutoff::ALL.len() <= u32::BITS as usize
 );
 
 impl Cutoffs {
     /// Records a cutoff.
     pub fn note(&self, cutoff: Cutoff) {
-        self.merge(1 << cutoff as u16);
+        self.merge(1 << cutoff as u32);
     }
 
     /// Whether the cutoff was recorded.
     pub fn contains(&self, cutoff: Cutoff) -> bool {
-        self.bits() >> cutoff as u16 & 1 == 1
+        self.bits() >> cutoff as u32 & 1 == 1
     }
 
     /// The set as it is sent to other processes.
-    pub fn bits(&self) -> u16 {
+    pub fn bits(&self) -> u32 {
         self.0.load(Ordering::Relaxed)
     }
 
     /// Adds the cutoffs that another process recorded.
-    pub fn merge(&self, bits: u16) {
+    pub fn merge(&self, bits: u32) {
         self.0.fetch_or(bits, Ordering::Relaxed);
     }
 

@@ -121,23 +121,10 @@ impl State {
 
     /// What a thread is doing, as far as progress is concerned.
     pub(super) fn activity(&self, program: &Program, id: ThreadId) -> Activity {
-        let (thread, code) = (&self.threads[usize::from(id)], program.thread_code(id));
-        let is_blocked = || match code.is_retry(thread.pc) {
-            true => !self.has_positive_answer(program, id),
-            false => {
-                matches!(self.line(program, id), Some(Instruction::Call(_)))
-                    && self.has_nothing_to_do(program, id)
-            }
-        };
-        if !thread.running {
-            Activity::Stopped
-        } else if self.pause_of(program, id).is_some() {
-            Activity::Paused
-        } else if is_blocked() {
-            Activity::Blocked(thread.pc)
-        } else {
-            code.retry_before(thread.pc)
-                .map_or(Activity::Active, Activity::Retrying)
+        let thread = &self.threads[usize::from(id)];
+        Activity {
+            at: thread.running.then_some(thread.pc),
+            is_paused: self.pause_of(program, id).is_some(),
         }
     }
 

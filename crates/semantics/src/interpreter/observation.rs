@@ -41,7 +41,7 @@ pub type Values = SmallVec<[ObservedValue; 2]>;
 pub enum Observation {
     /// A client opened an attempt to get the lock, or asks again in one that is open.
     Wanted(ClientId, LockId),
-    /// The client's attempts end: it is at `wait any`, or has stopped.
+    /// A thread of the client that has a `want` is at `wait any`, or has stopped.
     Rests(ClientId),
     /// An operation was called at one server.
     Called {

@@ -276,10 +276,11 @@ impl Product {
                 ) {
                     self.cutoffs.note(Cutoff::Jobs);
                 }
-                if let Signal::Call(site, stage) = *signal {
-                    marks |= self.monitors.call_marks(&memory, site, stage);
+                let output = self.monitors.observe_signal(&mut memory, signal);
+                marks |= output.marks;
+                if output.lacks_under {
+                    self.cutoffs.note(Cutoff::MissingUnder);
                 }
-                self.monitors.signal(&mut memory, signal);
             }
             let Some(observation) = seen.get(at) else {
                 break;

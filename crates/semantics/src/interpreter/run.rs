@@ -5,7 +5,7 @@ use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId
 use fencepost_language::syntax::ast::Span;
 
 use super::cutoff::Cutoff;
-use super::signal::Signal;
+use super::signal::{Agent, Signal};
 use super::state::Value;
 use super::{Choices, Interpreter, Observation, State};
 
@@ -213,6 +213,22 @@ impl<'a> Run<'a> {
 
     pub(super) fn signal(&mut self, signal: Signal) {
         self.signals.push((self.seen.len(), signal));
+    }
+
+    pub(super) fn signal_all(&mut self, signals: impl IntoIterator<Item = Signal>) {
+        signals.into_iter().for_each(|it| self.signal(it));
+    }
+
+    /// The thread or handler that executes a frame; `None` for a server.
+    pub(super) fn agent(&self, frame: &Frame) -> Option<Agent> {
+        let Executor::Thread(thread) = frame.executor else {
+            return None;
+        };
+        let known = &self.program.threads[usize::from(thread)];
+        Some(match known.code == frame.code {
+            true => Agent::Thread(thread),
+            false => Agent::Handler(known.client),
+        })
     }
 
     pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Fallible<()> {

@@ -1,7 +1,8 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
-use fencepost_language::analysis::acquisitions::CallSite;
-use fencepost_language::program::{ClientId, CodeId, DataId, Pc, ServiceId, ThreadId};
+use fencepost_language::program::{
+    ClientId, CodeId, DataId, LockId, Pc, Program, ServiceId, ThreadId,
+};
 
 use super::state::Value;
 
@@ -29,30 +30,115 @@ pub enum Signal {
     AssertionFailed(CodeId, Pc, Vec<(String, String)>),
     /// A notification is dropped, because its client is down or cut off.
     NoticeLost(ClientId, u8),
-    /// A client's call reaches a stage.
-    Call(CallSite, CallStage),
+    /// `want` is executed.
+    Wants(Agent, LockId),
+    /// A call is issued that is assumed to ask for a lock.
+    AssumedWant(ClientId, LockId),
+    /// `hold`, which has just been observed, or `under` is executed.
+    TakesGrant(Agent, LockId),
+    /// `drop` is executed.
+    Drops(Agent, LockId),
+    /// A thread reaches `wait any`, or a `stop` names it.
+    GivesUp(ThreadId),
+    /// A thread executes an instruction that is marked `indefinitely`.
+    PassesMark(ClientId),
+    /// A call or `send` of this service and operation is about to be issued.
+    Calls(Agent, ServiceId, u8),
+    /// A call is over, with enough positive answers or without.
+    Answered(Agent, bool),
+    /// A thread is started.
+    Starts(Agent, ThreadId),
+    /// A handler or `on restart` begins. Until it ends, observations that name the client's first thread are its own.
+    HandlerBegins(ClientId),
+    /// It ends.
+    HandlerEnds(ClientId),
 }
 
-/// How far a client's call has come.
+/// What executes a client's code.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum CallStage {
-    /// The request is about to be sent.
-    Issued,
-    /// The thread continues after a call that it waited for, or after a `retry` that has succeeded.
-    Completed,
+pub enum Agent {
+    /// A thread.
+    Thread(ThreadId),
+    /// Any handler of a client, or its `on restart`.
+    Handler(ClientId),
+}
+
+impl Agent {
+    /// The agents of a client: its threads, then its handlers if it has any.
+    pub fn all_of(program: &Program, client: ClientId) -> impl Iterator<Item = Agent> {
+        let threads = program.clients[usize::from(client)].threads.clone();
+        let has_handlers = program.codes_of(client).count() > threads.len();
+        threads
+            .map(Agent::Thread)
+            .chain(has_handlers.then_some(Agent::Handler(client)))
+    }
+
+    /// Its client.
+    pub fn client(self, program: &Program) -> ClientId {
+        match self {
+            Agent::Thread(thread) => program.client_of(thread),
+            Agent::Handler(client) => client,
+        }
+    }
+
+    /// The routines that it executes.
+    pub fn codes(self, program: &Program) -> Vec<CodeId> {
+        match self {
+            Agent::Thread(thread) => vec![program.threads[usize::from(thread)].code],
+            Agent::Handler(client) => {
+                let threads = program.clients[usize::from(client)].threads.len();
+                program.codes_of(client).skip(threads).collect()
+            }
+        }
+    }
+
+    /// Its display name.
+    pub fn name(self, program: &Program) -> String {
+        match self {
+            Agent::Thread(thread) => program.thread_name(thread),
+            Agent::Handler(client) => {
+                format!("{}'s handler", program.clients[usize::from(client)].name)
+            }
+        }
+    }
+
+    /// The signals that precede its execution of an instruction.
+    pub fn signals_at(
+        self,
+        program: &Program,
+        code: CodeId,
+        pc: Pc,
+    ) -> impl Iterator<Item = Signal> {
+        let annotations = program.annotations();
+        let passes = annotations
+            .is_marked(code, pc)
+            .then(|| Signal::PassesMark(self.client(program)));
+        let takes = annotations
+            .under_at(code, pc)
+            .map(move |lock| Signal::TakesGrant(self, lock));
+        passes.into_iter().chain(takes)
+    }
+
+    /// The signals that precede the request at an instruction.
+    pub fn signals_of_call(
+        self,
+        program: &Program,
+        code: CodeId,
+        pc: Pc,
+    ) -> impl Iterator<Item = Signal> {
+        let wants = program.annotations().assumed_wants_at(code, pc);
+        let call = program.codes[usize::from(code)].lines[usize::from(pc)].request();
+        wants
+            .map(move |lock| Signal::AssumedWant(self.client(program), lock))
+            .chain(call.map(|it| Signal::Calls(self, it.service, it.operation)))
+    }
 }
 
 /// What a thread is doing, as far as progress is concerned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Activity {
-    /// Not running.
-    Stopped,
-    /// Paused by the adversary.
-    Paused,
-    /// At this line it waits for an answer without a timeout, or for a positive answer to a `retry`.
-    Blocked(Pc),
-    /// The `retry` at this line has failed and will be repeated.
-    Retrying(Pc),
-    /// Running, and in none of the other states.
-    Active,
+pub struct Activity {
+    /// The instruction at which it is suspended; `None` if it is not running.
+    pub at: Option<Pc>,
+    /// Whether the adversary has paused it.
+    pub is_paused: bool,
 }

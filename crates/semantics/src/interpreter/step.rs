@@ -1,7 +1,6 @@
 //! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
 //! handler. Also resumes the blocked operations of instant calls.
 
-use fencepost_language::analysis::acquisitions::CallSite;
 use fencepost_language::program::{
     Base, CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
@@ -9,7 +8,7 @@ use fencepost_language::program::{
 use super::Observation;
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, Run};
-use super::signal::{CallStage, Signal};
+use super::signal::{Agent, Signal};
 use super::state::{CallState, Reply, Value};
 
 enum Next {
@@ -43,6 +42,7 @@ impl Run<'_> {
         let mut is_leaving = true;
         loop {
             self.note_line(code, pc)?;
+            self.signal_all(Agent::Thread(id).signals_at(self.program(), code, pc));
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
             self.outdate_locals(&mut frame);
@@ -50,21 +50,13 @@ impl Run<'_> {
                 break; // One of its own lines has stopped it.
             }
             match next {
-                Next::Line(next) => {
-                    if let Some(call) = self.program().thread_code(id).completed_call(pc, next) {
-                        self.signal_call(id, code, call, CallStage::Completed);
-                    }
-                    pc = next;
-                }
+                Next::Line(next) => pc = next,
                 Next::Yield(pc, left) => {
                     self.yield_at(id, frame, pc, left);
                     break;
                 }
-                Next::Stop if self.program().hands_over_attempt(id, pc) => {
-                    self.halt(id);
-                    break;
-                }
                 Next::Stop => {
+                    self.signal_giving_up(id, code, pc);
                     self.stop(id);
                     break;
                 }
@@ -162,7 +154,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
-                self.signal_call(id, frame.code, pc, CallStage::Issued);
+                self.signal_call(frame, pc);
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 if self.is_delayed(call) && !servers.is_empty() {
@@ -185,7 +177,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Send(call) => {
-                self.signal_call(id, frame.code, pc, CallStage::Issued);
+                self.signal_call(frame, pc);
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
@@ -202,11 +194,20 @@ impl Run<'_> {
         })
     }
 
-    fn signal_call(&mut self, thread: ThreadId, code: CodeId, pc: Pc, stage: CallStage) {
-        self.signal(Signal::Call(CallSite { thread, code, pc }, stage));
+    fn signal_call(&mut self, frame: &Frame, pc: Pc) {
+        if let Some(agent) = self.agent(frame) {
+            self.signal_all(agent.signals_of_call(self.program(), frame.code, pc));
+        }
+    }
+
+    fn signal_giving_up(&mut self, thread: ThreadId, code: CodeId, pc: Pc) {
+        if self.program().gives_up(code, pc) {
+            self.signal(Signal::GivesUp(thread));
+        }
     }
 
     fn yield_at(&mut self, id: ThreadId, frame: Frame, pc: Pc, left: Ticks) {
+        self.signal_giving_up(id, frame.code, pc);
         let code = &self.program().codes[usize::from(frame.code)];
         let thread = &mut self.state.threads[usize::from(id)];
         thread.pc = pc;
@@ -276,9 +277,12 @@ impl Run<'_> {
             locals,
             executor: Executor::Thread(thread),
         };
+        let client = self.program().client_of(thread);
+        self.signal(Signal::HandlerBegins(client));
         let mut pc = 0;
         while let Some(line) = code.lines.get(usize::from(pc)) {
             self.note_line(number, pc)?;
+            self.signal_all(Agent::Handler(client).signals_at(self.program(), number, pc));
             self.outdate_locals(&mut frame);
             pc = match line {
                 Instruction::Step => pc + 1,
@@ -288,7 +292,7 @@ impl Run<'_> {
                 }
                 Instruction::Either(targets) => targets[self.choose(targets.len())?],
                 Instruction::Send(call) => {
-                    self.signal_call(thread, number, pc, CallStage::Issued);
+                    self.signal_call(&frame, pc);
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
@@ -296,7 +300,7 @@ impl Run<'_> {
                     pc + 1
                 }
                 Instruction::Call(call) => {
-                    self.signal_call(thread, number, pc, CallStage::Issued);
+                    self.signal_call(&frame, pc);
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     let outcomes = self.at_servers(
@@ -316,6 +320,7 @@ impl Run<'_> {
                 }
             };
         }
+        self.signal(Signal::HandlerEnds(client));
         Ok(())
     }
 

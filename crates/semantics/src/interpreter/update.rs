@@ -65,15 +65,18 @@ impl Run<'_> {
             Instruction::Want(lock) => {
                 if let Some(client) = self.client_of(frame.executor) {
                     self.emit(Observation::Wanted(client, *lock));
+                    self.signal_all(self.agent(frame).map(|it| Signal::Wants(it, *lock)));
                 }
             }
             Instruction::Hold { lock, while_, with } => {
                 self.hold(frame, pc, *lock, while_.as_ref(), with.as_ref())?;
+                self.signal_all(self.agent(frame).map(|it| Signal::TakesGrant(it, *lock)));
             }
             Instruction::Drop(lock) => {
                 if let Some(client) = self.client_of(frame.executor) {
                     self.state.clients[usize::from(client)].holds[usize::from(*lock)] = None;
                     self.emit(Observation::Dropped(client, *lock));
+                    self.signal_all(self.agent(frame).map(|it| Signal::Drops(it, *lock)));
                 }
             }
             Instruction::Serve(snapshot) => self.serve(frame, snapshot)?,
@@ -93,10 +96,13 @@ impl Run<'_> {
             Instruction::StartThread(number) => {
                 self.leave_label(self.sibling(frame.executor, *number));
                 self.start_thread(frame.executor, *number)?;
+                let both = self.agent(frame).zip(self.sibling(frame.executor, *number));
+                self.signal_all(both.map(|(starter, thread)| Signal::Starts(starter, thread)));
             }
             Instruction::StopThread(number) => {
                 self.leave_label(self.sibling(frame.executor, *number));
                 if let Some(thread) = self.sibling(frame.executor, *number) {
+                    self.signal(Signal::GivesUp(thread));
                     self.stop(thread);
                 }
             }
@@ -166,6 +172,11 @@ impl Run<'_> {
         let (lock, server) = self.lock(frame, place)?;
         if length == Some(0) {
             return self.clear(frame, place, Some(ClearedBy::Nobody));
+        }
+        // A holder that passes the lock on releases it.
+        let caller = self.client_of(frame.executor).filter(|it| *it != client);
+        if caller.is_some() && holder(&self.load(frame, place)?) == caller {
+            self.clear(frame, place, None)?;
         }
         let named = self.fields_naming(lock, client);
         self.store(
@@ -430,19 +441,11 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Stops a thread, if it runs, and ends its attempts.
+    /// Stops a thread if it runs, resets its locals and abandons its calls.
     pub(super) fn stop(&mut self, id: ThreadId) {
         if !self.state.threads[usize::from(id)].running {
             return;
         }
-        self.halt(id);
-        if self.wants(id) {
-            self.emit(Observation::Rests(self.program().client_of(id)));
-        }
-    }
-
-    /// Stops a running thread, resets its locals and abandons its calls.
-    pub(super) fn halt(&mut self, id: ThreadId) {
         let program = self.program();
         let code = program.threads[usize::from(id)].code;
         let locals = &program.codes[usize::from(code)].locals;
@@ -452,6 +455,9 @@ impl Run<'_> {
         thread.locals = super::state::initials(program, locals);
         self.abandon_calls(id);
         self.emit(Observation::Stopped(id));
+        if self.wants(id) {
+            self.emit(Observation::Rests(program.client_of(id)));
+        }
     }
 
     pub(super) fn wants(&self, id: ThreadId) -> bool {

@@ -44,11 +44,8 @@ impl Property {
                 .or_else(|| asked.no_guarded_write())
                 .or_else(|| asked.no_exclusive_guard())
                 .or_else(|| asked.no_refused_write()),
-            Property::StuckLock => asked.no_want().or_else(|| asked.no_endless_attempt()),
-            Property::WorkDone => asked
-                .no_want()
-                .or_else(|| asked.no_write())
-                .or_else(|| asked.no_endless_attempt()),
+            Property::StuckLock => asked.no_want(),
+            Property::WorkDone => asked.no_want().or_else(|| asked.no_write()),
         }
     }
 
@@ -61,14 +58,24 @@ impl Property {
             program,
             uses: Uses::of(program),
         };
-        self.not_asked(program).is_none()
-            && match self {
+        self.was_asked_in_format_3(program) && match self {
                 Property::BeliefWithoutEnd => !asked.exceeded_format_2(),
                 Property::StuckLock => asked.attempt_can_stay_open() && !asked.exceeded_format_2(),
                 Property::WorkDone => asked.can_want_again(),
                 Property::DuplicateEffect => asked
                     .jobs()
                     .all(|it| !it.others && it.numbers.is_none_or(|(low, high)| high - low < 64)),
+                _ => true,
+            }
+    }
+
+    /// Whether a model file of format 3 certainly needs an expectation for this property.
+    pub fn was_asked_in_format_3(self, program: &Program) -> bool {
+        let asked = Applicability { program, uses: Uses::of(program) };
+        self.not_asked(program).is_none()
+            && match self {
+                Property::ForeignRelease => !asked.locks().any(|it| asked.uses.can_release_newer_grant(it)),
+                Property::StuckLock | Property::WorkDone => asked.attempt_can_stay_open() || asked.can_want_again(),
                 _ => true,
             }
     }
@@ -126,7 +133,7 @@ impl Applicability<'_> {
 
     fn no_foreign_release(&self) -> Option<String> {
         let clears = |line: &Instruction| {
-            Uses::cleared(line).filter(|place| !self.uses.locks_of(place).is_empty())
+            Uses::cleared(line).filter(|place| !self.program.locks_of(place).is_empty())
         };
         let clearing: Vec<_> = self
             .uses
@@ -221,36 +228,10 @@ impl Applicability<'_> {
         )
     }
 
-    fn no_endless_attempt(&self) -> Option<String> {
-        // An attempt also stays open if its thread is paused alone, and a `retry` asks without one.
-        let pauses_threads = self.program.adversary.pauses.iter().any(|rule| {
-            rule.length.is_none()
-                && rule.of.iter().any(
-                    |of| matches!(of.scope(), PauseScope::Thread(it) if self.program.siblings(it).len() > 1),
-                )
-        });
-        let acquisitions = self.program.acquisitions();
-        let retries = acquisitions.is_incomplete || !acquisitions.known.is_empty();
-        let mut threads = 0..count(self.program.threads.len());
-        let passes_attempt = threads.any(|thread| {
-            let mut lines = (0..).take(self.program.thread_code(thread).lines.len());
-            lines.any(|pc| self.program.hands_over_attempt(thread, pc))
-        });
-        let asks = pauses_threads || retries || passes_attempt;
-        because(
-            !(self.attempt_can_stay_open() || self.can_want_again() || asks),
-            "every client's attempts are bounded, so none asks for ever",
-        )
-    }
-
     fn no_want(&self) -> Option<String> {
-        let wants = self.has_line(|line| matches!(line, Instruction::Want(_)));
-        // Without `want` an acquisition asks, but only `hold` tells a healthy holder from a stuck lock.
-        let asks = || {
-            let found = self.program.acquisitions();
-            self.no_hold().is_none() && (found.is_incomplete || !found.known.is_empty())
-        };
-        because(!wants && !asks(), "no client's program has a `want`")
+        let asks =
+            self.has_line(|line| matches!(line, Instruction::Want(_) | Instruction::Hold { .. }));
+        because(!asks, "no client's program has a `want` or a `hold`")
     }
 
     /// An attempt ends at the next `hold`, `drop`, `wait any` or end of code, so paths are cut
@@ -287,7 +268,13 @@ impl Applicability<'_> {
         let pairs = |lock: LockId, can: &dyn Fn(ClientId, LockId) -> bool| {
             clients().filter(|client| can(*client, lock)).count()
         };
-        let wanted = |lock| pairs(lock, &|client, lock| self.uses.can_want(client, lock));
+        let wanted = |lock| {
+            pairs(lock, &|client, lock| {
+                self.uses
+                    .client_lines(client)
+                    .any(|it| *it == Instruction::Want(lock))
+            })
+        };
         let held = |lock| pairs(lock, &|client, lock| self.uses.can_hold(client, lock));
         let facts: usize = self
             .locks()

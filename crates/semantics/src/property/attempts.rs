@@ -1,69 +1,215 @@
-//! Ghost state: which clients have an open attempt to acquire which lock.
+//! Ghost state: which threads and handlers have an open attempt for which lock, and when a client gets the lock.
+//!
+//! `want` opens an attempt. It lasts until the client gets the lock or crashes, or the thread drops it or gives up.
 
-use fencepost_language::program::{ClientId, LockId, Program};
+use std::collections::BTreeSet;
 
-use super::client_flags::ClientFlags;
-use super::context::Input;
-use super::layout::{Footprint, Layout};
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program};
+
+use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
+use super::ledger::Ledger;
 use super::uses::Uses;
-use super::{Property, PropertySet};
 use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::{Agent, Signal};
+use crate::next_state::Owner;
 
-/// An attempt lasts from `want` until a grant, `hold`, `drop`, `wait any` or stop.
-#[derive(Clone, Debug)]
-pub(crate) struct Attempts(ClientFlags);
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Attempts {
+    all: Vec<Attempt>,
+    /// The clients and locks that have attempts or assumed `want`s.
+    askers: Vec<Asker>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Attempt {
+    pub(crate) agent: Agent,
+    pub(crate) client: ClientId,
+    pub(crate) lock: LockId,
+    node: u8,
+    slot: SlotIndex,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Asker {
+    client: ClientId,
+    lock: LockId,
+    has_hold: bool,
+    /// An assumed `want` opens no attempt, so the client needs none to get the lock.
+    is_assumed: bool,
+}
+
+/// What can make a client get a lock.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Acquisition {
+    /// A `hold` that leaves it acting as holder.
+    Hold(ClientId, LockId),
+    /// A positive answer or a notice, which counts for the locks that it has no `hold` for.
+    Answer(ClientId),
+}
+
+impl Acquisition {
+    pub(crate) fn of(seen: &Observation) -> Option<Acquisition> {
+        match *seen {
+            Observation::Held {
+                client,
+                lock,
+                now: true,
+                ..
+            } => Some(Acquisition::Hold(client, lock)),
+            Observation::TookNotice(client, _) => Some(Acquisition::Answer(client)),
+            _ => None,
+        }
+    }
+}
+
+impl Attempt {
+    pub(crate) fn is_open(&self, memory: &[u16]) -> bool {
+        get(memory, self.slot) == 1
+    }
+}
 
 impl Attempts {
+    /// Tracks the clients and locks that `is_read` admits.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        is_read: impl Fn(ClientId, LockId) -> bool,
     ) -> Attempts {
-        let is_read = asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
-        let can_be = |client, lock| is_read && uses.can_want(client, lock);
-        Attempts(ClientFlags::new(layout, program, "wants the lock", can_be))
+        let mut attempts = Attempts::default();
+        for (client, known) in (0..).zip(&program.clients) {
+            for lock in (0..)
+                .take(program.locks.len())
+                .filter(|it| is_read(client, *it))
+            {
+                for agent in Agent::all_of(program, client) {
+                    let wants = |code| {
+                        program.codes[usize::from(code)]
+                            .lines
+                            .contains(&Instruction::Want(lock))
+                    };
+                    if agent.codes(program).into_iter().any(wants) {
+                        let name = format!(
+                            "{} wants the lock{}",
+                            agent.name(program),
+                            of_lock(program, lock)
+                        );
+                        let slot = layout.plain(name, 1, Owner::Client(client));
+                        attempts.all.push(Attempt {
+                            agent,
+                            client,
+                            lock,
+                            node: known.node,
+                            slot,
+                        });
+                    }
+                }
+                let mut assumed = program.annotations().assumed_wants.iter();
+                let is_assumed = assumed
+                    .any(|it| it.2 == lock && program.codes_of(client).any(|code| code == it.0));
+                if is_assumed || attempts.of(client, lock).next().is_some() {
+                    let has_hold = uses.can_hold(client, lock);
+                    attempts.askers.push(Asker {
+                        client,
+                        lock,
+                        has_hold,
+                        is_assumed,
+                    });
+                }
+            }
+        }
+        attempts
     }
 
-    pub(crate) fn all(&self) -> impl Iterator<Item = (ClientId, LockId)> {
-        self.0.all()
+    /// The clients and the locks that they can ask for.
+    pub(crate) fn askers(&self) -> BTreeSet<(ClientId, LockId)> {
+        self.askers.iter().map(|it| (it.client, it.lock)).collect()
     }
 
-    pub(crate) fn wants(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
-        self.0.is_set(memory, client, lock)
+    pub(crate) fn of(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = &Attempt> {
+        self.all
+            .iter()
+            .filter(move |it| (it.client, it.lock) == (client, lock))
+    }
+
+    pub(crate) fn of_agent(&self, agent: Agent) -> impl Iterator<Item = &Attempt> {
+        self.all.iter().filter(move |it| it.agent == agent)
     }
 
     pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
-        self.0.add_reads(client, lock, footprint);
+        self.of(client, lock).for_each(|it| footprint.read(it.slot));
     }
 
-    pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
-        match *input.seen {
-            Observation::Wanted(client, lock) => self.0.put(memory, client, lock, true),
-            Observation::Held { client, lock, .. } | Observation::Dropped(client, lock) => {
-                self.0.put(memory, client, lock, false);
+    pub(crate) fn add_agent_reads(&self, agent: Agent, footprint: &mut Footprint) {
+        self.of_agent(agent).for_each(|it| footprint.read(it.slot));
+    }
+
+    fn affected_by(&self, acquisition: Acquisition) -> impl Iterator<Item = &Asker> {
+        self.askers.iter().filter(move |it| match acquisition {
+            Acquisition::Hold(client, lock) => (it.client, it.lock) == (client, lock),
+            Acquisition::Answer(client) => it.client == client && !it.has_hold,
+        })
+    }
+
+    /// Ends the attempts that an acquisition fulfils, and calls `gets` for each lock that the client gets.
+    pub(crate) fn acquire(
+        &self,
+        ledger: &Ledger,
+        memory: &mut [u16],
+        acquisition: Acquisition,
+        mut gets: impl FnMut(ClientId, LockId),
+    ) {
+        for &Asker {
+            client,
+            lock,
+            has_hold,
+            is_assumed,
+        } in self.affected_by(acquisition)
+        {
+            let asks = is_assumed || self.of(client, lock).any(|it| it.is_open(memory));
+            if asks && (has_hold || ledger.holds_quorum(memory, lock, client)) {
+                self.of(client, lock).for_each(|it| set(memory, it.slot, 0));
+                gets(client, lock);
             }
-            Observation::Rests(client) => self.0.clear_all(memory, client),
-            _ => {}
-        }
-        if let Some((lock, client)) = input.grant {
-            self.0.put(memory, client, lock, false);
         }
     }
 
-    pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
-        match *input.seen {
-            Observation::Wanted(client, lock)
-            | Observation::Held { client, lock, .. }
-            | Observation::Dropped(client, lock) => {
-                self.0.add_write(client, lock, footprint);
+    /// Adds the footprint of [`Attempts::acquire`], and returns whether the client can get a lock.
+    pub(crate) fn add_acquisition(
+        &self,
+        ledger: &Ledger,
+        acquisition: Acquisition,
+        footprint: &mut Footprint,
+    ) -> bool {
+        for asker in self.affected_by(acquisition) {
+            self.of(asker.client, asker.lock)
+                .for_each(|it| footprint.change(it.slot));
+            if !asker.has_hold {
+                ledger.add_quorum_reads(asker.lock, asker.client, footprint);
             }
-            Observation::Rests(client) => self.0.add_client_writes(client, footprint),
-            _ => {}
         }
-        if let Some((lock, client)) = input.grant {
-            self.0.add_reads(client, lock, footprint);
-            self.0.add_write(client, lock, footprint);
-        }
+        self.affected_by(acquisition).next().is_some()
+    }
+
+    /// The slots that a crash clears.
+    pub(crate) fn ended_by(&self, seen: &Observation) -> impl Iterator<Item = SlotIndex> {
+        let ended = self.all.iter().filter(move |it| {
+            matches!(*seen, Observation::Crashed(Machine::Node(node)) | Observation::Restarted(Machine::Node(node)) if node == it.node)
+        });
+        ended.map(|it| it.slot)
+    }
+
+    /// The slots that a signal sets, with their values.
+    pub(crate) fn set_by(&self, signal: &Signal) -> impl Iterator<Item = (SlotIndex, u16)> {
+        self.all.iter().filter_map(move |it| match *signal {
+            Signal::Wants(agent, lock) if (agent, lock) == (it.agent, it.lock) => {
+                Some((it.slot, 1))
+            }
+            Signal::Drops(agent, lock) if (agent, lock) == (it.agent, it.lock) => {
+                Some((it.slot, 0))
+            }
+            Signal::GivesUp(thread) if Agent::Thread(thread) == it.agent => Some((it.slot, 0)),
+            _ => None,
+        })
     }
 }

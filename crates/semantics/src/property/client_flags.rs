@@ -1,4 +1,4 @@
-//! A sparse table of one-bit slots by client and lock, used for attempts and beliefs.
+//! A sparse table of one-bit slots by client and lock, used for beliefs.
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
@@ -43,10 +43,6 @@ impl ClientFlags {
             .for_each(|at| set(memory, at, value.into()));
     }
 
-    pub(crate) fn clear_all(&self, memory: &mut [u16], client: ClientId) {
-        self.of_client(client).for_each(|at| set(memory, at, 0));
-    }
-
     pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
         self.at(client, lock)
             .into_iter()
@@ -59,20 +55,9 @@ impl ClientFlags {
             .for_each(|at| footprint.write(at));
     }
 
-    pub(crate) fn add_client_writes(&self, client: ClientId, footprint: &mut Footprint) {
-        self.of_client(client).for_each(|at| footprint.write(at));
-    }
-
     fn at(&self, client: ClientId, lock: LockId) -> Option<SlotIndex> {
         let mut bits = self.bits.iter();
         bits.find(|bit| (bit.0, bit.1) == (client, lock))
-            .map(|bit| bit.2)
-    }
-
-    fn of_client(&self, client: ClientId) -> impl Iterator<Item = SlotIndex> {
-        self.bits
-            .iter()
-            .filter(move |bit| bit.0 == client)
             .map(|bit| bit.2)
     }
 }

@@ -1,231 +1,196 @@
 //! The state predicates from which the liveness properties are built.
 
-use fencepost_language::analysis::acquisitions::{Acquisition, CallSite};
-use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
+use std::collections::BTreeSet;
 
+use fencepost_language::program::{ClientId, Instruction, LockId, Pc, Program, ThreadId};
+
+use super::attempts::Attempt;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use crate::interpreter::signal::Activity;
+use crate::interpreter::signal::{Activity, Agent};
 
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
 pub const MOST_FACTS: usize = 44;
 
-/// A predicate over one state.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A predicate over one state, about one client and one lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fact {
-    /// A running client has an attempt open for the lock, or is between two tries of one of these `retry`s.
-    Asked(LockId, Vec<(ThreadId, Pc)>),
-    /// A client that does not act as holder of the lock waits for the answer to one of these acquisitions.
-    Queued(LockId, Vec<CallSite>),
-    /// A fact for `starvation`, about one client and a lock.
-    Waiter(ClientId, LockId, WaiterFact),
-    /// Neither the lock nor a conflicting one has a holder.
-    NoHolder(LockId),
-    /// One of these threads, which run the same code, belongs to a holder and is paused or waits for an answer.
-    HolderHung(LockId, Vec<ThreadId>),
-    /// One of these clients is a holder, and the threads listed with it have all ended.
-    HolderEnded(LockId, Vec<(ClientId, Vec<ThreadId>)>),
-    /// A holder of the first lock has an attempt open for the second, or is queued at one of these acquisitions of it.
-    /// With a client, only that holder counts.
-    HolderAsks(LockId, LockId, Vec<CallSite>, Option<ClientId>),
-    /// The client is running and acts as holder without any live lease.
-    BelievesWithoutLease(ClientId, LockId),
+    /// A thread that is not paused has an attempt open.
+    Asks,
+    /// An attempt is open, whether or not its thread is paused.
+    HasAttempt,
+    /// The client acts as holder of the lock, and asks for any.
+    AsksAsHolder,
+    /// It acts as holder with a quorum, and a thread that is not paused is at a marked statement.
+    StaysAtMark,
+    HasQuorum,
+    /// It has a quorum while another client has one, of this lock or a conflicting one.
+    SharesQuorum,
+    /// A quorum of servers could promise it the lock without an overlap.
+    IsFree,
+    /// It is running and acts as holder without a quorum.
+    BelievesWithoutQuorum,
+}
+
+/// What facts need to know about the code of a thread.
+#[derive(Clone, Debug)]
+pub(super) struct ThreadCode {
+    marked: BTreeSet<Pc>,
+    assumed_wants: BTreeSet<(Pc, LockId)>,
+    /// The locks that it can get for an attempt of another thread.
+    can_get: BTreeSet<LockId>,
+    has_handlers: bool,
+}
+
+impl ThreadCode {
+    pub(super) fn of(program: &Program, thread: ThreadId) -> ThreadCode {
+        let known = &program.threads[usize::from(thread)];
+        let annotations = program.annotations();
+        let holds = |code, lock| {
+            let mut lines = program.codes[usize::from(code)].lines.iter();
+            lines.any(|it| matches!(it, Instruction::Hold { lock: held, .. } if *held == lock))
+        };
+        let can_get = |lock: &LockId| {
+            let has_hold = program.codes_of(known.client).any(|it| holds(it, *lock));
+            holds(known.code, *lock)
+                || program
+                    .thread_code(thread)
+                    .lines
+                    .iter()
+                    .any(|line| match line {
+                        Instruction::StartThread(_) => true,
+                        Instruction::Call(_) | Instruction::Await { .. } => !has_hold,
+                        _ => false,
+                    })
+        };
+        ThreadCode {
+            marked: annotations
+                .indefinitely
+                .iter()
+                .filter(|it| it.0 == known.code)
+                .map(|it| it.1)
+                .collect(),
+            assumed_wants: annotations
+                .assumed_wants
+                .iter()
+                .filter(|it| it.0 == known.code)
+                .map(|it| (it.1, it.2))
+                .collect(),
+            can_get: (0..).take(program.locks.len()).filter(can_get).collect(),
+            has_handlers: !program.kind_of_thread(thread).handlers.is_empty(),
+        }
+    }
+
+    pub(super) fn has_marks(&self) -> bool {
+        !self.marked.is_empty()
+    }
 }
 
 /// One state, as facts see it.
 pub(super) struct View<'a> {
     pub(super) ghost: &'a GhostState,
+    pub(super) codes: &'a [ThreadCode],
+    pub(super) locks: LockId,
     pub(super) memory: &'a [u16],
     pub(super) is_running: &'a dyn Fn(ClientId) -> bool,
     pub(super) activity: &'a dyn Fn(ThreadId) -> Activity,
 }
 
 impl View<'_> {
-    /// Whether a fact is true.
-    pub(super) fn has(&self, fact: &Fact) -> bool {
-        let View {
-            ghost,
-            memory,
-            is_running,
-            activity,
-        } = *self;
-        match fact {
-            Fact::Asked(lock, retries) => {
-                ghost.attempts.all().any(|(client, it)| {
-                    it == *lock && ghost.attempts.wants(memory, client, it) && is_running(client)
-                }) || retries
-                    .iter()
-                    .any(|(thread, call)| activity(*thread) == Activity::Retrying(*call))
-            }
-            Fact::Queued(lock, sites) => self.queued(*lock, sites).next().is_some(),
-            Fact::NoHolder(lock) => !self.is_held(*lock),
-            Fact::HolderHung(lock, threads) => threads.iter().any(|thread| {
-                self.is_effective_holder(ghost.client(*thread), *lock)
-                    && !matches!(activity(*thread), Activity::Active | Activity::Stopped)
-            }),
-            Fact::HolderEnded(lock, clients) => clients.iter().any(|(client, threads)| {
-                self.is_effective_holder(*client, *lock)
-                    && threads.iter().all(|it| activity(*it) == Activity::Stopped)
-            }),
-            Fact::Waiter(client, lock, fact) => fact.holds(self, *client, *lock),
-            Fact::HolderAsks(lock, other, sites, only) => candidates(ghost, *lock).any(|client| {
-                only.is_none_or(|it| it == client)
-                    && (ghost.attempts.wants(memory, client, *other)
-                        || self.queued(*other, sites).any(|it| it == client))
-                    && self.is_effective_holder(client, *lock)
-            }),
-            Fact::BelievesWithoutLease(client, lock) => {
-                ghost.beliefs.believes(memory, *client, *lock)
-                    && is_running(*client)
-                    && ghost.ledger.running(memory, *lock, *client) == 0
-            }
-        }
-    }
-
-    /// The clients for which [`Fact::Queued`] is true.
-    pub(super) fn queued(
-        &self,
-        lock: LockId,
-        sites: &[CallSite],
-    ) -> impl Iterator<Item = ClientId> {
-        let blocked = sites
-            .iter()
-            .filter(|it| (self.activity)(it.thread) == Activity::Blocked(it.pc));
-        blocked
-            .map(|it| self.ghost.client(it.thread))
-            .filter(move |it| !self.ghost.beliefs.believes(self.memory, *it, lock))
-    }
-
-    /// Whether a client has a live quorum, is running, has not ended and is not waiting for a conflicting lock.
-    fn has_lock(&self, client: ClientId, lock: LockId) -> bool {
-        self.ghost.ledger.holds_quorum(self.memory, lock, client)
-            && !self.ghost.is_converting(self.memory, client, lock)
-            && (self.is_running)(client)
-            && self
-                .ghost
-                .threads(client)
-                .any(|thread| (self.activity)(thread) != Activity::Stopped)
-    }
-
-    fn is_held(&self, lock: LockId) -> bool {
-        self.ghost.sharing.family(lock).any(|lock| {
-            candidates(self.ghost, lock).any(|client| {
-                self.ghost.beliefs.believes(self.memory, client, lock)
-                    && self.has_lock(client, lock)
+    pub(super) fn has(&self, fact: Fact, client: ClientId, lock: LockId) -> bool {
+        let (ghost, memory) = (self.ghost, self.memory);
+        let believes = || ghost.beliefs.believes(memory, client, lock);
+        let has_quorum = |client, lock| ghost.ledger.holds_quorum(memory, lock, client);
+        let mut open = ghost
+            .attempts
+            .of(client, lock)
+            .filter(|it| self.is_open(it));
+        let is_at = |is_kind: &dyn Fn(&ThreadCode, Pc) -> bool| {
+            ghost.threads(client).any(|thread| {
+                let Activity { at, is_paused } = (self.activity)(thread);
+                !is_paused && at.is_some_and(|pc| is_kind(&self.codes[usize::from(thread)], pc))
             })
-        })
-    }
-
-    /// Whether a client is a holder, or would be the only one if it believed so. A belief can come and go in a loop.
-    fn is_effective_holder(&self, client: ClientId, lock: LockId) -> bool {
-        self.has_lock(client, lock)
-            && (self.ghost.beliefs.believes(self.memory, client, lock) || !self.is_held(lock))
-    }
-}
-
-impl Fact {
-    /// Adds the slots that the fact reads.
-    pub(crate) fn add_footprint(&self, ghost: &GhostState, footprint: &mut Footprint) {
-        if let Fact::Asked(wanted, _) | Fact::HolderAsks(_, wanted, ..) = self {
-            ghost
-                .attempts
-                .all()
-                .for_each(|(client, _)| ghost.attempts.add_reads(client, *wanted, footprint));
-        }
-        if let Fact::Queued(lock, sites) | Fact::HolderAsks(_, lock, sites, _) = self {
-            for site in sites {
-                ghost
-                    .beliefs
-                    .add_reads(ghost.client(site.thread), *lock, footprint);
+        };
+        let is_assumed_to_ask =
+            || !believes() && is_at(&|code, pc| code.assumed_wants.contains(&(pc, lock)));
+        match fact {
+            Fact::Asks => {
+                let is_awake = |it: &Attempt| match it.agent {
+                    Agent::Thread(thread) => !(self.activity)(thread).is_paused,
+                    Agent::Handler(_) => (self.is_running)(client),
+                };
+                open.any(is_awake) || is_assumed_to_ask()
             }
-        }
-        if let Fact::NoHolder(lock)
-        | Fact::HolderHung(lock, _)
-        | Fact::HolderEnded(lock, _)
-        | Fact::HolderAsks(lock, ..)
-        | Fact::BelievesWithoutLease(_, lock) = self
-        {
-            for lock in ghost.sharing.family(*lock) {
-                for client in candidates(ghost, lock) {
-                    ghost.beliefs.add_reads(client, lock, footprint);
-                    ghost.ledger.add_quorum_reads(lock, client, footprint);
-                    ghost.add_conversion_reads(client, lock, footprint);
-                }
+            Fact::HasAttempt => open.next().is_some() || is_assumed_to_ask(),
+            Fact::AsksAsHolder => {
+                believes() && (0..self.locks).any(|it| self.has(Fact::Asks, client, it))
             }
-        }
-        if let Fact::Waiter(client, lock, fact) = self {
-            fact.add_footprint(ghost, *client, *lock, footprint);
-        }
-    }
-}
-
-/// A state predicate about one client and one lock.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum WaiterFact {
-    /// It is running with an open attempt, or it retries or is blocked in one of these acquisitions.
-    Asks(Vec<Acquisition>),
-    /// It has a live quorum.
-    Owns,
-    /// A quorum of servers could promise it the lock without an overlap.
-    Free,
-    /// It is between two tries of one of these `retry`s.
-    Polls(Vec<(ThreadId, Pc)>),
-}
-
-impl WaiterFact {
-    fn holds(&self, view: &View<'_>, client: ClientId, lock: LockId) -> bool {
-        let (ghost, memory) = (view.ghost, view.memory);
-        let retries = |thread, pc| (view.activity)(thread) == Activity::Retrying(pc);
-        let owns = |client, lock| ghost.ledger.holds_quorum(memory, lock, client);
-        match self {
-            WaiterFact::Asks(calls) => {
-                ghost.attempts.wants(memory, client, lock) && (view.is_running)(client)
-                    || calls.iter().any(|it| {
-                        it.is_retry && retries(it.site.thread, it.site.pc)
-                            || it.blocks && view.queued(lock, &[it.site]).next().is_some()
-                    })
+            Fact::StaysAtMark => {
+                believes()
+                    && has_quorum(client, lock)
+                    && is_at(&|code, pc| code.marked.contains(&pc))
             }
-            WaiterFact::Owns => owns(client, lock),
-            WaiterFact::Free if ghost.sharing.is_implicit() => {
-                !ghost.is_excluded(client, lock, owns)
+            Fact::HasQuorum => has_quorum(client, lock),
+            Fact::SharesQuorum => {
+                has_quorum(client, lock)
+                    && ghost
+                        .conflicting(client, lock)
+                        .any(|it| has_quorum(it.0, it.1))
             }
-            WaiterFact::Free => ghost.ledger.is_quorum(lock, |server| {
+            Fact::IsFree if ghost.sharing.is_implicit() => {
+                !ghost.is_excluded(client, lock, has_quorum)
+            }
+            Fact::IsFree => ghost.ledger.is_quorum(lock, |server| {
                 !ghost.is_excluded(client, lock, |other, lock| {
                     ghost.ledger.runs(memory, lock, server, other)
                 })
             }),
-            WaiterFact::Polls(calls) => calls.iter().any(|it| retries(it.0, it.1)),
+            Fact::BelievesWithoutQuorum => {
+                believes() && (self.is_running)(client) && !has_quorum(client, lock)
+            }
         }
     }
 
-    fn add_footprint(
-        &self,
+    /// The attempt of a thread that has ended stays open while other code of its client can still get the lock.
+    fn is_open(&self, attempt: &Attempt) -> bool {
+        let can_continue = |thread: ThreadId| {
+            let code = &self.codes[usize::from(thread)];
+            let is_own = attempt.agent == Agent::Thread(thread);
+            code.has_handlers
+                || (self.activity)(thread).at.is_some()
+                    && (is_own || code.can_get.contains(&attempt.lock))
+        };
+        attempt.is_open(self.memory) && self.ghost.threads(attempt.client).any(can_continue)
+    }
+}
+
+impl Fact {
+    /// Adds the slots that the fact can read.
+    pub(super) fn add_reads(
+        self,
         ghost: &GhostState,
+        locks: LockId,
         client: ClientId,
         lock: LockId,
         footprint: &mut Footprint,
     ) {
         match self {
-            WaiterFact::Asks(_) => {
+            Fact::Asks | Fact::HasAttempt => {
                 ghost.attempts.add_reads(client, lock, footprint);
                 ghost.beliefs.add_reads(client, lock, footprint);
             }
-            WaiterFact::Owns => ghost.ledger.add_quorum_reads(lock, client, footprint),
-            WaiterFact::Free => {
-                for (other, lock) in ghost.conflicting(client, lock) {
-                    ghost.ledger.add_quorum_reads(lock, other, footprint);
+            Fact::AsksAsHolder => {
+                (0..locks).for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint))
+            }
+            Fact::StaysAtMark | Fact::HasQuorum | Fact::BelievesWithoutQuorum => {
+                ghost.beliefs.add_reads(client, lock, footprint);
+                ghost.ledger.add_quorum_reads(lock, client, footprint);
+            }
+            Fact::SharesQuorum | Fact::IsFree => {
+                for (client, lock) in ghost.conflicting(client, lock).chain([(client, lock)]) {
+                    ghost.ledger.add_quorum_reads(lock, client, footprint);
                 }
             }
-            WaiterFact::Polls(_) => {}
         }
     }
-}
-
-/// The clients that can act as holders of a lock.
-pub(super) fn candidates(ghost: &GhostState, lock: LockId) -> impl Iterator<Item = ClientId> {
-    ghost
-        .beliefs
-        .all()
-        .filter(move |holder| holder.1 == lock)
-        .map(|holder| holder.0)
 }

@@ -4,6 +4,7 @@ use fencepost_language::program::{LockId, ThreadId};
 
 use super::context::Input;
 use super::ghost_state::GhostState;
+use super::grant_order::{GrantOrder, Principal};
 use super::layout::Footprint;
 use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
@@ -12,12 +13,15 @@ use crate::interpreter::observation::Observation;
 #[derive(Debug)]
 pub(super) struct FalseRejection;
 
-/// The lock that guards the value whose write was refused, and by which thread or message.
-fn refused(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
+/// The lock that guards the value whose write was refused, its grants, and the thread or message.
+fn refused<'a>(
+    ghost: &'a GhostState,
+    input: &Input<'_>,
+) -> Option<(LockId, &'a GrantOrder, ThreadId)> {
     match *input.seen {
         Observation::WriteRefused(thread, data) => {
             let lock = ghost.guard(data)?;
-            (ghost.sharing.permits(lock) == 1).then_some((lock, thread))
+            (ghost.sharing.permits(lock) == 1).then_some((lock, ghost.ledger.order(lock)?, thread))
         }
         _ => None,
     }
@@ -25,20 +29,23 @@ fn refused(ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> 
 
 impl Monitor for FalseRejection {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
-        let ledger = &ghost.ledger;
-        let is_false = refused(ghost, input).is_some_and(|(lock, thread)| {
-            ledger.is_newest(memory, lock, ghost.principal(thread))
-                && ledger.holds_quorum(memory, lock, ghost.client(thread))
+        let is_false = refused(ghost, input).is_some_and(|(lock, order, thread)| {
+            let is_holder = |client| {
+                order.is_newest(memory, Principal::Client(client))
+                    && ghost.ledger.holds_quorum(memory, lock, client)
+            };
+            order.is_newest(memory, order.principal(memory, thread))
+                && order.neighbours(ghost.client(thread)).any(is_holder)
         });
         is_false.into()
     }
 
     fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Some((lock, thread)) = refused(ghost, input) {
-            ghost.ledger.add_order_reads(lock, footprint);
-            ghost
-                .ledger
-                .add_quorum_reads(lock, ghost.client(thread), footprint);
+        if let Some((lock, order, thread)) = refused(ghost, input) {
+            order.add_reads(thread, footprint);
+            for client in order.neighbours(ghost.client(thread)) {
+                ghost.ledger.add_quorum_reads(lock, client, footprint);
+            }
         }
     }
 }

@@ -3,15 +3,16 @@
 
 use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
-use super::PropertySet;
 use super::attempts::Attempts;
 use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
-use super::layout::{Footprint, Layout};
-use super::ledger::{Ledger, Principal};
+use super::layout::{Footprint, Layout, set};
+use super::ledger::Ledger;
 use super::snapshots::Snapshots;
 use super::uses::Uses;
+use super::{Property, PropertySet};
+use crate::interpreter::signal::{Agent, Signal};
 
 /// A component that no checked property reads has no slots.
 #[derive(Clone, Debug)]
@@ -39,6 +40,14 @@ impl GhostState {
         let mut ledger = Ledger::new(layout, program, uses, asked);
         let beliefs = Beliefs::new(layout, program, uses, asked);
         ledger.implicit = program.sharing.is_implicit().then(|| beliefs.clone());
+        let checks_progress =
+            asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
+        let attempts = Attempts::new(layout, program, uses, |client, lock| {
+            checks_progress
+                || ledger
+                    .order(lock)
+                    .is_some_and(|it| it.reads_attempts(client))
+        });
         GhostState {
             clients: (0..count(program.threads_and_letters()))
                 .map(|thread| program.client_of(thread))
@@ -52,7 +61,7 @@ impl GhostState {
             sharing: program.sharing.clone(),
             ledger,
             beliefs,
-            attempts: Attempts::new(layout, program, uses, asked),
+            attempts,
             snapshots: Snapshots::new(layout, program, uses, asked),
         }
     }
@@ -65,9 +74,11 @@ impl GhostState {
         self.clients[usize::from(thread)]
     }
 
-    /// A thread acts under its client's grant, a message under the grant at the time of sending.
-    pub(crate) fn principal(&self, thread: ThreadId) -> Principal {
-        self.ledger.principal(thread)
+    pub(crate) fn client_of(&self, agent: Agent) -> ClientId {
+        match agent {
+            Agent::Thread(thread) => self.client(thread),
+            Agent::Handler(client) => client,
+        }
     }
 
     pub(crate) fn guard(&self, data: DataId) -> Option<LockId> {
@@ -97,24 +108,6 @@ impl GhostState {
             .flat_map(move |other| self.sharing.family(lock).map(move |it| (other, it)))
     }
 
-    /// Whether a client has an attempt open for a lock that conflicts with `held`. It then counts as a waiter.
-    pub(crate) fn is_converting(&self, memory: &[u16], client: ClientId, held: LockId) -> bool {
-        self.sharing
-            .conflicts(held)
-            .any(|it| self.attempts.wants(memory, client, it))
-    }
-
-    pub(crate) fn add_conversion_reads(
-        &self,
-        client: ClientId,
-        held: LockId,
-        footprint: &mut Footprint,
-    ) {
-        self.sharing
-            .conflicts(held)
-            .for_each(|it| self.attempts.add_reads(client, it, footprint));
-    }
-
     fn others(&self, client: ClientId) -> impl Iterator<Item = ClientId> + use<> {
         (0..count(self.threads.len())).filter(move |it| *it != client)
     }
@@ -122,15 +115,44 @@ impl GhostState {
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
         self.ledger.record(memory, input);
         self.beliefs.record(memory, input);
-        self.attempts.record(memory, input);
+        self.ledger
+            .orders()
+            .for_each(|it| it.record(&self.attempts, memory, input));
+        self.attempts
+            .ended_by(input.seen)
+            .for_each(|it| set(memory, it, 0));
         self.snapshots.record(memory, input);
+    }
+
+    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
+        self.ledger
+            .orders()
+            .for_each(|it| it.signal(memory, signal));
+        self.attempts
+            .set_by(signal)
+            .for_each(|(slot, value)| set(memory, slot, value));
+        self.snapshots.signal(memory, signal);
+    }
+
+    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
+        self.ledger
+            .orders()
+            .for_each(|it| it.add_signal_footprint(signal, footprint));
+        self.attempts
+            .set_by(signal)
+            .for_each(|it| footprint.write(it.0));
     }
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].
     pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
         self.ledger.add_footprint(input, footprint);
         self.beliefs.add_footprint(input, footprint);
-        self.attempts.add_footprint(input, footprint);
+        self.ledger
+            .orders()
+            .for_each(|it| it.add_footprint(&self.attempts, input, footprint));
+        self.attempts
+            .ended_by(input.seen)
+            .for_each(|it| footprint.write(it));
         self.snapshots.add_footprint(input, footprint);
     }
 }

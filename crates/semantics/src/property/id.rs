@@ -138,7 +138,7 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => sentences(*property, program).0.to_owned(),
             PropertyId::Starvation => {
-                "no running client asks for ever while only others are granted the lock".to_owned()
+                "no running client asks for ever while only others get the lock".to_owned()
             }
             PropertyId::Assertions => "no `assert` ever fails".to_owned(),
             PropertyId::Named(name) => self
@@ -153,8 +153,7 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => sentences(*property, program).1.to_owned(),
             PropertyId::Starvation => {
-                "a running client asks for ever and is never granted the lock, while others are"
-                    .to_owned()
+                "a running client asks for ever and never gets the lock, while others do".to_owned()
             }
             PropertyId::Assertions => "an `assert` fails".to_owned(),
             PropertyId::Named(_) => format!("not true: {}", self.promise(program)),

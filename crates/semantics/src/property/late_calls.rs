@@ -110,9 +110,14 @@ impl LateCalls {
         message: ThreadId,
         by: ThreadId,
         has_lease: bool,
+        is_late: bool,
     ) {
         let stored = self.at(Some(by)).map(|at| get(memory, at));
-        let now = if has_lease { THIS } else { NEXT };
+        let now = match (is_late, has_lease) {
+            (true, _) => EARLIER,
+            (false, true) => THIS,
+            (false, false) => NEXT,
+        };
         let target = stored.filter(|stored| *stored != NONE).unwrap_or(now);
         self.put(memory, message, target);
     }
@@ -191,7 +196,7 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
     });
     let can_arrive_late =
         program.network.reorders(service) || program.adversary.doubles(service) != Some(0);
-    let can_be_granted_later = waits || can_arrive_late || uses.is_granted_to_others(lock);
+    let can_be_granted_later = waits || can_arrive_late || program.is_granted_to_others(lock);
     let to_it = || {
         let links = program.network.links.iter();
         links.filter(|link| link.service == service)
@@ -203,7 +208,8 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
             other.from != link.from && program.client_of(other.from.thread) == client
         };
 
-        link.from.server.is_some()
+        program.can_miss_grants(client, lock)
+            || link.from.server.is_some()
             || link.service != service
             || program.can_disconnect(link.from.thread, service)
             || to_it().any(is_other)
@@ -220,5 +226,5 @@ pub fn can_be_late<'a>(program: &'a Program, uses: &Uses<'_>, lock: LockId) -> V
 
 /// Whether any release of a lock can be late.
 pub(super) fn any_can_be_late(program: &Program, uses: &Uses<'_>, lock: LockId) -> bool {
-    !can_be_late(program, uses, lock).is_empty()
+    !can_be_late(program, uses, lock).is_empty() || uses.can_release_newer_grant(lock)
 }

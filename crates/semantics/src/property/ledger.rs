@@ -2,17 +2,16 @@
 //!
 //! A *lease* is one server's promise to one client. It is live until it expires in true time, its
 //! owner releases it or the service revokes it, even if the server has forgotten it. A *grant*
-//! begins when a client's live leases reach the quorum. Grant ranks are dense, starting at 1.
+//! begins when a client's live leases reach the quorum.
 
 use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId, Ticks};
 
 use super::beliefs::{Beliefs, belief_change};
 use super::context::Input;
 use super::count::count;
+use super::grant_order::GrantOrder;
 use super::late_calls::LateCalls;
-use super::layout::{
-    Footprint, Layout, SlotIndex, get, message_name, message_owner, of_lock, server_name, set,
-};
+use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, server_name, set};
 use super::uses::Uses;
 use super::{Property, PropertySet};
 use crate::interpreter::observation::{ClearedBy, Observation};
@@ -24,8 +23,7 @@ pub(crate) struct Ledger {
     /// One per lock; empty if no checked property reads the ledger.
     locks: Vec<LockLedger>,
     clients: u8,
-    /// The client of each thread.
-    clients_of: Vec<ClientId>,
+
     /// In a model without a `grant`, the beliefs that stand for quorums.
     pub(super) implicit: Option<Beliefs>,
 }
@@ -38,7 +36,7 @@ struct LockLedger {
     joins: bool,
     /// Indexed by server, then client; `None` for clients that are never granted the lock.
     leases: Vec<Option<Lease>>,
-    order: Option<Order>,
+    order: Option<GrantOrder>,
     /// The in-flight releases.
     late: LateCalls,
 }
@@ -54,25 +52,6 @@ struct Lease {
     has_an_end: bool,
 }
 
-/// A client or message that acts under a grant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Principal {
-    /// A client, under its latest grant.
-    Client(ClientId),
-    /// A message, under its client's grant when it was sent.
-    Message(ThreadId),
-}
-
-/// The order in which clients were granted a lock.
-#[derive(Clone, Debug)]
-struct Order {
-    /// The grant rank of each client that can be granted the lock and each message that can write
-    /// guarded data: 1 for the oldest, 0 for none.
-    ranks: Vec<(Principal, SlotIndex)>,
-    /// Whether the highest rank is the latest grant. False once that grant has no principal left.
-    newest: SlotIndex,
-}
-
 impl Ledger {
     /// Allocates the slots that the checked properties need.
     pub(crate) fn new(
@@ -81,28 +60,16 @@ impl Ledger {
         uses: &Uses,
         asked: PropertySet,
     ) -> Ledger {
-        let clients_of = program.threads.iter().map(|thread| thread.client).collect();
         if !asked.iter().any(Property::reads_ledger) {
-            return Ledger {
-                clients_of,
-                ..Ledger::default()
-            };
+            return Ledger::default();
         }
-        let has_order = [
-            Property::TokenOrder,
-            Property::StaleOverwrite,
-            Property::FalseRejection,
-        ]
-        .into_iter()
-        .any(|property| asked.contains(property));
         let locks = (0..program.locks.len())
             .filter_map(|lock| LockId::try_from(lock).ok())
-            .map(|lock| LockLedger::new(layout, program, uses, lock, has_order))
+            .map(|lock| LockLedger::new(layout, program, uses, lock, asked))
             .collect();
         Ledger {
             locks,
             clients: count(program.clients.len()),
-            clients_of,
             implicit: None,
         }
     }
@@ -194,38 +161,33 @@ impl Ledger {
         })
     }
 
-    /// The rank of a grant, from 1 for the oldest; 0 if it is under none.
-    pub(crate) fn rank(&self, memory: &[u16], lock: LockId, principal: Principal) -> u16 {
-        self.order(lock)
-            .map_or(0, |order| order.rank(memory, principal))
-    }
-
-    pub(crate) fn is_newest(&self, memory: &[u16], lock: LockId, principal: Principal) -> bool {
-        self.order(lock)
-            .is_some_and(|order| order.is_newest(memory, principal))
-    }
-
-    pub(crate) fn principal(&self, thread: ThreadId) -> Principal {
-        let client = self.clients_of.get(usize::from(thread));
-        client.map_or(Principal::Message(thread), |client| {
-            Principal::Client(*client)
-        })
-    }
-
-    /// Whether a call targets a superseded lease.
+    /// Whether a call targets a superseded lease, or is made under an older grant than its client's newest.
     pub(crate) fn is_late(&self, memory: &[u16], lock: LockId, thread: Option<ThreadId>) -> bool {
-        let entry = self.entry(lock);
-        entry.is_some_and(|entry| entry.late.is_late(memory, thread))
+        self.entry(lock)
+            .is_some_and(|it| it.late.is_late(memory, thread))
+            || self
+                .order(lock)
+                .zip(thread)
+                .is_some_and(|(it, thread)| it.has_missed_grant(memory, thread))
     }
 
     pub(crate) fn can_be_late(&self, lock: LockId, thread: Option<ThreadId>) -> bool {
-        let at = self.entry(lock).and_then(|entry| entry.late.at(thread));
-        at.is_some()
+        let mut footprint = Footprint::default();
+        self.add_call_reads(lock, thread, &mut footprint);
+        !footprint.reads.is_empty()
     }
 
+    /// Adds the slots that [`Ledger::is_late`] reads.
     fn add_call_reads(&self, lock: LockId, thread: Option<ThreadId>, footprint: &mut Footprint) {
         let at = self.entry(lock).and_then(|entry| entry.late.at(thread));
         at.into_iter().for_each(|at| footprint.read(at));
+        if let Some((order, thread)) = self
+            .order(lock)
+            .zip(thread)
+            .filter(|it| it.0.can_miss_grant(it.1))
+        {
+            order.add_reads(thread, footprint);
+        }
     }
 
     pub(crate) fn add_reads(
@@ -253,13 +215,6 @@ impl Ledger {
             .for_each(|lease| footprint.read(lease.runs));
     }
 
-    pub(crate) fn add_order_reads(&self, lock: LockId, footprint: &mut Footprint) {
-        if let Some(order) = self.order(lock) {
-            order.all().for_each(|rank| footprint.read(rank));
-            footprint.read(order.newest);
-        }
-    }
-
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
         match *input.seen {
             Observation::Granted {
@@ -283,31 +238,20 @@ impl Ledger {
                 server,
                 client,
             } => self.join(memory, lock, server, client),
-            Observation::Idle(client, lock) => {
-                if let Some(order) = self.order(lock) {
-                    order.remove(memory, Principal::Client(client));
-                }
-            }
             Observation::Sent {
                 letter: message,
                 thread,
                 operation,
                 ..
             } => {
-                for order in self.orders() {
-                    let rank = order.rank(memory, self.principal(thread));
-                    order.put(memory, Principal::Message(message), rank);
-                }
                 for (lock, server, client) in self.released_by(message, operation) {
                     let has_lease = self.has_lease(memory, lock, server, client);
                     let late = &self.locks[usize::from(lock)].late;
-                    late.sent(memory, message, thread, has_lease);
+                    let is_late = self.is_late(memory, lock, Some(thread));
+                    late.sent(memory, message, thread, has_lease, is_late);
                 }
             }
             Observation::Gone(message) => {
-                for order in self.orders() {
-                    order.remove(memory, Principal::Message(message));
-                }
                 self.locks
                     .iter()
                     .for_each(|entry| entry.late.remove_message(memory, message));
@@ -319,20 +263,11 @@ impl Ledger {
                 self.locks
                     .iter()
                     .for_each(|entry| entry.late.duplicated(memory, message, copy));
-                for order in self.orders() {
-                    let rank = order.rank(memory, Principal::Message(message));
-                    order.put(memory, Principal::Message(copy), rank);
-                }
             }
             Observation::Renumbered { from, to } => {
                 self.locks
                     .iter()
                     .for_each(|entry| entry.late.renumbered(memory, from, to));
-                for order in self.orders() {
-                    let rank = order.rank(memory, Principal::Message(from));
-                    order.put(memory, Principal::Message(to), rank);
-                    order.put(memory, Principal::Message(from), 0);
-                }
             }
             Observation::Ticked => self.all_leases().for_each(|lease| lease.tick(memory)),
             _ => {
@@ -343,11 +278,6 @@ impl Ledger {
                         .for_each(|lease| lease.end(memory));
                 }
             }
-        }
-        if let Some((lock, client)) = input.grant
-            && let Some(order) = self.order(lock)
-        {
-            order.append(memory, client);
         }
     }
 
@@ -377,11 +307,6 @@ impl Ledger {
                     .into_iter()
                     .for_each(|lease| lease.add_changes(footprint));
             }
-            Observation::Idle(_, lock) => {
-                self.order(lock)
-                    .into_iter()
-                    .for_each(|order| order.add_changes(footprint));
-            }
             Observation::Sent {
                 letter: message,
                 thread,
@@ -394,25 +319,10 @@ impl Ledger {
                     let late = &self.locks[usize::from(lock)].late;
                     let at = late.at(Some(message));
                     at.into_iter().for_each(|at| footprint.write(at));
-                    let of_sender = late.at(Some(thread));
-                    of_sender.into_iter().for_each(|at| footprint.read(at));
-                }
-                for order in self.orders() {
-                    if let Some(at) = order.at(Principal::Message(message)) {
-                        order
-                            .at(self.principal(thread))
-                            .into_iter()
-                            .for_each(|rank| footprint.read(rank));
-                        footprint.write(at);
-                    }
+                    self.add_call_reads(lock, Some(thread), footprint);
                 }
             }
             Observation::Gone(message) => {
-                for order in self.orders() {
-                    if order.at(Principal::Message(message)).is_some() {
-                        order.add_changes(footprint);
-                    }
-                }
                 let all = self.locks.iter();
                 all.filter_map(|entry| entry.late.at(Some(message)))
                     .for_each(|at| footprint.write(at));
@@ -422,12 +332,6 @@ impl Ledger {
                 copy: to,
             }
             | Observation::Renumbered { from, to } => {
-                for order in self.orders() {
-                    for message in [from, to] {
-                        let at = order.at(Principal::Message(message));
-                        at.into_iter().for_each(|at| footprint.change(at));
-                    }
-                }
                 for entry in &self.locks {
                     let all = [from, to].into_iter();
                     all.filter_map(|message| entry.late.at(Some(message)))
@@ -452,9 +356,6 @@ impl Ledger {
         }
         if let Some((lock, client)) = input.grant {
             self.add_quorum_reads(lock, client, footprint);
-            self.order(lock)
-                .into_iter()
-                .for_each(|order| order.add_changes(footprint));
         }
     }
 
@@ -541,11 +442,11 @@ impl Ledger {
         self.locks.get(usize::from(lock))
     }
 
-    fn orders(&self) -> impl Iterator<Item = &Order> {
+    pub(crate) fn orders(&self) -> impl Iterator<Item = &GrantOrder> {
         self.locks.iter().filter_map(|entry| entry.order.as_ref())
     }
 
-    fn order(&self, lock: LockId) -> Option<&Order> {
+    pub(crate) fn order(&self, lock: LockId) -> Option<&GrantOrder> {
         self.entry(lock)?.order.as_ref()
     }
 
@@ -601,7 +502,7 @@ impl LockLedger {
         program: &Program,
         uses: &Uses,
         id: LockId,
-        has_order: bool,
+        asked: PropertySet,
     ) -> LockLedger {
         let lock = &program.locks[usize::from(id)];
         let servers = if lock.shared {
@@ -621,7 +522,7 @@ impl LockLedger {
             })
             .map(|lease| Some(Lease::new(layout, program, uses, lease?)))
             .collect();
-        let order = has_order.then(|| Order::new(layout, program, uses, id, &clients));
+        let order = GrantOrder::new(layout, program, uses, id, asked);
         LockLedger {
             quorum: lock.quorum.max(1),
             servers,
@@ -728,100 +629,4 @@ pub(crate) fn tick(memory: &mut [u16], runs: SlotIndex, left: SlotIndex) {
 /// The later of two expiries; `None` is unlimited.
 fn later(one: Option<Ticks>, other: Option<Ticks>) -> Option<Ticks> {
     Some(one?.max(other?))
-}
-
-impl Order {
-    fn new(
-        layout: &mut Layout,
-        program: &Program,
-        uses: &Uses,
-        lock: LockId,
-        clients: &[Option<ClientId>],
-    ) -> Order {
-        let of = of_lock(program, lock);
-        let guarded = (0..count(program.data.len()))
-            .filter(|data| program.data[usize::from(*data)].guard == Some(lock));
-        let guarded: Vec<_> = guarded.collect();
-        let links = program.network.links.iter();
-        let writing: Vec<_> = links
-            .filter(|link| guarded.iter().any(|data| uses.can_touch(link, *data, true)))
-            .collect();
-        let messages = writing.iter().map(|link| usize::from(link.room));
-        let max = count(clients.iter().flatten().count() + messages.sum::<usize>());
-        let mut ranks = Vec::new();
-        for client in clients.iter().flatten() {
-            let name = &program.clients[usize::from(*client)].name;
-            let name = format!("{name}: order of its grant{of}");
-            let at = layout.plain(name, max.into(), Owner::Client(*client));
-            ranks.push((Principal::Client(*client), at));
-        }
-        for link in writing {
-            for message in link.letters() {
-                let name = message_name(program, link, message);
-                let name = format!("{name}: order of its grant{of}");
-                let at = layout.plain(name, max.into(), message_owner(program, link));
-                ranks.push((Principal::Message(message), at));
-            }
-        }
-        let newest = layout.plain(format!("newest grant{of} stands"), 1, Owner::World);
-        Order { ranks, newest }
-    }
-
-    fn all(&self) -> impl Iterator<Item = SlotIndex> {
-        self.ranks.iter().map(|(_, at)| *at)
-    }
-
-    fn at(&self, principal: Principal) -> Option<SlotIndex> {
-        let known = self.ranks.iter().find(|(other, _)| *other == principal);
-        known.map(|(_, at)| *at)
-    }
-
-    fn rank(&self, memory: &[u16], principal: Principal) -> u16 {
-        self.at(principal).map_or(0, |rank| get(memory, rank))
-    }
-
-    fn put(&self, memory: &mut [u16], principal: Principal, rank: u16) {
-        let at = self.at(principal);
-        at.into_iter().for_each(|at| set(memory, at, rank));
-    }
-
-    fn is_newest(&self, memory: &[u16], principal: Principal) -> bool {
-        let rank = self.rank(memory, principal);
-        let is_highest = self.all().all(|other| get(memory, other) <= rank);
-        rank > 0 && is_highest && get(memory, self.newest) == 1
-    }
-
-    /// The client's grant is the newest from now on.
-    fn append(&self, memory: &mut [u16], client: ClientId) {
-        self.remove(memory, Principal::Client(client));
-        let ranks = self.all().map(|rank| get(memory, rank));
-        let highest = ranks.max().unwrap_or(0);
-        self.put(memory, Principal::Client(client), highest + 1);
-        set(memory, self.newest, 1);
-    }
-
-    /// Removes a principal, and closes the gap if it was the last of its rank.
-    fn remove(&self, memory: &mut [u16], principal: Principal) {
-        let own = self.rank(memory, principal);
-        if own == 0 {
-            return;
-        }
-        let was_newest = self.is_newest(memory, principal);
-        self.put(memory, principal, 0);
-        if self.all().any(|rank| get(memory, rank) == own) {
-            return;
-        }
-        if was_newest {
-            set(memory, self.newest, 0);
-        }
-        for rank in self.all() {
-            let other = get(memory, rank);
-            set(memory, rank, other - u16::from(other > own));
-        }
-    }
-
-    fn add_changes(&self, footprint: &mut Footprint) {
-        self.all().for_each(|rank| footprint.change(rank));
-        footprint.change(self.newest);
-    }
 }

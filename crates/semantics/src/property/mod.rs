@@ -12,7 +12,7 @@ mod belief_overlap;
 
 mod applicability;
 mod beliefs;
-mod call_marks;
+
 pub mod carrier;
 mod client_flags;
 mod context;
@@ -26,6 +26,7 @@ mod false_rejection;
 pub(crate) mod fixtures;
 mod foreign_release;
 mod ghost_state;
+mod grant_order;
 mod grant_overlap;
 mod id;
 mod info;
@@ -38,6 +39,7 @@ mod lost_update;
 pub mod marks;
 mod monitors;
 pub(crate) mod name;
+mod released;
 mod snapshots;
 mod stale_overwrite;
 mod stale_read;
@@ -56,7 +58,7 @@ pub use info::PropertyInfo;
 pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
-pub use monitors::{MonitorOutput, Monitors};
+pub use monitors::{MonitorOutput, Monitors, SignalOutput};
 pub use name::{Level, Property, PropertySet};
 pub use uses::Uses;
 

@@ -5,14 +5,14 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::analysis::acquisitions::CallSite;
-use fencepost_language::program::{ClientId, DataId, LockId, Program, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, Pc, Program, ServerId, ThreadId};
 
+use super::attempts::Acquisition;
 use super::belief_overlap::BeliefOverlap;
 use super::context::Input;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
-use super::facts::View;
+
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::ghost_state::GhostState;
@@ -27,7 +27,7 @@ use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{Monitor, MonitorResult, Property, PropertySet, ledger};
 use crate::interpreter::observation::Observation;
-use crate::interpreter::signal::{Activity, CallStage, Signal};
+use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 
 /// The monitors of the checked properties and their shared ghost state.
@@ -42,8 +42,7 @@ pub struct Monitors {
     liveness: Liveness,
     /// The locks whose grants may be renewed after [`Observation::Idle`].
     extensible: Vec<LockId>,
-    /// The clients and locks for which `want` begins a new round.
-    rounds: Vec<(ClientId, LockId)>,
+
     parts: Vec<TickPart>,
     lists: Vec<Range<SlotIndex>>,
 }
@@ -62,6 +61,16 @@ pub struct MonitorOutput {
     pub is_full: bool,
 }
 
+/// The result of one signal.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SignalOutput {
+    /// Its liveness marks.
+    pub marks: u32,
+    /// Whether it is a write that raises [`Cutoff::MissingUnder`](crate::interpreter::cutoff::Cutoff::MissingUnder).
+    pub lacks_under: bool,
+}
+
 impl Monitors {
     /// Monitors of these properties, for this program.
     #[must_use]
@@ -77,17 +86,11 @@ impl Monitors {
             .collect();
 
         let locks = || (0..).take(program.locks.len());
-        let pairs = (0..)
-            .take(program.clients.len())
-            .flat_map(|client| locks().map(move |lock| (client, lock)));
         Monitors {
             asked,
             extensible: locks().filter(|lock| program.may_extend(*lock)).collect(),
-            rounds: pairs
-                .filter(|(client, lock)| program.has_separate_rounds(*client, *lock))
-                .collect(),
             slots: layout.finish(),
-            liveness: Liveness::new(program, &ghost, asked),
+            liveness: Liveness::new(program, &uses, &ghost, asked),
             parts: ghost.ledger.parts(),
             lists: monitors
                 .iter()
@@ -123,8 +126,61 @@ impl Monitors {
     }
 
     /// Records a signal in `memory`.
-    pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
-        self.ghost.snapshots.signal(memory, signal);
+    pub fn observe_signal(&self, memory: &mut [u16], signal: &Signal) -> SignalOutput {
+        let output = SignalOutput {
+            marks: self.liveness.signal_marks(&self.ghost, memory, signal)
+                | self.acquire(memory, self.acquisition(signal)),
+            lacks_under: self
+                .ghost
+                .ledger
+                .orders()
+                .any(|it| it.lacks_under(memory, signal)),
+        };
+        self.ghost.signal(memory, signal);
+        output
+    }
+
+    /// The footprint of [`Monitors::observe_signal`]; `None` if the signal means nothing to the checked properties.
+    #[must_use]
+    pub fn signal_footprint(&self, signal: &Signal) -> Option<Footprint> {
+        let mut footprint = Footprint::default();
+        self.ghost.add_signal_footprint(signal, &mut footprint);
+        let has_mark = self
+            .liveness
+            .add_signal_footprint(&self.ghost, signal, &mut footprint)
+            | self.add_acquisition(self.acquisition(signal), &mut footprint);
+        (has_mark || footprint != Footprint::default()).then(|| footprint.finish())
+    }
+
+    fn acquisition(&self, signal: &Signal) -> Option<Acquisition> {
+        match *signal {
+            Signal::Answered(agent, true) => Some(Acquisition::Answer(self.ghost.client_of(agent))),
+            _ => None,
+        }
+    }
+
+    /// Ends the attempts that an acquisition fulfils, and returns their marks.
+    fn acquire(&self, memory: &mut [u16], acquisition: Option<Acquisition>) -> u32 {
+        let (
+            GhostState {
+                attempts, ledger, ..
+            },
+            mut marks,
+        ) = (&self.ghost, 0);
+        if let Some(acquisition) = acquisition {
+            attempts.acquire(ledger, memory, acquisition, |client, lock| {
+                marks |= self.liveness.gets(client, lock)
+            });
+        }
+        marks
+    }
+
+    fn add_acquisition(&self, acquisition: Option<Acquisition>, footprint: &mut Footprint) -> bool {
+        acquisition.is_some_and(|it| {
+            self.ghost
+                .attempts
+                .add_acquisition(&self.ghost.ledger, it, footprint)
+        })
     }
 
     /// The slots that the signals of a thread's read can read and write.
@@ -132,19 +188,9 @@ impl Monitors {
         self.ghost.snapshots.signal_slots(thread, data)
     }
 
-    /// The liveness marks of a [`Signal::Call`].
-    pub fn call_marks(&self, memory: &[u16], site: CallSite, stage: CallStage) -> u32 {
-        self.liveness.calls.marks(&self.ghost, memory, site, stage)
-    }
-
-    /// The read set of [`Monitors::call_marks`]; `None` if the call never has a mark.
-    pub fn call_reads(&self, site: CallSite, stage: CallStage) -> Option<Vec<u16>> {
-        self.liveness.calls.reads(&self.ghost, site, stage)
-    }
-
     /// Whether the liveness marks tell clients apart, which rules out client symmetry.
     pub fn names_clients(&self) -> bool {
-        self.liveness.names_clients()
+        self.liveness.names_clients
     }
 
     /// Whether the liveness properties need more facts or marks than there are bits for.
@@ -159,25 +205,18 @@ impl Monitors {
         seen: &Observation,
         is_new: bool,
     ) -> MonitorOutput {
-        if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
-            let idle = Observation::Idle(client, lock);
-            if !self.ghost.ledger.holds_quorum(memory, lock, client) {
-                self.check(memory, &idle, false);
+        match self.is_conditional(seen) {
+            Some((client, lock)) if self.ghost.ledger.holds_quorum(memory, lock, client) => {
+                MonitorOutput::default()
             }
-            if *seen == idle {
-                return MonitorOutput::default();
-            }
+            _ => self.check(memory, seen, is_new),
         }
-        self.check(memory, seen, is_new)
     }
 
-    /// The client and lock whose grant an observation ends, but only if the client has no quorum any more.
-    fn ends_lapsed_grant(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
+    /// The client and lock whose grant an observation ends, if it does so only once the client has no quorum.
+    fn is_conditional(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
         match *seen {
             Observation::Idle(client, lock) if self.extensible.contains(&lock) => {
-                Some((client, lock))
-            }
-            Observation::Wanted(client, lock) if self.rounds.contains(&(client, lock)) => {
                 Some((client, lock))
             }
             _ => None,
@@ -200,6 +239,7 @@ impl Monitors {
             }
         }
         self.ghost.record(memory, &input);
+        output.marks |= self.acquire(memory, Acquisition::of(seen));
         output
     }
 
@@ -208,8 +248,8 @@ impl Monitors {
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
         let mut footprint = self.footprint_of(seen);
-        if let Some((client, lock)) = self.ends_lapsed_grant(seen) {
-            for at in self.footprint_of(&Observation::Idle(client, lock)).writes {
+        if let Some((client, lock)) = self.is_conditional(seen) {
+            for at in footprint.writes.clone() {
                 footprint.change(at);
                 self.ghost
                     .ledger
@@ -226,6 +266,12 @@ impl Monitors {
         };
         let mut footprint = Footprint::default();
         self.ghost.add_footprint(&input, &mut footprint);
+        let acquisition = match *seen {
+            // Whether the timer of a `hold` runs is only known in a state.
+            Observation::Held { client, lock, .. } => Some(Acquisition::Hold(client, lock)),
+            _ => Acquisition::of(seen),
+        };
+        self.add_acquisition(acquisition, &mut footprint);
         self.liveness
             .add_footprint(&self.ghost, &input, &mut footprint);
         for (_, monitor) in &self.monitors {
@@ -283,7 +329,10 @@ impl Monitors {
     /// threads are paused.
     #[must_use]
     pub fn facts(&self, memory: &[u16], is_running: &dyn Fn(ClientId) -> bool) -> u64 {
-        self.facts_with(memory, is_running, &|_| Activity::Active)
+        self.facts_with(memory, is_running, &|thread| Activity {
+            at: Some(Pc::MAX), // At no annotated statement.
+            is_paused: !is_running(self.ghost.client(thread)),
+        })
     }
 
     /// As [`Monitors::facts`], given what each thread is doing.
@@ -293,35 +342,21 @@ impl Monitors {
         is_running: &dyn Fn(ClientId) -> bool,
         activity: &dyn Fn(ThreadId) -> Activity,
     ) -> u64 {
-        let view = View {
-            ghost: &self.ghost,
-            memory,
-            is_running,
-            activity,
-        };
-        let bits = self
-            .liveness
-            .facts
-            .iter()
-            .enumerate()
-            .map(|(at, fact)| u64::from(view.has(fact)) << at);
-        bits.fold(0, |all, bit| all | bit)
+        self.liveness
+            .facts(&self.ghost, memory, is_running, activity)
     }
 
     /// The number of fact bits in use, at most [`super::MOST_FACTS`].
     #[must_use]
     pub fn facts_used(&self) -> usize {
-        self.liveness.facts.len()
+        self.liveness.facts_used()
     }
 
     /// The read set of [`Monitors::facts`].
     #[must_use]
     pub fn facts_read(&self) -> Vec<u16> {
         let mut footprint = Footprint::default();
-        self.liveness
-            .facts
-            .iter()
-            .for_each(|fact| fact.add_footprint(&self.ghost, &mut footprint));
+        self.liveness.add_fact_reads(&self.ghost, &mut footprint);
         footprint.finish().reads
     }
 
@@ -329,6 +364,12 @@ impl Monitors {
     #[must_use]
     pub fn loops(&self) -> Vec<AcceptanceCondition> {
         self.liveness.loops.clone()
+    }
+
+    /// See [`NextState::relaxed_loops`](crate::next_state::NextState::relaxed_loops).
+    #[must_use]
+    pub fn relaxed_loops(&self) -> Vec<AcceptanceCondition> {
+        self.liveness.relaxed_loops.clone()
     }
 }
 
@@ -345,7 +386,7 @@ fn monitor(
         Property::TokenOrder => Arc::new(TokenOrder::new(layout, program, uses)),
         Property::ForeignRelease => Arc::new(ForeignRelease),
         Property::BeliefOverlap => Arc::new(BeliefOverlap),
-        Property::StaleOverwrite => Arc::new(StaleOverwrite::new(layout, program, uses)),
+        Property::StaleOverwrite => Arc::new(StaleOverwrite),
         Property::LostUpdate => Arc::new(LostUpdate),
         Property::StaleRead => Arc::new(StaleRead),
         Property::DuplicateEffect => Arc::new(DuplicateEffect::new(layout, program, uses)),

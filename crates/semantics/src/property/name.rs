@@ -25,9 +25,9 @@ pub enum Property {
     FalseRejection,
     /// A write is accepted from a client that holds no live quorum. A note, not a failure.
     UnlockedWrite,
-    /// From some point on a running client acts as holder without a live lease.
+    /// From some point on a running client acts as holder without a quorum.
     BeliefWithoutEnd,
-    /// From some point on a running client asks and nobody is ever granted.
+    /// From some point on a running client asks, nobody gets the lock, and it has no healthy holder.
     StuckLock,
     /// Clients want the lock again and again, and from some point on no write is accepted.
     WorkDone,
@@ -141,13 +141,13 @@ impl Property {
                 "a write is accepted from a client that holds no live quorum"
             }
             Property::BeliefWithoutEnd => {
-                "a running client acts as holder for ever and no promise to it runs"
+                "a running client acts as holder for ever without a quorum"
             }
             Property::StuckLock => {
-                "a client asks for ever, nobody is granted the lock again, and no live holder has it"
+                "a client asks for ever, nobody gets the lock again, and no healthy holder has it"
             }
             Property::WorkDone => {
-                "a client asks for ever, not just behind a live holder, and no write is accepted again"
+                "a client asks for ever, not just behind a healthy holder, and no write is accepted again"
             }
         }
     }
@@ -178,13 +178,13 @@ impl Property {
             }
             Property::UnlockedWrite => "every accepted write came from a client with a live quorum",
             Property::BeliefWithoutEnd => {
-                "no running client acts as holder for ever without a promise to it"
+                "no running client acts as holder for ever without a quorum"
             }
             Property::StuckLock => {
-                "whenever a client keeps asking, somebody is granted the lock again or a live holder keeps it"
+                "whenever a client keeps asking, somebody gets the lock again or a healthy holder keeps it"
             }
             Property::WorkDone => {
-                "whenever a client keeps asking, a write is accepted again or another, live holder keeps the lock"
+                "whenever a client keeps asking, a write is accepted again or another, healthy holder keeps the lock"
             }
         }
     }
@@ -204,7 +204,7 @@ impl Property {
         )
     }
 
-    /// Whether it needs the ledger. `work-done` does, because a grant ends an attempt.
+    /// Whether it needs the ledger. `work-done` does, because only a client with a quorum is healthy.
     pub fn reads_ledger(self) -> bool {
         !matches!(
             self,

@@ -5,8 +5,8 @@ use fencepost_language::program::{ClientId, Expr, Instruction, LockId, Program};
 use super::context::Input;
 use super::count::count;
 use super::ghost_state::GhostState;
+use super::grant_order::Principal;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
-use super::ledger::Principal;
 use super::uses::{Uses, highest};
 use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
@@ -147,11 +147,8 @@ impl Tokens {
             let [1, floor, ceiling] = other.slots().map(|at| get(memory, at)) else {
                 continue;
             };
-            let rank = |client| {
-                ghost
-                    .ledger
-                    .rank(memory, self.lock, Principal::Client(client))
-            };
+            let order = ghost.ledger.order(self.lock);
+            let rank = |client| order.map_or(0, |it| it.rank(memory, Principal::Client(client)));
             if rank(other.client) > rank(client) {
                 set(memory, other.floor, floor.max(token));
             } else if is_first == 1 && (ceiling == 0 || token < ceiling) {
@@ -202,9 +199,11 @@ impl Monitor for TokenOrder {
                 .for_each(|at| footprint.change(at));
         }
         match *input.seen {
-            Observation::Held { lock, .. } => {
+            Observation::Held { client, lock, .. } => {
                 if let Some(tokens) = self.of(lock) {
-                    ghost.ledger.add_order_reads(lock, footprint);
+                    if let Some(order) = ghost.ledger.order(lock) {
+                        order.add_reads(ghost.threads(client).start, footprint);
+                    }
                     footprint.change(tokens.highest);
                     tokens
                         .pending

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use fencepost_language::program::{
-    Basis, ClientId, Code, CodeId, DataId, DataPlace, Domain, Expr, Instruction, Link, Literal,
-    LockId, PathStep, Place, Program, ServiceId, Snapshot, Ticks, Type,
+    Basis, ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId,
+    Place, Program, ServiceId, Snapshot, Ticks, Type,
 };
 
 use super::control_flow;
@@ -73,11 +73,6 @@ impl<'a> Uses<'a> {
             .flat_map(|code| &self.code(code).lines)
     }
 
-    pub(crate) fn can_want(&self, client: ClientId, lock: LockId) -> bool {
-        self.client_lines(client)
-            .any(|line| *line == Instruction::Want(lock))
-    }
-
     /// Whether a client can ever act as holder of a lock.
     pub fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
         self.client_lines(client)
@@ -89,30 +84,30 @@ impl<'a> Uses<'a> {
             Instruction::Grant {
                 place, to, joins, ..
             } => {
-                !joins && *to != Expr::Value(Literal::None) && self.locks_of(place).contains(&lock)
+                !joins
+                    && *to != Expr::Value(Literal::None)
+                    && self.program.locks_of(place).contains(&lock)
             }
             _ => false,
         })
     }
 
-    /// Whether the lock can be granted to a client other than the caller.
-    pub(crate) fn is_granted_to_others(&self, lock: LockId) -> bool {
-        let is_to_caller = |line: &Instruction| match line {
-            Instruction::Grant { place, to, .. } | Instruction::Set(place, to)
-                if self.locks_of(place).contains(&lock) =>
-            {
-                matches!(to, Expr::Caller | Expr::Value(Literal::None))
-            }
-            _ => true,
-        };
-        !self.lines().all(is_to_caller)
+    /// Whether a thread can clear a lock while it is under an older grant than its client's newest.
+    pub fn can_release_newer_grant(&self, lock: LockId) -> bool {
+        let program = self.program;
+        (0..).take(program.clients.len()).any(|client| {
+            program.can_miss_grants(client, lock)
+                && program
+                    .codes_of(client)
+                    .any(|it| program.cleared_by(it).contains(&lock))
+        })
     }
 
     /// Whether a server can join a lease of others.
     pub fn joins(&self, lock: LockId) -> bool {
         self.lines().any(|line| match line {
             Instruction::Grant { place, joins, .. } => {
-                *joins && self.locks_of(place).contains(&lock)
+                *joins && self.program.locks_of(place).contains(&lock)
             }
             _ => false,
         })
@@ -129,7 +124,9 @@ impl<'a> Uses<'a> {
                 length,
                 promised,
                 ..
-            } if self.locks_of(place).contains(&lock) => promised.as_ref().or(length.as_ref()),
+            } if self.program.locks_of(place).contains(&lock) => {
+                promised.as_ref().or(length.as_ref())
+            }
             _ => None,
         });
         lengths
@@ -138,36 +135,11 @@ impl<'a> Uses<'a> {
             .unwrap_or(0)
     }
 
-    /// The locks that a `grant` field in code can be.
-    pub(crate) fn locks_of(&self, place: &Place) -> Range<LockId> {
-        let Type::Grant(first) = place.ty else {
-            return 0..0;
-        };
-        let sizes = place.path.iter().map(|step| match step {
-            PathStep::Index(_, domain) => self.size(domain),
-            PathStep::Field(_) => 1,
-        });
-        first..self.program.lock_at(first, sizes.product())
-    }
-
-    fn size(&self, domain: &Domain) -> usize {
-        match domain {
-            Domain::Client => self.program.clients.len(),
-            Domain::Server(service) => self.program.services[usize::from(*service)].servers.into(),
-            Domain::Number(low, high) => usize::try_from(high - low + 1).unwrap_or(1),
-            Domain::Choice(words) => usize::from(*words),
-            Domain::YesNo => 2,
-        }
-    }
-
     /// The field of a lock that a line of an operation can clear because of its caller.
     pub(crate) fn cleared(line: &Instruction) -> Option<Place> {
         match line {
             Instruction::Clear(place) => Some(place.clone()),
-            Instruction::Grant { place, to, .. } => {
-                let is_client = matches!(to, Expr::Caller | Expr::Value(Literal::Client(_)));
-                (!is_client).then(|| place.clone())
-            }
+            Instruction::Grant { place, to, .. } => (*to != Expr::Caller).then(|| place.clone()),
             Instruction::Set(place, _) if matches!(place.ty, Type::Grant(_)) => Some(place.clone()),
             _ => None,
         }
@@ -177,7 +149,7 @@ impl<'a> Uses<'a> {
     pub(crate) fn clearing(&self, lock: LockId) -> Vec<u8> {
         let service = self.program.locks[usize::from(lock)].service;
         let clears = |line: &Instruction| {
-            Uses::cleared(line).is_some_and(|place| self.locks_of(&place).contains(&lock))
+            Uses::cleared(line).is_some_and(|place| self.program.locks_of(&place).contains(&lock))
         };
         let operations = &self.program.services[usize::from(service)].operations;
         let clearing = (0..).zip(operations).filter(|(_, operation)| {
@@ -300,7 +272,9 @@ impl<'a> Uses<'a> {
     /// Whether the lock can be granted to a client, as the caller or otherwise.
     pub(crate) fn can_be_granted(&self, client: ClientId, lock: LockId) -> bool {
         let can_be = |line: &Instruction, caller: bool| match line {
-            Instruction::Grant { place, to, .. } if self.locks_of(place).contains(&lock) => {
+            Instruction::Grant { place, to, .. }
+                if self.program.locks_of(place).contains(&lock) =>
+            {
                 match to {
                     Expr::Caller => caller,
                     Expr::Value(Literal::Client(other)) => *other == client,

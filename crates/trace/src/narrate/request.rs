@@ -373,11 +373,11 @@ impl Request<'_> {
         let (pc, _) = self.narrator.call_site(self.calls[0])?;
         let thread = step.thread()?;
         let locks = || queries::locks_of(program, self.calls[0].service);
-        let retried: Vec<_> = locks()
-            .filter(|it| program.retries_of(*it).contains(&(thread, pc)))
+        let asked: Vec<_> = locks()
+            .filter(|it| program.is_in_attempt(thread, pc, *it))
             .collect();
         let wanted = locks().find(|it| self.seen.contains(&Observation::Wanted(self.client, *it)));
-        let lock = wanted.or_else(|| (retried.len() == 1).then(|| retried[0]))?;
+        let lock = wanted.or_else(|| (asked.len() == 1).then(|| asked[0]))?;
         let failure = self.failure()?;
         let (short, long) = match failure {
             "waits" => ("waits", "waits for the answer"),

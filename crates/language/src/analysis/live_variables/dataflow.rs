@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::operation::Effect;
+use super::supersedes::supersedes;
 use crate::program::control_flow::successors;
 use crate::program::operands::{Access, Operand};
 use crate::program::{
@@ -89,6 +90,8 @@ struct Flow<'c> {
     effects: &'c [Vec<Effect>],
     /// The entry point, if the thread can be started again.
     restart_entry: Option<usize>,
+    /// The locks of which the thread can miss a grant.
+    missable: BTreeSet<LockId>,
 }
 
 pub(super) fn live_sets<'c>(
@@ -97,11 +100,19 @@ pub(super) fn live_sets<'c>(
     effects: &'c [Vec<Effect>],
     restart_entry: Option<usize>,
 ) -> LiveSets<'c> {
+    let is_own = |it| std::ptr::eq(&program.codes[usize::from(it)], code);
+    let client = (0..)
+        .take(program.clients.len())
+        .find(|it| program.codes_of(*it).any(is_own));
+    let locks = (0..).take(program.locks.len());
     let flow = Flow {
         code,
         program,
         effects,
         restart_entry,
+        missable: locks
+            .filter(|lock| client.is_some_and(|it| program.can_miss_grants(it, *lock)))
+            .collect(),
     };
     let mut lines = vec![Live::default(); code.lines.len()];
     let mut changed = true;
@@ -192,17 +203,6 @@ impl Flow<'_> {
                 live.set(place);
             }
         }
-        if let Instruction::Want(lock) = line
-            && live.grants.contains(lock)
-            && self.program.may_extend(*lock)
-        {
-            let mut threads = self.program.threads.iter();
-            let own = threads
-                .find(|it| std::ptr::eq(&self.program.codes[usize::from(it.code)], self.code));
-            if own.is_some_and(|it| self.program.has_separate_rounds(it.client, *lock)) {
-                live.grants.remove(lock);
-            }
-        }
     }
 
     /// Applies the gen set.
@@ -213,6 +213,9 @@ impl Flow<'_> {
                 let effect = self.effect(call);
                 live.reads.extend(&effect.from_last_read);
                 live.grants.extend(&effect.under);
+                // A release is late if its thread has missed a grant.
+                let cleared = self.program.cleared_by(self.program.callee(call).code);
+                live.grants.extend(cleared.intersection(&self.missable));
             }
             Instruction::Serve(Snapshot::LastRead(data)) => {
                 live.reads.insert(*data);
@@ -241,7 +244,7 @@ impl Flow<'_> {
         }
         positive
             .grants
-            .retain(|lock| !super::supersedes::supersedes(self.program, call, *lock));
+            .retain(|lock| !supersedes(self.program, call, *lock, self.missable.contains(lock)));
         positive.add(&negative);
         positive
     }

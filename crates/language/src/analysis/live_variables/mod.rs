@@ -92,6 +92,13 @@ fn of_kind(
                 .extend(live_sets(code, program, effects, None).at(0).grants);
         }
     }
+    // Other clients on the node can take its grants, or be found to write without them.
+    let mut clients = program.clients.iter().filter(|it| it.kind == kind_number);
+    if clients.any(|it| program.inhabitants(it.node).count() > 1) {
+        always
+            .grants
+            .extend((0..=LockId::MAX).take(program.locks.len()));
+    }
     always.locals.clear();
     let mut dead_sets = Vec::new();
     for (number, thread) in threads.iter().enumerate() {
@@ -168,6 +175,7 @@ impl Program {
         if !kind.handlers.is_empty()
             || !belief_timers::timers_of(code).is_empty()
             || can_restart(self, number)
+            || self.inhabitants(self.node_of(thread)).count() > 1
         {
             let points = || code.rests.iter().map(|point| &point.forget);
             forget

@@ -1,5 +1,6 @@
 //! Lowers branches, loops and nondeterministic choice to jumps.
 
+use super::annotations::loop_head;
 use super::has_label;
 use crate::program::{Expr, Instruction, Literal, Type};
 use crate::resolve::declare::head;
@@ -99,10 +100,14 @@ impl Lower<'_, '_> {
         self.dead = saved;
     }
 
-    pub(super) fn loop_(&mut self, body: &Block, span: &Span) {
+    /// `marked` is the line, if it ends in `indefinitely`.
+    pub(super) fn loop_(&mut self, body: &Block, marked: Option<&Span>, span: &Span) {
         let start = self.emit.mark();
         let end = self.emit.mark();
         self.emit.place(start);
+        if let Some(line) = marked {
+            self.emit.placeholder(&loop_head(line));
+        }
         self.loops.push(Loop { end, next: start });
         self.block(body);
         self.loops.pop();

@@ -149,6 +149,19 @@ impl<'a> Cursor<'a> {
     }
 
     /// Expects the end of the line.
+    /// Whether the line ends after this many further tokens, apart from `indefinitely`.
+    pub(super) fn ends_after(&self, tokens: usize) -> bool {
+        self.ahead(tokens).is_none()
+            || self.word_ahead(tokens) == Some("indefinitely") && self.ahead(tokens + 1).is_none()
+    }
+
+    /// Takes `indefinitely` if it is all that is left, and returns the span of the whole line. The word is not
+    /// reserved: where a name can stand, it has already been taken as one.
+    pub(super) fn take_indefinitely(&mut self) -> Option<Span> {
+        let start = self.lexemes.first()?.span.start;
+        (self.ends_after(0) && self.take(&["indefinitely"])).then(|| self.since(start))
+    }
+
     pub(super) fn end(&self) -> ParseResult<()> {
         if self.is_at_end() {
             return Ok(());

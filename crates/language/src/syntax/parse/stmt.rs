@@ -4,13 +4,17 @@ use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
 use super::token::{Lexeme, Line, Token};
-use crate::syntax::ast::{Basis, Binder, Block, Expr, Guard, MaxWait, Spanned, SpannedExpr, Stmt};
+use crate::syntax::ast::{
+    Basis, Binder, Block, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
+};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
 
 pub(super) struct Parser {
     pub(super) errors: Vec<Diagnostic>,
     depth: usize,
+    /// The lines of the statement just parsed that end in `indefinitely`.
+    marked: Vec<Span>,
 }
 
 impl Parser {
@@ -18,6 +22,7 @@ impl Parser {
         Parser {
             errors: Vec::new(),
             depth: 0,
+            marked: Vec::new(),
         }
     }
 
@@ -28,11 +33,15 @@ impl Parser {
 
     fn statements(&mut self, trees: &[Tree<'_>]) -> Block {
         let mut block = Block::new();
-        let mut at = 0;
-        while at < trees.len() {
-            let (statement, used) = self.statement(&trees[at..]);
+        let mut next = 0;
+        while next < trees.len() {
+            let (statement, used) = self.statement(&trees[next..]);
+            block.extend(self.marked.drain(..).map(|line| {
+                let mark = Expr::Formula(Box::new(Formula::Indefinitely));
+                at(Stmt::Do(at(mark, line.clone())), line)
+            }));
             block.extend(statement);
-            at += used;
+            next += used;
         }
         block
     }
@@ -77,6 +86,7 @@ impl Parser {
             }
         }
         let statement = line.simple().and_then(|statement| {
+            self.marked.extend(line.take_indefinitely());
             line.end()?;
             Ok(statement)
         });
@@ -169,9 +179,11 @@ impl Parser {
         if line.take(&["if"]) {
             return self.if_(line, trees).map(Some);
         }
-        if line.is_at(&["loop"]) && line.ahead(1).is_none() {
+        if line.is_at(&["loop"]) && line.ends_after(1) {
             line.advance();
+            let mark = line.take_indefinitely();
             let body = self.required_block(line, &trees[0], "`loop`");
+            self.marked.extend(mark);
             return Ok(Some((Stmt::Loop(body), 1)));
         }
         if line.is_at(&["repeat"]) && !matches!(line.ahead(1), Some(Token::Symbol("="))) {
@@ -223,6 +235,7 @@ impl Parser {
 
     fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> ParseResult<(Stmt, usize)> {
         let condition = line.or()?;
+        let mut marked = Vec::from_iter(line.take_indefinitely());
         line.end()?;
         let mut arms = vec![(condition, self.required_block(line, &trees[0], "`if`"))];
         let mut otherwise = None;
@@ -234,10 +247,9 @@ impl Parser {
             }
             used += 1;
             if next.take(&["if"]) {
-                match next
-                    .or()
-                    .and_then(|condition| next.end().map(|()| condition))
-                {
+                let condition = next.or();
+                marked.extend(next.take_indefinitely());
+                match condition.and_then(|condition| next.end().map(|()| condition)) {
                     Ok(condition) => {
                         arms.push((condition, self.required_block(&next, tree, "`else if`")));
                     }
@@ -253,6 +265,7 @@ impl Parser {
                 otherwise = Some(self.required_block(&next, tree, "`else`"));
             }
         }
+        self.marked.extend(marked);
         Ok((Stmt::If { arms, otherwise }, used))
     }
 
@@ -405,6 +418,14 @@ impl Cursor<'_> {
                 Stmt::Drop(self.optional_place()?)
             }
             Some("hold") => self.hold()?,
+            // Alone, the word is parsed as a call, since a procedure may have that name.
+            Some("under") if !self.ends_after(1) => {
+                let start = self.start();
+                let mut call = into_call(at(Expr::Name("under".into()), self.here()))?;
+                self.advance();
+                call.args.push(self.place()?);
+                Stmt::Do(at(Expr::Call(Box::new(call)), self.since(start)))
+            }
             Some("serve") => {
                 self.advance();
                 Stmt::Serve(self.place()?)
@@ -565,7 +586,7 @@ impl Cursor<'_> {
         if self.take(&["until"]) {
             return Ok(Stmt::WaitUntil(self.or()?));
         }
-        if self.is_at(&["any"]) && self.ahead(1).is_none() {
+        if self.is_at(&["any"]) && self.ends_after(1) {
             self.advance();
             return Ok(Stmt::WaitAny);
         }
@@ -606,7 +627,7 @@ impl Cursor<'_> {
         if !self.has_symbol("=") {
             let value = self.or();
             return match value {
-                Ok(value) if is_call(&value) && self.is_at_end() => Ok(Stmt::Do(value)),
+                Ok(value) if is_call(&value) && self.ends_after(0) => Ok(Stmt::Do(value)),
                 Ok(value) if self.is_at_end() => Err(Diagnostic::new(
                     value.span,
                     "this does nothing",

@@ -306,7 +306,17 @@ fn is_sortable(system: &dyn NextState, service: u8) -> bool {
 pub(super) fn merges_clients(system: &dyn NextState) -> bool {
     let are_several = system.like_clients().iter().any(|set| set.len() > 1);
     // A permutation may swap two fairness conditions of one loop, which a family's union does not cover.
-    are_several && system.loops().iter().all(|wanted| wanted.fair.len() <= 1)
+    let is_relaxed = |property| {
+        system
+            .relaxed_loops()
+            .iter()
+            .any(|it| it.property == property)
+    };
+    are_several
+        && system
+            .loops()
+            .iter()
+            .all(|it| it.fair.len() <= 1 || is_relaxed(it.property))
 }
 
 /// Up to [`MAX_ORDERS`] permutations within the ties, starting with the identity.

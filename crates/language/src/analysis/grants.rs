@@ -1,0 +1,129 @@
+//! What a call can do to a lock, and which threads need a grant of their own. Every answer over-approximates.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use crate::program::{
+    Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,
+    Type,
+};
+
+impl Instruction {
+    /// The request that a `Call` or `Send` makes.
+    pub fn request(&self) -> Option<&Call> {
+        match self {
+            Instruction::Call(call) | Instruction::Send(call) => Some(call),
+            _ => None,
+        }
+    }
+
+    /// The field and the client of an assignment to a `grant`. The client is absent if the field is cleared.
+    fn assigned_grant(&self) -> Option<(&Place, Option<&Expr>)> {
+        match self {
+            Instruction::Clear(place) => Some((place, None)),
+            Instruction::Grant { place, to, .. } | Instruction::Set(place, to)
+                if matches!(place.ty, Type::Grant(_)) =>
+            {
+                Some((
+                    place,
+                    Some(to).filter(|it| **it != Expr::Value(Literal::None)),
+                ))
+            }
+            _ => None,
+        }
+    }
+}
+
+impl Program {
+    /// The locks that a `grant` field in code can be.
+    pub fn locks_of(&self, place: &Place) -> Range<LockId> {
+        let Type::Grant(first) = place.ty else {
+            return 0..0;
+        };
+        let sizes = place.path.iter().map(|step| match step {
+            PathStep::Index(_, Domain::Client) => self.clients.len(),
+            PathStep::Index(_, Domain::Server(it)) => {
+                self.services[usize::from(*it)].servers.into()
+            }
+            PathStep::Index(_, Domain::Number(low, high)) => (*low..=*high).count(),
+            PathStep::Index(_, Domain::Choice(words)) => usize::from(*words),
+            PathStep::Index(_, Domain::YesNo) => 2,
+            PathStep::Field(_) => 1,
+        });
+        first..self.lock_at(first, sizes.product())
+    }
+
+    /// The lines of a routine and of the operations that it calls, directly or not.
+    fn lines_from(&self, code: CodeId) -> impl Iterator<Item = &Instruction> {
+        let codes = self.with_callees([code].into()).into_iter();
+        codes.flat_map(|it| &self.codes[usize::from(it)].lines)
+    }
+
+    fn assigned_locks(
+        &self,
+        code: CodeId,
+        counts: impl Fn(Option<&Expr>) -> bool,
+    ) -> BTreeSet<LockId> {
+        let assignments = self
+            .lines_from(code)
+            .filter_map(Instruction::assigned_grant);
+        assignments
+            .filter(|it| counts(it.1))
+            .flat_map(|it| self.locks_of(it.0))
+            .collect()
+    }
+
+    /// The locks that a routine, with its calls, can grant to any client.
+    pub fn granted_by(&self, code: CodeId) -> BTreeSet<LockId> {
+        self.assigned_locks(code, |to| to.is_some())
+    }
+
+    /// The locks that a routine, with its calls, can take from its caller.
+    pub fn cleared_by(&self, code: CodeId) -> BTreeSet<LockId> {
+        self.assigned_locks(code, |to| to != Some(&Expr::Caller))
+    }
+
+    /// Whether an operation is a release of a lock: it can clear it, and cannot grant it.
+    pub fn is_release(&self, operation: CodeId, lock: LockId) -> bool {
+        self.cleared_by(operation).contains(&lock) && !self.granted_by(operation).contains(&lock)
+    }
+
+    /// The locks that guard what a routine, with its calls, can write.
+    pub fn guards_of_writes(&self, code: CodeId) -> BTreeSet<LockId> {
+        let written = self.lines_from(code).flat_map(|line| match line {
+            Instruction::Write(place, _) => place.values(&self.data),
+            _ => Vec::new(),
+        });
+        written
+            .filter_map(|it| self.data[usize::from(it)].guard)
+            .collect()
+    }
+
+    /// Whether a lock can be granted to a client other than by its own call.
+    pub fn is_granted_to_others(&self, lock: LockId) -> bool {
+        let mut assignments = self
+            .reachable_lines()
+            .filter_map(Instruction::assigned_grant);
+        assignments.any(|(place, to)| {
+            to.is_some_and(|it| *it != Expr::Caller) && self.locks_of(place).contains(&lock)
+        })
+    }
+
+    /// The routines of a client: its threads, its handlers and `on restart`.
+    pub fn codes_of(&self, client: ClientId) -> impl Iterator<Item = CodeId> {
+        let kind = &self.kinds[usize::from(self.clients[usize::from(client)].kind)];
+        kind.threads
+            .iter()
+            .map(|it| it.code)
+            .chain(kind.other_codes())
+    }
+
+    /// Whether one of a client's threads can miss a grant that the client gets. Otherwise the client has one
+    /// thread, whose own calls obtain every grant.
+    pub fn can_miss_grants(&self, client: ClientId, lock: LockId) -> bool {
+        let is_granted = |code| self.granted_by(code).contains(&lock);
+        self.sharing.is_implicit() && self.codes_of(client).count() > 1
+            || self.is_granted_to_others(lock)
+            || self.codes_of(client).count() > 1 && self.codes_of(client).any(is_granted)
+    }
+}

@@ -1,0 +1,25 @@
+//! The methods of [`Monitors`] that only earlier releases call. Each is a view of [`Monitors::observe_signal`].
+
+use super::Monitors;
+use crate::interpreter::signal::{Agent, Signal};
+
+impl Monitors {
+    /// Records a signal in `memory`.
+    pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
+        self.observe_signal(memory, signal);
+    }
+
+    /// The liveness marks of the end of a call.
+    pub fn call_marks(&self, memory: &[u16], caller: Agent, is_positive: bool) -> u32 {
+        self.observe_signal(&mut memory.to_vec(), &Signal::Answered(caller, is_positive))
+            .marks
+    }
+
+    /// The read set of [`Monitors::call_marks`]; `None` if the end of the call means nothing to the monitors.
+    pub fn call_reads(&self, caller: Agent, is_positive: bool) -> Option<Vec<u16>> {
+        Some(
+            self.signal_footprint(&Signal::Answered(caller, is_positive))?
+                .reads,
+        )
+    }
+}
