@@ -291,6 +291,7 @@ mod tests {
                 query: query.clone(),
                 findings,
                 earlier: Vec::new(),
+                assumed: None,
             }))
         };
         let checks = budget.run(&plans, search).unwrap();

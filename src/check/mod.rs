@@ -5,6 +5,7 @@
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
 
+mod annotations;
 mod budget;
 mod plan;
 mod plan_error;

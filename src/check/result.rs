@@ -43,7 +43,7 @@ impl CheckResult {
                 let verdict = search.verdict(id);
                 let result = PropertyResult {
                     id,
-                    status: plan.status(id, &verdict),
+                    status: plan.status(id, &verdict, search.assumed_verdict(id).as_ref()),
                     verdict,
                     plan: Arc::clone(plan),
                     search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
@@ -195,9 +195,14 @@ impl PropertyResult {
         Some(self.search.trace(self.verdict.counterexample()?))
     }
 
-    /// Whether it would fail the check, but its property is newer than the format of the model file.
+    /// Whether it would fail the check, but the format of the model file is too old for that.
     pub(crate) fn is_warning(&self) -> bool {
-        self.plan.only_warns(self.id, &self.verdict)
+        self.plan.only_warns(self.id, &self.verdict) || self.only_lacks_annotation()
+    }
+
+    /// Whether it would fail the check, but only asks for an annotation that the format of its file did not need.
+    pub(crate) fn only_lacks_annotation(&self) -> bool {
+        self.status == Status::Note && self.plan.may_lack_annotation(self.id, &self.verdict)
     }
 
     /// Why it is a vacuous proof, if it is one.

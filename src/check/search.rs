@@ -63,6 +63,21 @@ impl Query {
     /// # Errors
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
+        let limits = &limits.begun();
+        let search = self.search_as_written(engine, limits)?;
+        Ok(Search {
+            assumed: search
+                .with_assumed_annotations(engine, limits)?
+                .map(Arc::new),
+            ..search
+        })
+    }
+
+    pub(super) fn search_as_written(
+        &self,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Search, Failure> {
         self.confirmed(fencepost_search::check(engine, &self.task(), limits)?)
     }
 
@@ -95,6 +110,7 @@ impl Query {
             query,
             findings,
             earlier: earlier.collect::<Result<_, _>>()?,
+            assumed: None,
         })
     }
 }
@@ -109,6 +125,8 @@ pub struct Search {
     pub findings: Findings,
     /// See [`Checked::earlier`].
     pub(crate) earlier: Vec<Arc<Search>>,
+    /// For an older file, the search with the annotations that it is assumed to mean.
+    pub(crate) assumed: Option<Arc<Search>>,
 }
 
 impl Search {

@@ -2,7 +2,8 @@
 
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::{Undecided, Verdict};
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Level, Property, PropertyId};
 
 use super::plan::{CheckPlan, Criterion};
 
@@ -15,7 +16,7 @@ pub enum Status {
     Violated,
     /// A violation outside the fencing rule's guarantees: reported, but not a failure.
     Finding,
-    /// A note, or a warning about a property that is newer than the model file: reported, but not a failure.
+    /// A note, or a warning about a rule that is newer than the model file: reported, but not a failure.
     Note,
     /// The search reached no verdict.
     Unknown,
@@ -66,7 +67,13 @@ impl Status {
 }
 
 impl CheckPlan {
-    pub(super) fn status(&self, id: PropertyId, verdict: &Verdict) -> Status {
+    /// `assumed` is the verdict with the annotations that an older file is assumed to mean, if it may differ.
+    pub(super) fn status(
+        &self,
+        id: PropertyId,
+        verdict: &Verdict,
+        assumed: Option<&Verdict>,
+    ) -> Status {
         let is_accepted = self.checks_expectations() && self.expected_unknown.contains(&id);
         match verdict {
             // A variant can accept a cutoff, but not a limit.
@@ -74,10 +81,43 @@ impl CheckPlan {
             Verdict::Unknown(_) if is_accepted => return Status::Good,
             _ => {}
         }
-        match self.only_warns(id, verdict) {
-            true => Status::Note,
-            false => self.strict_status(id, verdict),
+        if self.only_warns(id, verdict) {
+            return Status::Note;
         }
+        let strict = self.strict_status(id, verdict);
+        if !self.may_lack_annotation(id, verdict) {
+            return strict;
+        }
+        match assumed.unwrap_or(verdict) {
+            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => {
+                Status::Note
+            }
+            _ if assumed.is_none() => strict,
+            assumed if assumed.is_proof() => Status::Note,
+            assumed => match self.status(id, assumed, None) {
+                Status::Good | Status::Finding | Status::Note => Status::Note,
+                Status::Unknown => Status::Unknown,
+                _ if strict == Status::Unknown => Status::Violated,
+                _ => strict,
+            },
+        }
+    }
+
+    /// Whether a verdict that does not pass may be due to an annotation that the format of the file did not need.
+    pub(super) fn may_lack_annotation(&self, id: PropertyId, verdict: &Verdict) -> bool {
+        let is_progress = id.built_in().map_or(id == PropertyId::Starvation, |it| {
+            it.level() == Level::Progress
+        });
+        self.model.format.predates_annotations()
+            && self.strict_status(id, verdict).conclusion() != Conclusion::Holds
+            && !self.only_warns(id, verdict)
+            && match verdict {
+                Verdict::Unknown(why) => matches!(
+                    why,
+                    Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)
+                ),
+                verdict => is_progress && matches!(verdict, Verdict::Violated(_)),
+            }
     }
 
     /// Whether the verdict would fail the check, but its property is newer than the format of the model file.
@@ -93,7 +133,18 @@ impl CheckPlan {
             Status::Unexpected(_) => return self.expects_older_work_done(property, verdict),
             Status::Good | Status::Finding | Status::Note => false,
         };
-        is_unrequested && !self.model.format_asks(property) && !self.expected_unknown.contains(&id)
+        // Since format 3 every violation counts, and so has a foreign release since format 2.
+        let counts_since = if property == Property::ForeignRelease {
+            2
+        } else {
+            3
+        };
+        let counts =
+            matches!(verdict, Verdict::Violated(_)) && self.model.format.number >= counts_since;
+        is_unrequested
+            && !counts
+            && !self.model.format_asks(property)
+            && !self.expected_unknown.contains(&id)
     }
 
     /// In format 2, `work-done` ignores an attempt that stays open, so a variant can expect it to hold although

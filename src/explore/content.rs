@@ -127,7 +127,7 @@ impl Content {
                 verdict: row.verdict.clone(),
                 explanation: match row.trace() {
                     Some(trace) => Some(explain(row.model(), &trace, row.marker())),
-                    None => row.obstacle().map(str::to_owned),
+                    None => crate::report::annotations::obstacle(row),
                 },
             };
             (search.product(), rows.map(item).collect())

@@ -1,5 +1,6 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
+use fencepost_language::program::{CodeId, Pc};
 use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 
@@ -13,28 +14,24 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut last = None;
     for uncovered in first.findings.coverage.iter().flat_map(|it| &it.never) {
-        let (place, text) = source_line(model, uncovered);
+        let (place, text) = source_line(model, uncovered.code, uncovered.pc);
         // Report each source line once.
         if last.as_ref() == Some(&place) {
             continue;
         }
-        lines.push(format!("{place}{}", what(model, uncovered, &text)));
+        lines.push(format!("{place}: {}", what(model, uncovered, &text)));
         last = Some(place);
     }
     lines
 }
 
-/// The location prefix and the source line.
-fn source_line(model: &Model, uncovered: &Uncovered) -> (String, String) {
-    let code = &model.program.codes[usize::from(uncovered.code)];
+/// The location and the text of the source line of an instruction.
+pub(super) fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
+    let code = &model.program.codes[usize::from(code)];
     let Some(source) = model.sources.get(usize::from(code.source)) else {
-        return (format!("{}: ", code.name), String::new());
+        return (code.name.clone(), String::new());
     };
-    let span = code
-        .spans
-        .get(usize::from(uncovered.pc))
-        .cloned()
-        .unwrap_or_default();
+    let span = code.spans.get(usize::from(pc)).cloned().unwrap_or_default();
     let (line, _) = source.line_and_column(&span);
     let before = source.code().get(..span.start).unwrap_or_default();
     let begin = before.rfind('\n').map_or(0, |at| at + 1);
@@ -44,7 +41,7 @@ fn source_line(model: &Model, uncovered: &Uncovered) -> (String, String) {
         .and_then(|rest| rest.lines().next())
         .unwrap_or_default();
     let text = text.split('#').next().unwrap_or_default().trim();
-    (format!("{}:{line}: ", source.origin()), text.to_string())
+    (format!("{}:{line}", source.origin()), text.to_string())
 }
 
 fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {

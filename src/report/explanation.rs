@@ -1,14 +1,19 @@
-//! A trace's explanation, with the source location of the condition that decided a user property.
+//! A trace's explanation, with the source location of a user property's condition or of a missing mark.
 
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
 
+use super::annotations::missing_mark;
+
 pub(crate) fn explain(model: &Model, trace: &Trace, property: Property) -> String {
     let text = fencepost_trace::explanation::explain(trace, property);
     match condition(model, trace) {
         Some((file, line, _)) => format!("{text} The condition is at {file}:{line}."),
-        None => text,
+        None => match missing_mark(model, trace, property) {
+            Some(advice) => format!("{text} {advice}."),
+            None => text,
+        },
     }
 }
 

@@ -1,6 +1,7 @@
 //! Renders check results as text, JSON, JUnit, HTML or GitHub annotations. The caller does the printing.
 
 mod advice;
+pub(crate) mod annotations;
 mod assumptions;
 mod case;
 pub mod catalogue;

@@ -1,9 +1,9 @@
 //! Short descriptions of verdicts, shared by the text, JUnit and GitHub reports.
 
-use fencepost_search::Verdict;
+use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
-use super::warning;
+use super::{annotations, warning};
 use crate::check::{CheckResult, PropertyResult, Status};
 
 /// Every verdict, in report order, with its symbol in the table of variants.
@@ -36,8 +36,18 @@ pub(super) fn sentence(row: &PropertyResult) -> String {
              `expect` if that is right",
             row.plan.variant.as_deref().unwrap_or_default(),
         ),
+        Status::Violated if matches!(row.verdict, Verdict::Unknown(_)) => {
+            format!(
+                "{name} is {word}, and probably violated: {}",
+                annotations::obstacle(row).unwrap_or_default()
+            )
+        }
         Status::Violated => format!("{name} is {word}: {}", row.info().violation()),
         Status::Unknown => match row.verdict {
+            Verdict::Unknown(why @ Undecided::Cutoff(_)) => format!(
+                "{name} is {word}: {}",
+                annotations::obstacle(row).unwrap_or(why.to_string())
+            ),
             Verdict::Unknown(why) => format!("{name} is {word}: {why}"),
             _ => format!("{name} is {word}"),
         },
@@ -51,7 +61,7 @@ pub(super) fn sentence(row: &PropertyResult) -> String {
 /// A vacuous proof, or a verdict that a guard leaves unknown, with its reason.
 pub(super) fn qualified(row: &PropertyResult) -> Option<String> {
     match row.verdict {
-        Verdict::Unknown(_) => Some(format!("unknown because {}", row.obstacle()?)),
+        Verdict::Unknown(_) => Some(format!("unknown because {}", annotations::obstacle(row)?)),
         _ => Some(format!("{}, but {}", row.word(), row.vacuity()?)),
     }
 }

@@ -1,9 +1,10 @@
-//! Warnings about properties that are newer than the format of a model file.
+//! Warnings about properties and rules that are newer than the format of a model file.
 
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
 use fencepost_trace::escape::printable;
 
+use super::annotations;
 use super::colour::Paint;
 use super::options::{ReportOptions, wrapped};
 use crate::check::{CheckPlan, CheckResult, PropertyResult};
@@ -12,6 +13,16 @@ use crate::check::{CheckPlan, CheckResult, PropertyResult};
 pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
     if !row.is_warning() {
         return None;
+    }
+    if row.only_lacks_annotation() {
+        return Some(format!(
+            "{} is {}, which does not fail a file of format {}: {}",
+            row.name(),
+            row.word(),
+            row.plan.model.format.number,
+            annotations::of_row(row)
+                .unwrap_or_else(|| "end a thread that gives up its attempt with `stop`".to_owned())
+        ));
     }
     if row.plan.expectation(row.id).is_some() {
         return Some(format!(
@@ -74,6 +85,7 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
 /// The line to add to expect this verdict, if one can be added.
 fn expectation(row: &PropertyResult) -> Option<String> {
     let can_expect = row.plan.checks_expectations()
+        && !row.only_lacks_annotation()
         && row.plan.expectation(row.id).is_none()
         && !matches!(row.verdict, Verdict::Unknown(_));
     can_expect.then(|| format!("{} = \"{}\"", row.name(), row.word()))

@@ -38,7 +38,13 @@ pub struct FileFormat {
 
 impl FileFormat {
     /// The format that `new` writes.
-    pub const CURRENT: u16 = 3;
+    pub const CURRENT: u16 = 4;
+
+    /// Whether the format is older than `indefinitely` and `under`, and than the need for `want`.
+    #[must_use]
+    pub fn predates_annotations(self) -> bool {
+        self.number < 4
+    }
 
     /// The valid numbers. The long form was introduced with format 2.
     pub(super) fn range(is_long: bool) -> RangeInclusive<u16> {
@@ -63,6 +69,7 @@ impl FileFormat {
         match self.number {
             1 => short.is_some_and(|short| was_asked_in_format_1(property, short)),
             2 => property.was_asked_in_format_2(program),
+            3 => property.was_asked_in_format_3(program),
             _ => property.not_asked(program).is_none(),
         }
     }
@@ -79,7 +86,7 @@ fn read(node: &Node, is_long: bool) -> Result<u16, SpecError> {
     })
 }
 
-/// Formats 1 and 2 predate the key, so such files are dated by their form and expectations.
+/// A file without the key is older than format 4, and is dated by its form and expectations.
 fn infer(root: &Node) -> u16 {
     let variants = root.entry("variant").and_then(|entry| entry.node.list());
     let variants = variants.unwrap_or_default();
@@ -90,9 +97,11 @@ fn infer(root: &Node) -> u16 {
         .filter_map(|entry| Property::from_name(&entry.key))
         .any(|property| !ORIGINAL_PROPERTIES.contains(&property));
     let is_long = short::is_long(root);
-    // A program without variants is typically a first draft, in which every violation must count.
-    if is_built_in(&root.place.text().origin) || (is_long && variants.is_empty()) {
+    if is_built_in(&root.place.text().origin) {
         FileFormat::CURRENT
+    } else if is_long && variants.is_empty() {
+        // A program without variants is typically a first draft, in which every violation must count.
+        3
     } else if is_long || expects_later_property {
         2
     } else {

@@ -21,6 +21,7 @@ mod long;
 mod model;
 mod model_file;
 mod numbers;
+mod older_files;
 pub mod origin;
 mod overrides;
 mod properties;

@@ -172,6 +172,9 @@ impl ModelBuilder {
         });
         let program = program.map(|mut program| {
             program.sharing.fair_polling = read.fair_polling;
+            if self.format.predates_annotations() {
+                super::older_files::assume_wants(&mut program);
+            }
             program
         });
         match program {

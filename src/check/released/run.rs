@@ -133,6 +133,7 @@ impl Run {
             query: self.job.query(),
             findings: self.outcome.to_findings(),
             earlier: Vec::new(),
+            assumed: None,
         }
     }
 

@@ -90,7 +90,7 @@ struct PropertyView<'a> {
     warning: Option<String>,
     /// The limit of the checker, or the bound, that leaves the verdict unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
-    undecided: Option<&'static str>,
+    undecided: Option<String>,
     counterexample: Option<CounterexampleView<'a>>,
 }
 
@@ -187,8 +187,7 @@ fn property_view<'a>(
         violation: info.violation(),
         hollow: row.vacuity(),
         warning: warning::of_row(row),
-        undecided: row
-            .obstacle()
+        undecided: crate::report::annotations::obstacle(row)
             .filter(|_| row.verdict.counterexample().is_none()),
         counterexample: Replayed::of(check, row).map(|case| counterexample_view(&case, invocation)),
     }

@@ -380,10 +380,8 @@ pub(in crate::report) fn meaning(row: &PropertyResult) -> String {
             )
         }
         Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
-        Verdict::Unknown(_) => row
-            .obstacle()
-            .unwrap_or("the search was cut off before a verdict")
-            .to_string(),
+        Verdict::Unknown(_) => crate::report::annotations::obstacle(row)
+            .unwrap_or_else(|| "the search was cut off before a verdict".to_owned()),
     }
 }
 

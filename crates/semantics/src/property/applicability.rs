@@ -1,7 +1,6 @@
 //! Static applicability of properties: one that nothing in a program could violate is reported as
 //! *not asked*, with a reason, instead of *proved*.
 
-use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
     Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, Place, Program, Type,
 };
@@ -58,7 +57,8 @@ impl Property {
             program,
             uses: Uses::of(program),
         };
-        self.was_asked_in_format_3(program) && match self {
+        self.was_asked_in_format_3(program)
+            && match self {
                 Property::BeliefWithoutEnd => !asked.exceeded_format_2(),
                 Property::StuckLock => asked.attempt_can_stay_open() && !asked.exceeded_format_2(),
                 Property::WorkDone => asked.can_want_again(),
@@ -71,11 +71,18 @@ impl Property {
 
     /// Whether a model file of format 3 certainly needs an expectation for this property.
     pub fn was_asked_in_format_3(self, program: &Program) -> bool {
-        let asked = Applicability { program, uses: Uses::of(program) };
+        let asked = Applicability {
+            program,
+            uses: Uses::of(program),
+        };
         self.not_asked(program).is_none()
             && match self {
-                Property::ForeignRelease => !asked.locks().any(|it| asked.uses.can_release_newer_grant(it)),
-                Property::StuckLock | Property::WorkDone => asked.attempt_can_stay_open() || asked.can_want_again(),
+                Property::ForeignRelease => !asked
+                    .locks()
+                    .any(|it| asked.uses.can_release_newer_grant(it)),
+                Property::StuckLock | Property::WorkDone => {
+                    asked.attempt_can_stay_open() || asked.can_want_again()
+                }
                 _ => true,
             }
     }

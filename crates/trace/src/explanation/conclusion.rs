@@ -86,12 +86,12 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
         Witness::BeliefWithoutEnd(it) => {
             let (name, lock) = (words.name(it.client), phrase::lock(program, it.lock));
             format!(
-                "{} {name} acts as holder of {lock} for ever, without a valid lease.",
+                "{} {name} acts as holder of {lock} for ever, without a quorum of valid leases.",
                 words.loop_start()
             )
         }
         Witness::UserProperty => "This decides the property.".to_string(),
-        Witness::StuckLock(it) => words.contention(it, "it is never granted again"),
+        Witness::StuckLock(it) => words.contention(it, "nobody gets it again"),
         Witness::Starvation(it) => words.starvation(it),
         Witness::NoWorkDone(it) => words.contention(it, "no write is accepted"),
     }

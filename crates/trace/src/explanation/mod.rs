@@ -8,7 +8,7 @@ mod user;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::ClientId;
+use fencepost_language::program::{ClientId, Pc, ThreadId};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::Property;
@@ -36,6 +36,16 @@ pub fn explain(trace: &Trace, property: Property) -> String {
             format!("Concrete replay does not confirm the violation of {name}: {why}.")
         }
         Err(_) => format!("Nothing in this trace violates {name}."),
+    }
+}
+
+/// In a counterexample to progress, the threads of the holders that lack only a mark, each with the instruction at
+/// which it stays or the last one of the loop that it repeats.
+#[must_use]
+pub fn unmarked_holders(trace: &Trace, property: Property) -> Vec<(ThreadId, Pc)> {
+    match trace.loop_from.and_then(|_| witness(trace, property).ok()) {
+        Some(Witness::StuckLock(it) | Witness::NoWorkDone(it)) => it.unmarked,
+        _ => Vec::new(),
     }
 }
 

@@ -1,0 +1,215 @@
+//! Guesses the annotations that a file of format 3 or older could not or did not have to write.
+//!
+//! No guess supports a proof. An assumed `want` can lead to a counterexample, and otherwise leaves progress *unknown*.
+//! The other guesses only decide whether an outcome that asks for an annotation fails the check or is a warning.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use fencepost_language::program::control_flow::{reach_from, successors};
+use fencepost_language::program::operands::{Access, Operand};
+use fencepost_language::program::{Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Program};
+
+use super::model::Model;
+
+/// Adds the calls that look like requests for a lock and have no `want`.
+pub(super) fn assume_wants(program: &mut Program) {
+    let mut assumed = BTreeSet::new();
+    for client in clients(program) {
+        for lock in (0..=LockId::MAX).take(program.locks.len()) {
+            assumed.extend(
+                requests(program, client, lock)
+                    .into_iter()
+                    .map(|(code, pc)| (code, pc, lock)),
+            );
+        }
+    }
+    program.properties.annotations.assumed_wants = assumed;
+}
+
+fn requests(program: &Program, client: ClientId, lock: LockId) -> Vec<(CodeId, Pc)> {
+    let want = Instruction::Want(lock);
+    let is_hold =
+        |line: &Instruction| matches!(line, Instruction::Hold { lock: it, .. } if *it == lock);
+    let own = || program.codes_of(client).flat_map(|it| lines(program, it));
+    let (has_want, has_hold) = (own().any(|it| *it == want), own().any(is_hold));
+    let (mut before_hold, mut others) = (Vec::new(), Vec::new());
+    for code in program.codes_of(client) {
+        let lines = lines(program, code);
+        if has_want && !lines.contains(&want) {
+            continue;
+        }
+        let ends = (0..lines.len())
+            .filter(|it| [Instruction::Drop(lock), Instruction::WaitAny].contains(&lines[*it]));
+        let is_idle = reach_from(lines, ends.chain([0]).collect(), &|it| {
+            lines[it] == want || has_want && is_hold(&lines[it])
+        });
+        for ((pc, line), _) in (0..).zip(lines).zip(is_idle).filter(|it| it.1) {
+            let Some(operation) = line.request().map(|it| program.callee(it).code) else {
+                continue;
+            };
+            let granted = program.granted_by(operation);
+            let later = reach_from(lines, successors(lines, pc.into()), &|it| {
+                is_hold(&lines[it])
+            });
+            let leads_to_hold = lines
+                .iter()
+                .zip(later)
+                .any(|(line, is_later)| is_later && is_hold(line));
+            // A release can pass the lock on, and a call on a table of locks asks for the one that follows.
+            let can_clear = program.cleared_by(operation).contains(&lock);
+            match granted.contains(&lock) && (has_hold || granted.len() == 1) {
+                true if leads_to_hold && !(has_want && can_clear) => before_hold.push((code, pc)),
+                true if !has_want => others.push((code, pc)),
+                _ => {}
+            }
+        }
+    }
+    // The others are renewals if some call leads to `hold`.
+    if before_hold.is_empty() {
+        others
+    } else {
+        before_hold
+    }
+}
+
+impl Model {
+    /// The model with the `indefinitely`, `under` and `stop` that its author probably means, if its file is older
+    /// than those rules.
+    #[must_use]
+    pub fn with_assumed_annotations(&self) -> Option<Model> {
+        self.format.predates_annotations().then_some(())?;
+        let mut annotations = self.program.annotations().clone();
+        for client in clients(&self.program) {
+            annotations
+                .indefinitely
+                .extend(marks(&self.program, client));
+            annotations
+                .assumed_stops
+                .extend(stops(&self.program, client));
+        }
+        for (code, pc, lock) in self.program.writes_without_under() {
+            let decisions = decisions(&self.program, code);
+            let at = if decisions.is_empty() {
+                vec![pc]
+            } else {
+                decisions
+            };
+            annotations
+                .under
+                .extend(at.into_iter().map(|pc| (code, pc, lock)));
+        }
+        let mut program = Program::clone(&self.program);
+        program.properties.annotations = annotations;
+        let mut model = self.clone();
+        model.program = Arc::new(program);
+        Some(model)
+    }
+}
+
+/// The loops and waits of the threads that do a holder's work, or else of those that hold. A `retry`, a call and a
+/// wait for another thread are hangs.
+fn marks(program: &Program, client: ClientId) -> Vec<(CodeId, Pc)> {
+    let threads = program.clients[usize::from(client)].threads.clone();
+    let threads: Vec<CodeId> = threads
+        .map(|it| program.threads[usize::from(it)].code)
+        .collect();
+    let having = |is_kind: fn(&Instruction) -> bool| -> Vec<CodeId> {
+        let has = |code: &CodeId| {
+            program
+                .with_callees([*code].into())
+                .iter()
+                .flat_map(|it| lines(program, *it))
+                .any(is_kind)
+        };
+        threads.iter().copied().filter(has).collect()
+    };
+    let workers = having(|line| {
+        matches!(
+            line,
+            Instruction::Read(_)
+                | Instruction::Write(..)
+                | Instruction::Serve(_)
+                | Instruction::Effect(..)
+        )
+    });
+    let holders = having(|line| matches!(line, Instruction::Hold { .. }));
+    let main = [&workers, &holders]
+        .into_iter()
+        .find(|it| !it.is_empty())
+        .unwrap_or(&threads);
+    let mut marks = Vec::new();
+    for code in threads.iter().copied() {
+        let lines = lines(program, code);
+        for (pc, line) in (0..).zip(lines) {
+            let is_marked = match line {
+                // A leader without work may watch its lock from a thread of its own.
+                Instruction::Call(call) => {
+                    workers.is_empty()
+                        && !holders.contains(&code)
+                        && program.callee(call).waits
+                        && program.locks.iter().any(|it| it.service == call.service)
+                }
+                _ if !main.contains(&code) => false,
+                Instruction::Jump(to) => *to <= pc && !is_retry(lines, pc, *to),
+                Instruction::WaitUntil(_) => !line
+                    .expressions()
+                    .any(|it| matches!(it, Expr::IsStopped(_))),
+                Instruction::Wait { most, .. } => most.is_none(),
+                line => matches!(line, Instruction::WaitAny | Instruction::Await { .. }),
+            };
+            marks.extend(is_marked.then_some((code, pc)));
+        }
+    }
+    marks
+}
+
+/// Whether a backward jump only repeats one call, depending on its result.
+fn is_retry(lines: &[Instruction], jump: Pc, to: Pc) -> bool {
+    let body = lines[usize::from(to)..usize::from(jump)]
+        .iter()
+        .filter(|it| **it != Instruction::Step);
+    let exits = |to: &Pc| *to > jump;
+    match body.collect::<Vec<_>>()[..] {
+        [Instruction::Call(_), Instruction::Branch(_, to)] => exits(to),
+        [
+            Instruction::Call(_),
+            Instruction::Branch(_, to),
+            Instruction::NextTick | Instruction::Wait { .. },
+        ] => exits(to),
+        _ => false,
+    }
+}
+
+/// The threads whose attempt is over when they end: all but those that leave the `hold` to other code.
+fn stops(program: &Program, client: ClientId) -> impl Iterator<Item = CodeId> {
+    let holds = |code| {
+        lines(program, code)
+            .iter()
+            .any(|it| matches!(it, Instruction::Hold { .. }))
+    };
+    let has_hold = program.codes_of(client).any(holds);
+    program
+        .codes_of(client)
+        .filter(move |it| holds(*it) || !has_hold)
+}
+
+/// The lines at which a routine reads a variable of its client or node.
+fn decisions(program: &Program, code: CodeId) -> Vec<Pc> {
+    let reads_state = |line: &Instruction| {
+        line.operands().any(|it| matches!(it, Operand::Place(place, Access::Read) if matches!(place.base, Base::Client(_) | Base::Node(_))))
+    };
+    (0..)
+        .zip(lines(program, code))
+        .filter(|it| reads_state(it.1))
+        .map(|it| it.0)
+        .collect()
+}
+
+fn lines(program: &Program, code: CodeId) -> &[Instruction] {
+    &program.codes[usize::from(code)].lines
+}
+
+fn clients(program: &Program) -> impl Iterator<Item = ClientId> + use<> {
+    (0..).take(program.clients.len())
+}

@@ -1,0 +1,71 @@
+//! Outcomes that may only ask for an annotation, and what they would be with the annotations that an older file is
+//! assumed to mean. That decides between a warning and a failure, and never changes a verdict.
+
+use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Level, PropertyId};
+
+use super::search::{Query, Search};
+
+/// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
+struct Local<'a>(&'a dyn Engine);
+
+impl Engine for Local<'_> {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        self.0.search(
+            &Pass {
+                is_local: true,
+                ..pass.clone()
+            },
+            limits,
+        )
+    }
+}
+
+impl Search {
+    /// Searches again for the properties whose outcome the assumed annotations may change, if there are any.
+    pub(super) fn with_assumed_annotations(
+        &self,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Option<Search>, Failure> {
+        let Some(model) = self.query.model.with_assumed_annotations() else {
+            return Ok(None);
+        };
+        let may_change = |id: &PropertyId| match self.verdict(*id) {
+            Verdict::Unknown(why) => why == Undecided::Cutoff(Cutoff::MissingUnder),
+            Verdict::Violated(found) if self.query.carrier(*id).level() == Level::Progress => {
+                let events = self
+                    .trace(&found)
+                    .steps
+                    .into_iter()
+                    .map(|it| it.event)
+                    .collect();
+                fencepost_oracle::witness(
+                    &model.program,
+                    self.query.carrier(*id),
+                    events,
+                    found.loop_from,
+                )
+                .is_err()
+            }
+            _ => false,
+        };
+        let properties: Vec<PropertyId> = self.properties().filter(may_change).collect();
+        if properties.is_empty() {
+            return Ok(None);
+        }
+        Query { model, properties }
+            .search_as_written(&Local(engine), limits)
+            .map(Some)
+    }
+
+    /// The verdict with the assumed annotations, if the property needed them.
+    pub(super) fn assumed_verdict(&self, id: PropertyId) -> Option<Verdict> {
+        let assumed = self
+            .assumed
+            .as_ref()
+            .filter(|it| it.query.properties.contains(&id))?;
+        Some(assumed.verdict(id))
+    }
+}
