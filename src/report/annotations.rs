@@ -55,7 +55,7 @@ pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> 
     let places: Vec<String> = places.collect();
     (!places.is_empty()).then(|| {
         format!(
-            "{}. If a holder may do that for ever, put `indefinitely` after the statement",
+            "{}. If a holder may do that for ever, mark the statement, or its `loop`, with `indefinitely`",
             places.join(", and ")
         )
     })

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::analysis::missing_annotations::Site;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};
 use fencepost_language::program::{Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Program};
@@ -14,63 +15,73 @@ use super::model::Model;
 
 /// Adds the calls that look like requests for a lock and have no `want`.
 pub(super) fn assume_wants(program: &mut Program) {
-    let mut assumed = BTreeSet::new();
-    for client in clients(program) {
-        for lock in (0..=LockId::MAX).take(program.locks.len()) {
-            assumed.extend(
-                requests(program, client, lock)
-                    .into_iter()
-                    .map(|(code, pc)| (code, pc, lock)),
-            );
-        }
-    }
+    let assumed = clients(program)
+        .flat_map(|it| requests(program, it))
+        .collect();
     program.properties.annotations.assumed_wants = assumed;
 }
 
-fn requests(program: &Program, client: ClientId, lock: LockId) -> Vec<(CodeId, Pc)> {
-    let want = Instruction::Want(lock);
-    let is_hold =
-        |line: &Instruction| matches!(line, Instruction::Hold { lock: it, .. } if *it == lock);
-    let own = || program.codes_of(client).flat_map(|it| lines(program, it));
-    let (has_want, has_hold) = (own().any(|it| *it == want), own().any(is_hold));
+fn requests(program: &Program, client: ClientId) -> Vec<Site> {
     let (mut before_hold, mut others) = (Vec::new(), Vec::new());
     for code in program.codes_of(client) {
         let lines = lines(program, code);
-        if has_want && !lines.contains(&want) {
-            continue;
-        }
-        let ends = (0..lines.len())
-            .filter(|it| [Instruction::Drop(lock), Instruction::WaitAny].contains(&lines[*it]));
-        let is_idle = reach_from(lines, ends.chain([0]).collect(), &|it| {
-            lines[it] == want || has_want && is_hold(&lines[it])
-        });
-        for ((pc, line), _) in (0..).zip(lines).zip(is_idle).filter(|it| it.1) {
-            let Some(operation) = line.request().map(|it| program.callee(it).code) else {
-                continue;
-            };
+        for (pc, call) in (0..)
+            .zip(lines)
+            .filter_map(|(pc, line)| Some((pc, line.request()?)))
+        {
+            let operation = program.callee(call).code;
             let granted = program.granted_by(operation);
+            let is_want =
+                |line: &Instruction| matches!(line, Instruction::Want(it) if granted.contains(it));
+            let held = |line: &Instruction| match line {
+                Instruction::Hold { lock, .. } => granted.get(lock).copied(),
+                _ => None,
+            };
             let later = reach_from(lines, successors(lines, pc.into()), &|it| {
-                is_hold(&lines[it])
+                held(&lines[it]).is_some()
             });
-            let leads_to_hold = lines
+            let held_next: BTreeSet<LockId> = lines
                 .iter()
                 .zip(later)
-                .any(|(line, is_later)| is_later && is_hold(line));
-            // A release can pass the lock on, and a call on a table of locks asks for the one that follows.
-            let can_clear = program.cleared_by(operation).contains(&lock);
-            match granted.contains(&lock) && (has_hold || granted.len() == 1) {
-                true if leads_to_hold && !(has_want && can_clear) => before_hold.push((code, pc)),
-                true if !has_want => others.push((code, pc)),
-                _ => {}
+                .filter(|it| it.1)
+                .filter_map(|it| held(it.0))
+                .collect();
+            let locks = if held_next.is_empty() {
+                &granted
+            } else {
+                &held_next
+            };
+            let (Some(&lock), 1) = (locks.first(), locks.len()) else {
+                continue;
+            };
+            if program
+                .codes_of(client)
+                .flat_map(|it| self::lines(program, it))
+                .any(is_want)
+            {
+                // In a thread that has a `want`, the call must be reachable outside every attempt and critical section.
+                let ends = (0..lines.len()).filter(|it| {
+                    [Instruction::Drop(lock), Instruction::WaitAny].contains(&lines[*it])
+                });
+                let is_idle = reach_from(lines, ends.chain([0]).collect(), &|it| {
+                    is_want(&lines[it]) || held(&lines[it]).is_some()
+                });
+                let is_request =
+                    lines.iter().any(is_want) && is_idle[usize::from(pc)] && !held_next.is_empty();
+                before_hold.extend(
+                    (is_request && !program.cleared_by(operation).contains(&lock))
+                        .then_some((code, pc, lock)),
+                );
+            } else if held_next.is_empty() {
+                others.push((code, pc, lock));
+            } else {
+                before_hold.push((code, pc, lock));
             }
         }
     }
     // The others are renewals if some call leads to `hold`.
-    if before_hold.is_empty() {
-        others
-    } else {
-        before_hold
-    }
+    others.retain(|other| before_hold.iter().all(|it| it.2 != other.2));
+    [before_hold, others].concat()
 }
 
 impl Model {
