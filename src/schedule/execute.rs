@@ -110,8 +110,8 @@ impl Executor<'_> {
             Intent::Gap => self.keep_paused(client, self.gap(client)),
             Intent::Act => self.act(client, SchedulePart::Client),
             Intent::Take(position) => match self.step_by_description(client, position) {
-                Some(act) => {
-                    self.fire(act);
+                Some(step) => {
+                    self.fire_completed(step);
                     Ok(())
                 }
                 None => {

@@ -109,8 +109,33 @@ impl Executor<'_> {
         self.enabled().contains(event)
     }
 
+    /// The ways to complete an event. A schedule never stops at a label that takes no time, so a step that ends there
+    /// is followed by the thread's next one.
+    pub(super) fn completions(&self, event: Event) -> Vec<Vec<Event>> {
+        if let Event::Act { thread: own, .. } = event
+            && self.product.continues(&self.node, &event)
+            && let Ok(step) = self
+                .product
+                .step_for_people(&self.node, &event, &mut Vec::new())
+        {
+            let next = self.product.events(&step.node).into_iter();
+            let next = next.filter(|it| matches!(it, Event::Act { thread, .. } if *thread == own));
+            let completions: Vec<_> = next.map(|it| vec![event.clone(), it]).collect();
+            if !completions.is_empty() {
+                return completions;
+            }
+        }
+        vec![vec![event]]
+    }
+
     pub(super) fn fire(&mut self, event: Event) {
-        let client = match event {
+        let first = self.completions(event).swap_remove(0);
+        self.fire_completed(first);
+    }
+
+    /// Fires one of the [`Executor::completions`] of an event.
+    pub(super) fn fire_completed(&mut self, events: Vec<Event>) {
+        let client = match events[0] {
             Event::Act { thread, .. } => {
                 self.stepped_at[usize::from(thread)] = Some(self.tick);
                 Some(self.model.program.threads[usize::from(thread)].client)
@@ -120,11 +145,12 @@ impl Executor<'_> {
         let was_mid_round =
             client.is_some_and(|client| self.is_at_first_step(client) == Some(false));
         let mut seen = Vec::new();
-        // The later replay reports any model error in this step.
-        if let Ok(step) = self.product.step_for_people(&self.node, &event, &mut seen) {
-            self.node = step.node;
-        } else {
-            self.has_failed = true;
+        for event in &events {
+            // The later replay reports any model error in this step.
+            match self.product.step_for_people(&self.node, event, &mut seen) {
+                Ok(step) => self.node = step.node,
+                Err(_) => self.has_failed = true,
+            }
         }
         let yielded_at = |seen: &Observation| match seen {
             Observation::Rests(client) => Some(*client),
@@ -143,7 +169,7 @@ impl Executor<'_> {
         {
             self.rounds_done[usize::from(client)] += 1;
         }
-        self.events.push(event);
+        self.events.extend(events);
     }
 
     /// Returns `None` if the client has not arrived or has finished.

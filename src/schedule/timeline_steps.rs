@@ -9,31 +9,44 @@ use super::plan::{ClientSchedule, matches_description};
 
 impl Executor<'_> {
     /// Returns `None` if the step is given by label, or nothing matches.
-    pub(super) fn step_by_description(&self, client: ClientId, position: usize) -> Option<Event> {
+    pub(super) fn step_by_description(
+        &self,
+        client: ClientId,
+        position: usize,
+    ) -> Option<Vec<Event>> {
         let ClientSchedule::Steps(steps) = &self.plan.courses[usize::from(client)] else {
             return None;
         };
         let what = &steps[position].step;
-        let is_match = |event: &Event| {
-            let wordings = step_wordings(&self.product, &self.events, event);
+        let is_match = |step: &Vec<Event>| {
+            let wordings = self.wordings(step);
             wordings.iter().any(|it| matches_description(it, what))
         };
-        let acts = self.acts_of(client);
         what.contains(' ')
-            .then(|| acts.into_iter().find(is_match))?
+            .then(|| self.steps_of(client).find(is_match))?
     }
 
     pub(super) fn next_step_descriptions(&self, client: ClientId) -> Vec<String> {
-        let acts = self.acts_of(client).into_iter();
-        let mut description: Vec<String> = acts
-            .filter_map(|event| {
-                step_wordings(&self.product, &self.events, &event)
-                    .into_iter()
-                    .next()
-            })
+        let mut description: Vec<String> = self
+            .steps_of(client)
+            .filter_map(|step| self.wordings(&step).into_iter().next())
             .collect();
         description.dedup();
         description
+    }
+
+    fn steps_of(&self, client: ClientId) -> impl Iterator<Item = Vec<Event>> {
+        let acts = self.acts_of(client).into_iter();
+        acts.flat_map(|it| self.completions(it))
+    }
+
+    /// The wordings of each event of a step, the last event first.
+    fn wordings(&self, step: &[Event]) -> Vec<String> {
+        let of_event = |at: usize| {
+            let before = [&self.events, &step[..at]].concat();
+            step_wordings(&self.product, &before, &step[at])
+        };
+        (0..step.len()).rev().flat_map(of_event).collect()
     }
 
     pub(super) fn acts_of(&self, client: ClientId) -> Vec<Event> {

@@ -595,3 +595,19 @@ fn a_wait_statement_needs_no_scheduled_step() {
         stdout(&output)
     );
 }
+
+#[test]
+fn a_schedule_passes_a_label_that_takes_no_time() {
+    let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/soundness");
+    for step in ["3 load", "3 sends write"] {
+        let text = format!(
+            "model = 'check-then-write.toml'\n[[client]]\nname = 'A'\nsteps = ['0 take', '1 load', '{step}']"
+        );
+        let file = ScheduleFile::parse("story.toml", &text, Some(&directory)).unwrap();
+        let execution = file.run(&[]).unwrap();
+        let steps = execution.trace.steps.iter();
+        let acts = steps.filter(|it| matches!(it.event, Event::Act { .. }));
+        let ticks: Vec<_> = acts.map(|it| it.tick).take(4).collect();
+        assert_eq!(ticks, [0, 1, 3, 3], "{step}");
+    }
+}

@@ -3,6 +3,7 @@
 //! A client has a bounded FIFO queue of mailboxes for each kind of notification. A handler runs atomically,
 //! and blocks the tick while the head of its queue is delivered and its node is not paused.
 
+use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{ClientId, ClientKind, CodeId, Handler, Instruction, Machine};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
@@ -167,7 +168,7 @@ impl<'a> Builder<'a> {
                     Point {
                         pc: 0,
                         resumed: false,
-                        progressed: true,
+                        progress: Progress::Effective,
                     },
                     &mut |b, point, line| match line {
                         Instruction::Stop | Instruction::End => b.goto(EXIT),

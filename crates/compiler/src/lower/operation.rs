@@ -4,6 +4,7 @@
 //! coroutine, whose state is a [`Continuation`]. A `send` is buffered until the code ends or waits, so server
 //! code is never interrupted.
 
+use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{Base, Code, CodeId, Expr as Source, Instruction, Pc, Type};
 use fencepost_semantics::interpreter::observation::Observation;
 
@@ -179,7 +180,7 @@ impl<'a> Builder<'a> {
         let start = Point {
             pc: resume.unwrap_or(0),
             resumed: resume.is_some(),
-            progressed: true,
+            progress: Progress::Effective,
         };
         self.lines(scope, start, &mut |b, point, line| {
             let status = match line {
@@ -204,7 +205,7 @@ impl<'a> Builder<'a> {
                     status::YES
                 }
                 Instruction::Wait { .. } | Instruction::WaitUntil(_) if point.resumed => {
-                    return b.goto_line(point.pc + 1, true);
+                    return b.goto_line(point.pc + 1);
                 }
                 Instruction::Wait { .. } | Instruction::WaitUntil(_) => {
                     b.suspend(scope, point.pc, line);
@@ -215,7 +216,7 @@ impl<'a> Builder<'a> {
                     let capacity =
                         max_executions(&b.program.codes[usize::from(scope.code)], point.pc);
                     outboxes.push(b.buffer(&request, sent, capacity));
-                    return b.goto_line(point.pc + 1, true);
+                    return b.goto_line(point.pc + 1);
                 }
                 _ => return b.statement(scope, point, line),
             };

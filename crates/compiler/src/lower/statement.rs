@@ -2,6 +2,7 @@
 //!
 //! A worklist turns each reachable line into a block. Every block ends in a goto or a failure.
 
+use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
     Basis, DataId, DataPlace, Expr as Source, Instruction, Pc, Snapshot, Type,
 };
@@ -20,14 +21,23 @@ pub(super) struct Point {
     pub(super) pc: Pc,
     /// Whether the transition resumes at this line, so that its wait is over.
     pub(super) resumed: bool,
-    /// Whether a thread has had an effect or passed a label, so that the next label ends its step.
-    /// Always true in other code.
-    pub(super) progressed: bool,
+    /// What a thread has done in this step. Always [`Progress::Effective`] in other code.
+    pub(super) progress: Progress,
 }
 
+/// A line has one block for each of these.
+const STAGES: [Progress; 3] = [Progress::Idle, Progress::Tested, Progress::Effective];
+
 impl<'a> Builder<'a> {
-    pub(super) fn goto_line(&mut self, pc: Pc, progressed: bool) {
-        self.goto(2 * usize::from(pc) + usize::from(progressed));
+    /// Continues at a line after an effect.
+    pub(super) fn goto_line(&mut self, pc: Pc) {
+        self.goto(STAGES.len() * usize::from(pc) + Progress::Effective as usize);
+    }
+
+    /// Continues at a line after a jump, a test or the end of a wait.
+    pub(super) fn continue_at(&mut self, scope: &Scope, from: Point, pc: Pc) {
+        let progress = from.progress.after(self.program, scope.code, from.pc);
+        self.goto(STAGES.len() * usize::from(pc) + progress as usize);
     }
 
     /// Lowers the lines reachable from `start`, once per procedure. What is emitted afterwards runs at [`EXIT`].
@@ -55,26 +65,27 @@ impl<'a> Builder<'a> {
                 .blocks
                 .push((label, std::mem::take(&mut self.frame.block)));
             next = self.frame.pending.pop_first().map(|label| {
-                let pc = Pc::try_from(label / 2).expect("labels are made from lines");
+                let pc = Pc::try_from(label / STAGES.len()).expect("labels are made from lines");
                 (
                     label,
                     Point {
                         pc,
                         resumed: false,
-                        progressed: label % 2 == 1,
+                        progress: STAGES[label % STAGES.len()],
                     },
                 )
             });
         }
         // The analysis converges fastest when most jumps go forward.
-        self.frame.blocks[1..].sort_by_key(|(label, _)| (label / 2 <= start.pc.into(), *label));
+        self.frame.blocks[1..]
+            .sort_by_key(|(label, _)| (label / STAGES.len() <= start.pc.into(), *label));
     }
 
     /// Lowers a line that does not wait, with the jump to its successor.
     pub(super) fn statement(&mut self, scope: &Scope, point: Point, line: &Instruction) {
-        let Point { pc, progressed, .. } = point;
+        let pc = point.pc;
         match line {
-            Instruction::Jump(target) => self.goto_line(*target, progressed),
+            Instruction::Jump(target) => self.continue_at(scope, point, *target),
             Instruction::Branch(condition, otherwise) => {
                 let condition = self.condition(scope, condition);
                 let side = |b: &mut Self, taken: bool, target| {
@@ -82,8 +93,7 @@ impl<'a> Builder<'a> {
                     if !taken && b.program.checks_assertion(scope.code, pc) {
                         b.violate();
                     }
-
-                    b.goto_line(target, progressed);
+                    b.continue_at(scope, point, target);
                 };
                 self.branch(
                     condition,
@@ -94,7 +104,7 @@ impl<'a> Builder<'a> {
             Instruction::Either(targets) => {
                 let choice = self.choose(targets.len());
                 self.switch(choice, targets, |b, target| {
-                    b.goto_line(*target, progressed || targets.len() > 1);
+                    b.continue_at(scope, point, *target);
                 });
             }
             _ => {
@@ -108,7 +118,7 @@ impl<'a> Builder<'a> {
                     );
                 }
                 self.effect(scope, line);
-                self.goto_line(pc + 1, true);
+                self.goto_line(pc + 1);
             }
         }
     }

@@ -1,8 +1,9 @@
 //! Lowers client threads, with one command for each control location.
 //!
 //! A step runs atomically from one location to the next, as between PlusCal labels. A thread steps at most
-//! once per tick, and a ready thread blocks the tick unless its pace is `any`.
+//! once per tick, not counting a step that only tests, and a ready thread blocks the tick unless its pace is `any`.
 
+use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{Call, Expr as Source, Instruction, Pc, ServiceId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
@@ -206,7 +207,6 @@ impl<'a> Builder<'a> {
                 .iter()
                 .map(|(slot, _)| *slot)
                 .collect(),
-
             idle: self.has_any_pace(thread).then(|| {
                 self.query(|b| {
                     b.and_then(unpaused, |b| b.by_location(thread, will_step))
@@ -224,17 +224,22 @@ impl<'a> Builder<'a> {
             Point {
                 pc,
                 resumed: true,
-                progressed: false,
+                progress: Progress::Idle,
             },
             &mut |b, point, line| match line {
-                Instruction::Step if point.progressed => b.yield_at(thread, point.pc, ZERO),
+                Instruction::Step if point.progress != Progress::Idle => {
+                    if point.progress == Progress::Tested {
+                        b.set(b.slots_of(thread).stepped, 0);
+                    }
+                    b.yield_at(thread, point.pc, ZERO);
+                }
                 Instruction::Wait { .. }
                 | Instruction::WaitUntil(_)
                 | Instruction::WaitAny
                 | Instruction::NextTick
                     if point.resumed =>
                 {
-                    b.goto_line(point.pc + 1, false);
+                    b.continue_at(scope, point, point.pc + 1);
                 }
                 Instruction::WaitUntil(_) | Instruction::WaitAny | Instruction::NextTick => {
                     b.yield_at(thread, point.pc, ZERO);
@@ -270,7 +275,7 @@ impl<'a> Builder<'a> {
                             });
                         },
                     );
-                    b.goto_line(point.pc + 1, true);
+                    b.goto_line(point.pc + 1);
                 }
                 Instruction::Call(call) if b.is_blocking(thread, point.pc, call) => {
                     b.blocking_call(scope, point, call);
@@ -298,17 +303,19 @@ impl<'a> Builder<'a> {
             Some(states) => any(states.iter().map(|it| self.get(it.stage).gt(status::NONE))),
             None => self.count_awaited(thread, call).gt(0),
         };
-        let finish = |b: &mut Self, replies: &[Reply], progressed| {
+        let finish = |b: &mut Self, replies: &[Reply], has_waited| {
             b.finish_call(scope, call, replies);
-
-            b.goto_line(point.pc + 1, progressed);
+            match has_waited {
+                true => b.continue_at(scope, point, point.pc + 1),
+                false => b.goto_line(point.pc + 1),
+            }
         };
         let resume = |b: &mut Self| {
             let replies = match states {
                 Some(states) => b.take_replies(states),
                 None => b.collect_replies(thread, call),
             };
-            finish(b, &replies, call.stores_in_state());
+            finish(b, &replies, true);
         };
         self.branch(is_pending, resume, |b| {
             b.signal_call(scope, point.pc);
@@ -326,7 +333,7 @@ impl<'a> Builder<'a> {
                     },
                 );
                 b.reset(states.iter().flat_map(Continuation::slots));
-                finish(b, &replies, true);
+                finish(b, &replies, false);
             } else {
                 b.enqueue(scope.actor, &request, true);
                 let replies: Vec<_> = request
@@ -337,7 +344,7 @@ impl<'a> Builder<'a> {
                 b.branch(
                     any(request.targets),
                     |b| b.yield_with_timeout(scope, point.pc, call.within.as_ref()),
-                    |b| finish(b, &replies, true),
+                    |b| finish(b, &replies, false),
                 );
             }
         });

@@ -2,7 +2,7 @@
 
 use fencepost_test_support::rng::seeds;
 
-use super::each_random_program;
+use super::{each_random_program, load};
 use crate::lockstep::{all, lockstep, whole};
 
 #[test]
@@ -12,4 +12,16 @@ fn compiled_random_programs_match_the_interpreter() {
     let compared = each_random_program(seeds, |program| lockstep(program, all(), whole(), 500));
     let states: usize = compared.iter().sum();
     assert!(states > 10 * count, "{states}");
+}
+
+#[test]
+fn pauses_after_a_test_and_on_a_shared_node_match_the_interpreter() {
+    for text in [
+        include_str!("../../../../tests/soundness/check-then-write.toml"),
+        include_str!("../../../../tests/soundness/wait-until-then-write.toml"),
+        include_str!("../../../../tests/soundness/pause-of-a-client-with-a-handler.toml"),
+    ] {
+        let states = lockstep(&load(text).unwrap(), all(), whole(), 1_000);
+        assert!(states.unwrap_or_else(|it| panic!("{it}")) > 20, "{text}");
+    }
 }

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    Base, Basis, CallTarget, Expr, Instruction, LossKind, PathStep, PauseTarget, Program,
-    ReplyMode, Snapshot, Type,
+    Base, Basis, CallTarget, Expr, Instruction, LossKind, PathStep, Program, ReplyMode, Snapshot,
+    Type,
 };
 use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::PropertySet;
@@ -13,6 +14,8 @@ use fencepost_test_support::random_model;
 use fencepost_test_support::rng::Rng;
 
 use super::load;
+
+const LABEL_WITHOUT_TIME: &str = "a label that takes no time";
 
 trait Variant {
     fn name(&self) -> &'static str;
@@ -46,7 +49,7 @@ variants! {
     Basis: LastRead Copy Blind;
     Snapshot: LastRead Copy;
     Event: Resume Act Pause Proceed Deliver Handle Arrive Serve Fault Recover Restart Crash Part Heal Begin Jump Tick;
-    PauseTarget: Node Thread;
+    PauseScope: Node Client Thread;
     LossKind: Request Answer Nothing;
 }
 
@@ -93,7 +96,10 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
         };
         names.push(event.name());
         if let Event::Pause(target) = &event {
-            names.push(target.name());
+            names.push(target.scope().name());
+        }
+        if product.continues(&state, &event) {
+            names.push(LABEL_WITHOUT_TIME);
         }
         for (code, pc) in step.lines {
             names.extend(of_instruction(
@@ -107,7 +113,11 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
 
 #[test]
 fn random_models_execute_every_construct() {
-    let mut missing: BTreeSet<_> = VARIANTS.iter().copied().collect();
+    let mut missing: BTreeSet<_> = VARIANTS
+        .iter()
+        .copied()
+        .chain([LABEL_WITHOUT_TIME])
+        .collect();
     for seed in 0..300 {
         let text = random_model::text(seed);
         let program = load(&text).expect(&text);

@@ -312,7 +312,11 @@ fn step(code: &Code, points: &[Pc], from: Pc, weights: &Weights) -> BTreeMap<Pc,
             *end = sent.max(*end);
             continue;
         }
-        let goes_on = matches!(line, Instruction::Jump(_) | Instruction::Branch(..));
+        // A label that follows only tests takes no time, so it counts as part of this step.
+        let goes_on = match line {
+            Instruction::Either(targets) => targets.len() == 1,
+            _ => matches!(line, Instruction::Jump(_) | Instruction::Branch(..)),
+        };
         let is_busy = is_busy || !(goes_on || is_leaving && !matches!(line, Instruction::Step));
         for next in successors(&code.lines, at) {
             let next = (next, false, is_busy);

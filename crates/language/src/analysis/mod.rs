@@ -10,4 +10,5 @@ pub mod missing_annotations;
 pub mod queries;
 mod reachable;
 mod roles;
+pub mod steps;
 pub mod waiting_writes;

@@ -584,7 +584,7 @@ pub struct DeadVariables {
 /// An instruction of a routine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Instruction {
-    /// A label: the step ends here, unless it has done nothing yet. The next step begins here.
+    /// A label: the step ends here, as [`Progress`](crate::analysis::steps::Progress) says. The next step begins here.
     Step,
     /// An unconditional jump.
     Jump(Pc),

@@ -20,8 +20,10 @@ const MAX_VISITED: usize = 48;
 impl Automaton {
     /// Whether a timer is a deadline that the search ignores.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
-        let thread = match self.timers(at)[timer].site {
-            Site::Step(thread) => thread,
+        let timer = &self.timers(at)[timer];
+        let thread = match timer.site {
+            // No round of a loop lets time pass at a label that takes none.
+            Site::Step(thread) if timer.most > 0 => thread,
             Site::Handler(..) => return self.is_relaxed,
             _ => return false,
         };

@@ -205,6 +205,15 @@ impl Product {
         Ok(signals)
     }
 
+    /// Whether an event is a step that ends at a label that takes no time, so that its thread can continue at once.
+    #[must_use]
+    pub fn continues(&self, node: &ProductState, event: &Event) -> bool {
+        let signals = self.signals(node, event).unwrap_or_default();
+        signals
+            .iter()
+            .any(|it| matches!(it.1, Signal::Continues(_)))
+    }
+
     /// The successor before normalisation.
     fn monitored_step(
         &self,

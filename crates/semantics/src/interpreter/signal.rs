@@ -28,6 +28,8 @@ pub enum Signal {
     /// An `assert` fails, with the names and values that it reads. Only emitted while assertions are
     /// selected.
     AssertionFailed(CodeId, Pc, Vec<(String, String)>),
+    /// A thread yields at a label that takes no time, and continues in the same tick or instant. Monitors ignore this.
+    Continues(ThreadId),
     /// A notification is dropped, because its client is down or cut off.
     NoticeLost(ClientId, u8),
     /// `want` is executed.

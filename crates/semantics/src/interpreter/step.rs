@@ -1,6 +1,7 @@
 //! Executes one atomic step of client code: a thread from one yield point to the next, or a whole
 //! handler. Also resumes the blocked operations of instant calls.
 
+use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
     Base, CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
@@ -18,14 +19,6 @@ enum Next {
     Stop,
 }
 
-#[derive(Default)]
-struct Progress {
-    /// Whether a line had an effect.
-    is_effective: bool,
-    /// Whether a label was passed.
-    has_passed: bool,
-}
-
 impl Run<'_> {
     pub(super) fn act(&mut self, id: ThreadId) -> Fallible<()> {
         let code = self.program().threads[usize::from(id)].code;
@@ -38,7 +31,7 @@ impl Run<'_> {
             locals,
             executor: Executor::Thread(id),
         };
-        let mut progress = Progress::default();
+        let mut progress = Progress::Idle;
         let mut is_leaving = true;
         loop {
             self.note_line(code, pc)?;
@@ -50,7 +43,10 @@ impl Run<'_> {
                 break; // One of its own lines has stopped it.
             }
             match next {
-                Next::Line(next) => pc = next,
+                Next::Line(next) => {
+                    progress = progress.after(self.program(), code, pc);
+                    pc = next;
+                }
                 Next::Yield(pc, left) => {
                     self.yield_at(id, frame, pc, left);
                     break;
@@ -79,9 +75,14 @@ impl Run<'_> {
             return Ok(Next::Stop);
         };
         Ok(match line {
-            Instruction::Step if progress.is_effective || progress.has_passed => Next::Yield(pc, 0),
+            Instruction::Step if *progress == Progress::Effective => Next::Yield(pc, 0),
+            Instruction::Step if *progress == Progress::Tested => {
+                self.state.threads[usize::from(id)].acted = false;
+                self.signal(Signal::Continues(id));
+                Next::Yield(pc, 0)
+            }
             Instruction::Step => {
-                progress.has_passed = true;
+                *progress = Progress::Effective;
                 self.enter_label(id, pc);
                 Next::Line(pc + 1)
             }
@@ -89,10 +90,7 @@ impl Run<'_> {
             Instruction::Branch(condition, otherwise) => {
                 Next::Line(self.branch(frame, pc, condition, *otherwise)?)
             }
-            Instruction::Either(targets) => {
-                progress.is_effective |= targets.len() > 1;
-                Next::Line(targets[self.choose(targets.len())?])
-            }
+            Instruction::Either(targets) => Next::Line(targets[self.choose(targets.len())?]),
             Instruction::Wait { .. }
             | Instruction::WaitUntil(_)
             | Instruction::WaitAny
@@ -133,7 +131,7 @@ impl Run<'_> {
                     };
                     self.store(frame, place, value.unwrap_or(absent))?;
                 }
-                progress.is_effective = true;
+                *progress = Progress::Effective;
                 Next::Line(pc + 1)
             }
             Instruction::Call(call)
@@ -141,7 +139,6 @@ impl Run<'_> {
             {
                 let state = self.state.threads[usize::from(id)].call.take();
                 let outcomes = state.map(|state| state.outcomes()).unwrap_or_default();
-                progress.is_effective = call.stores_in_state();
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
@@ -149,7 +146,6 @@ impl Run<'_> {
                 if is_leaving && self.state.is_in_flight(self.program(), id, call) =>
             {
                 let outcomes = self.take_replies(id, call);
-                progress.is_effective = call.stores_in_state();
                 self.answer(frame, call, &outcomes)?;
                 Next::Line(pc + 1)
             }
@@ -173,7 +169,7 @@ impl Run<'_> {
                     return Ok(Next::Yield(pc, 0));
                 }
                 self.answer(frame, call, &outcomes)?;
-                progress.is_effective = true;
+                *progress = Progress::Effective;
                 Next::Line(pc + 1)
             }
             Instruction::Send(call) => {
@@ -182,13 +178,13 @@ impl Run<'_> {
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
                 self.outdate_locals(frame);
-                progress.is_effective = true;
+                *progress = Progress::Effective;
                 Next::Line(pc + 1)
             }
             Instruction::Stop | Instruction::End => Next::Stop,
             line => {
                 self.change(frame, pc, line)?;
-                progress.is_effective = true;
+                *progress = Progress::Effective;
                 Next::Line(pc + 1)
             }
         })

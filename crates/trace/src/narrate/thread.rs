@@ -55,7 +55,7 @@ impl Narrator<'_> {
         let fallback = self.fallback(thread);
         out.aliases.push(fallback.lane.clone());
         if actions.is_empty() {
-            actions.push(fallback);
+            actions.push(self.reaches_label(thread).unwrap_or(fallback));
         }
         out.aliases.extend(actions.iter().map(|it| it.lane.clone()));
 
@@ -221,6 +221,15 @@ impl Narrator<'_> {
                 .clause(format!("{name} {verb} {operation}"))
                 .failing(true),
         )
+    }
+
+    /// Describes a step that only makes a test, and ends at a label that takes no time.
+    fn reaches_label(&self, thread: ThreadId) -> Option<Action> {
+        let label = variables::label(self.program, &self.step.after, thread)?;
+        let model = &self.trace.model;
+        model
+            .continues(&self.before.node, &self.step.event)
+            .then(|| Action::new(format!("reaches {label}")))
     }
 
     /// Describes a step without visible actions by its place in the code.

@@ -71,7 +71,7 @@ pub enum Site {
     Pause(PauseTarget),
     /// The longest duration of a partition.
     Partition,
-    /// The deadline of a ready thread's next step.
+    /// The deadline of a ready thread's next step. It is 0 at a label that takes no time.
     Step(ThreadId),
     /// The deadline of a client's handler for a notification.
     Handler(ClientId, u8),

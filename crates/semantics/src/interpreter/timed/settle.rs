@@ -11,6 +11,7 @@ use super::countdowns::Countdown;
 use super::{Site, Timer};
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::run::Run;
+use crate::interpreter::signal::Signal;
 use crate::interpreter::{Observation, State};
 
 const RADIX: Ticks = MAX_DURATIONS + 1;
@@ -96,13 +97,17 @@ impl Run<'_> {
         if changes_clock {
             self.cut(Cutoff::MovedTimer);
         }
+        let continuing = self.signals.iter().find_map(|(_, signal)| match signal {
+            Signal::Continues(thread) => Some(Site::Step(*thread)),
+            _ => None,
+        });
         for (site, has_stepped) in self.ready() {
             let running = old.iter().find(|it| it.site == site && !has_stepped);
-            timers.push(
-                running
-                    .cloned()
-                    .unwrap_or(Timer::new(site, 0, timing.step, None)),
-            );
+            timers.push(match running {
+                _ if continuing == Some(site) => Timer::new(site, 0, 0, None),
+                Some(timer) => timer.clone(),
+                None => Timer::new(site, 0, timing.step, None),
+            });
         }
         self.state.timers = timers;
         self.state.move_dead_timers_last(program);
