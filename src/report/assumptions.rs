@@ -6,9 +6,11 @@ use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
 use fencepost_language::program::{Delay, Instruction, LossKind, Machine, Program, ServiceId};
+use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
+use super::semantic_rules;
 use crate::check::{CheckResult, PropertyResult};
 
 /// What a verdict assumes. `docs/json.md` describes the fields.
@@ -19,6 +21,10 @@ pub(super) struct Assumptions {
     message_delays: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     time: Option<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    rules: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    atomic_steps: Vec<String>,
     pub faults_off: Vec<String>,
     fairness: &'static str,
 }
@@ -27,14 +33,11 @@ impl Assumptions {
     /// The searches share their assumptions, except that the one for `starvation` can have more.
     pub(super) fn of_configuration(check: &CheckResult) -> Assumptions {
         let starvation = check.properties.get(&PropertyId::Starvation);
-        Assumptions::of(
-            &starvation
-                .map_or(&check.plan.model, PropertyResult::model)
-                .program,
-        )
+        Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model))
     }
 
-    pub(super) fn of(program: &Program) -> Assumptions {
+    fn of(model: &Model) -> Assumptions {
+        let program = &*model.program;
         let paces = program.clients.iter().map(|client| {
             let kind = &program.kinds[usize::from(client.kind)];
             let step = program.timing.as_ref().map(|it| duration::format(it.step));
@@ -60,6 +63,8 @@ impl Assumptions {
             pace: grouped(paces),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
+            rules: semantic_rules::rules(program),
+            atomic_steps: semantic_rules::atomic_steps(model),
             faults_off: faults_off(program),
             fairness: match program.checks_starvation() && program.sharing.fair_polling {
                 true => {
@@ -82,6 +87,16 @@ impl fmt::Display for Assumptions {
         )?;
         if let Some(time) = &self.time {
             write!(f, "; {time}")?;
+        }
+        for rule in &self.rules {
+            write!(f, "; {rule}")?;
+        }
+        if !self.atomic_steps.is_empty() {
+            let steps = self.atomic_steps.join(", ");
+            write!(
+                f,
+                "; a test of the time and the action after it are atomic in {steps}"
+            )?;
         }
         if !self.faults_off.is_empty() {
             write!(f, "; faults off: {}", self.faults_off.join(", "))?;
@@ -318,7 +333,7 @@ mod tests {
         let template = template::text("test");
         let (model, _) = template.split_once("[adversary]").unwrap();
         let file = ModelFile::parse("test.toml", &format!("{model}{tables}")).unwrap();
-        Assumptions::of(&file.program(None, &[]).unwrap())
+        Assumptions::of(&file.model(None, &[]).unwrap())
     }
 
     #[test]
@@ -361,6 +376,60 @@ mod tests {
             found.message_delays,
             "no message delay (lock, store), no message delay and `send` counts as a read and no call to \
              several servers is lost at all of them and `stop` cancels a waiting call (cache)"
+        );
+    }
+
+    /// A client with this code, and a service that rings it.
+    fn with_client(code: &str, tables: &str) -> Assumptions {
+        let text = format!(
+            "name = 'm'\n[client.C]\ncode = '''\nstate\n  valid: timer\n{code}'''\n\
+             [service.bell]\ncode = '''\noperation ring\n  notify caller of rung\n'''\n{tables}"
+        );
+        let file = ModelFile::parse("test.toml", &text).unwrap();
+        Assumptions::of(&file.model(None, &[]).unwrap())
+    }
+
+    #[test]
+    fn a_time_test_in_the_step_of_an_action_is_listed_if_it_can_be_paused() {
+        let code = |label| {
+            format!(
+                "begin: start valid for 2\n       bell.ring\n       await rung\n\
+                 check: if valid is running\n         {label}effect pay\n"
+            )
+        };
+        let pauses = "[adversary]\npauses = 'any'";
+        assert_eq!(
+            with_client(&code(""), pauses).atomic_steps,
+            ["`check` (line 9)"]
+        );
+        assert!(with_client(&code("act: "), pauses).atomic_steps.is_empty());
+        assert!(with_client(&code(""), "").atomic_steps.is_empty());
+    }
+
+    #[test]
+    fn rules_of_the_language_are_stated_where_they_apply() {
+        let code = "on notice rung\n  send bell.ring\nthread first\n  start valid for 2\n  bell.ring\n\
+                    thread second\n  wait until valid is running\n";
+        assert_eq!(
+            with_client(code, "").rules,
+            ["only crashes and partitions lose notices"]
+        );
+        assert_eq!(
+            with_client(code, "[network]\ndelay = 1").rules,
+            [
+                "messages arrive at the start of a tick",
+                "only crashes and partitions lose notices",
+                "handlers send on the connection of their client's first thread"
+            ]
+        );
+        let code = "start valid for 2\nbell.ring\nawait rung within 2\nwait until valid is over\n";
+        assert_eq!(
+            with_client(code, "[adversary]\npauses = 'any'\ncrash = 1").rules,
+            [
+                "pauses end and machines recover at the start of a tick",
+                "only crashes and partitions lose notices",
+                "a delayed `await` still takes a notice that arrives after its timeout"
+            ]
         );
     }
 

@@ -18,6 +18,7 @@ mod released;
 mod remedies;
 pub mod sanitise;
 pub mod schedule;
+mod semantic_rules;
 pub(crate) mod trace_format;
 mod variant_table;
 mod verdict;

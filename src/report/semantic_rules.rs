@@ -1,0 +1,131 @@
+//! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
+
+use fencepost_language::program::{ClientId, CodeId, Instruction, Program, ThreadId};
+use fencepost_loader::Model;
+use indexmap::IndexSet;
+
+/// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
+pub(super) fn rules(program: &Program) -> Vec<String> {
+    let awaits_late = threads(program).any(|thread| {
+        let mut lines = program.thread_code(thread).lines.iter();
+        can_be_delayed(program, thread)
+            && lines.any(|it| {
+                matches!(
+                    it,
+                    Instruction::Await {
+                        within: Some(_),
+                        ..
+                    }
+                )
+            })
+    });
+    let notifies = program
+        .reachable_lines()
+        .any(|it| matches!(it, Instruction::Notify { .. }));
+    let shares_connection = clients(program).any(|client| {
+        let mut lines = handlers(program, client).flat_map(|it| &program.codes[usize::from(it)].lines);
+        program.clients[usize::from(client)].threads.len() > 1
+            && lines.any(|it| matches!(it, Instruction::Send(call) if program.network.delay(call.service).is_some()))
+    });
+    let mut jumps = program.adversary.clocks.jumps.iter();
+    let jumps_ahead =
+        program.timing.is_some() && jumps.any(|it| it.times != Some(0) && it.ahead > 0);
+    let rules = [
+        (notifies, "only crashes and partitions lose notices"),
+        (
+            awaits_late,
+            "a delayed `await` still takes a notice that arrives after its timeout",
+        ),
+        (
+            shares_connection,
+            "handlers send on the connection of their client's first thread",
+        ),
+        (
+            jumps_ahead,
+            "timers that one clock jump overtakes end in any order",
+        ),
+    ];
+    let rules = applying(rules).into_iter().map(str::to_string);
+    start_of_tick(program).into_iter().chain(rules).collect()
+}
+
+fn start_of_tick(program: &Program) -> Option<String> {
+    let adversary = &program.adversary;
+    let events = applying([
+        (!program.network.is_instant(), "messages arrive"),
+        (
+            adversary.pauses.iter().any(|it| it.count != Some(0)),
+            "pauses end",
+        ),
+        (
+            adversary.partition.iter().any(|it| it.count != Some(0)),
+            "partitions end",
+        ),
+        (
+            adversary
+                .machines()
+                .into_iter()
+                .any(|it| adversary.can_be_down(it)),
+            "machines recover",
+        ),
+        (
+            adversary.clocks.jumps.iter().any(|it| it.times != Some(0)),
+            "clocks jump",
+        ),
+    ]);
+    let events = match events.split_last().filter(|_| program.timing.is_none())? {
+        (last, []) => (*last).to_string(),
+        (last, others) => format!("{} and {last}", others.join(", ")),
+    };
+    Some(format!("{events} at the start of a tick"))
+}
+
+/// The steps that test a timer or a clock and then write, serve or have an effect, in code that can be delayed.
+pub(super) fn atomic_steps(model: &Model) -> Vec<String> {
+    let program = &*model.program;
+    let of_threads = threads(program)
+        .filter(|it| can_be_delayed(program, *it))
+        .map(|it| program.threads[usize::from(it)].code);
+    let of_handlers = clients(program)
+        .filter(|it| program.allows_pause(&program.pauses_of_client(*it)))
+        .flat_map(|it| handlers(program, it));
+    let mut steps = IndexSet::new();
+    for id in of_threads.chain(of_handlers).collect::<IndexSet<_>>() {
+        let code = &program.codes[usize::from(id)];
+        for pc in program.atomic_time_tests(id) {
+            let source = &model.sources[usize::from(code.source)];
+            let (line, _) = source.line_and_column(&code.spans[usize::from(pc)]);
+            let label = (0..pc)
+                .rev()
+                .filter(|it| code.lines[usize::from(*it)] == Instruction::Step)
+                .find_map(|it| code.label_of_step(it));
+            steps.insert(format!("`{}` (line {line})", label.unwrap_or(&code.name)));
+        }
+    }
+    steps.into_iter().collect()
+}
+
+fn applying<const N: usize>(phrases: [(bool, &'static str); N]) -> Vec<&'static str> {
+    phrases
+        .into_iter()
+        .filter_map(|(applies, phrase)| applies.then_some(phrase))
+        .collect()
+}
+
+fn can_be_delayed(program: &Program, thread: ThreadId) -> bool {
+    program.kind_of_thread(thread).any_pace
+        || program.allows_pause(&program.pauses_of_thread(thread))
+}
+
+fn threads(program: &Program) -> impl Iterator<Item = ThreadId> {
+    (0..).take(program.threads.len())
+}
+
+fn clients(program: &Program) -> impl Iterator<Item = ClientId> {
+    (0..).take(program.clients.len())
+}
+
+/// A client's handlers, including `on restart`.
+fn handlers(program: &Program, client: ClientId) -> impl Iterator<Item = CodeId> {
+    program.kinds[usize::from(program.clients[usize::from(client)].kind)].other_codes()
+}
