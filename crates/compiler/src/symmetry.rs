@@ -76,6 +76,7 @@ fn distinguishes_clients(program: &Program) -> bool {
     count_literals(program, |it| matches!(it, Literal::Client(_))) > 0
         || indexes_monitors(program, &Domain::Client)
         || program.has_counter_keys_in(&Domain::Client)
+        || has_pending_replicated_writes(program)
         || has_type(
             program,
             |ty| matches!(ty, Type::Set(it, _) if matches!(**it, Type::Id | Type::Record(_)) && has_client(it)),
@@ -84,6 +85,24 @@ fn distinguishes_clients(program: &Program) -> bool {
             program,
             |expr| matches!(expr, Expr::First(it, _) if matches!(it.ty, Type::Set(..)) && has_client(&it.ty)),
         )
+}
+
+/// Whether a write to replicated data can be in progress between steps. The monitors then have entries for pairs of
+/// clients, which permutations do not move.
+fn has_pending_replicated_writes(program: &Program) -> bool {
+    let mut values = (0..)
+        .take(program.data.len())
+        .filter(|it| program.replicas(*it).len() > 1);
+    values.any(|data| {
+        program
+            .operations_with(data)
+            .into_iter()
+            .any(|((service, operation), writes)| {
+                writes
+                    && program.services[usize::from(service)].operations[usize::from(operation)]
+                        .waits
+            })
+    })
 }
 
 /// The services with interchangeable servers. A call visits them in order, so they must not interact.

@@ -11,6 +11,7 @@ mod progress;
 #[cfg(test)]
 mod tests;
 mod user;
+mod versions;
 mod witness;
 
 use std::collections::BTreeMap;
@@ -47,8 +48,8 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         Property::ForeignRelease => grants.foreign_release.clone(),
         Property::BeliefOverlap => history.beliefs_overlap(),
         Property::StaleOverwrite => data::stale_overwrite(history, grants),
-        Property::LostUpdate => data::lost_update(history),
-        Property::StaleRead => data::stale_read(history),
+        Property::LostUpdate => versions::lost_update(history),
+        Property::StaleRead => versions::stale_read(history),
         Property::DuplicateEffect => data::duplicate_effect(history),
         Property::FalseRejection => data::false_rejection(history, grants),
         Property::UnlockedWrite => data::unlocked_write(history, grants),

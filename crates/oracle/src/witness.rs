@@ -46,6 +46,8 @@ pub struct OutdatedUse {
     pub data: DataId,
     /// Where the client read or wrote that version. Unknown for a copy kept in a variable.
     pub basis: Option<Action>,
+    /// Whether it is the initial value, because nothing was read, written or received.
+    pub has_no_basis: bool,
     /// The writes that the version lacks. For a copy, only the latest is known.
     pub missed: Vec<Action>,
     /// The write or `serve`.

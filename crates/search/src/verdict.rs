@@ -1,7 +1,7 @@
 //! Turns [`Findings`] into a [`Verdict`]. No other code decides that a property is proved.
 
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property};
+use fencepost_semantics::property::Property;
 
 use crate::findings::{Counterexample, Findings, Undecided};
 
@@ -103,8 +103,8 @@ impl Findings {
                 Property::StaleOverwrite | Property::FalseRejection
             ),
             Cutoff::Jobs => property == Property::DuplicateEffect,
-            Cutoff::WaitingWrite | Cutoff::WaitingRead => {
-                property.level() == Level::Effects && property != Property::DuplicateEffect
+            Cutoff::ReplicaSnapshot => {
+                matches!(property, Property::LostUpdate | Property::StaleRead)
             }
             // A new cutoff affects every property until it is listed above.
             _ => true,

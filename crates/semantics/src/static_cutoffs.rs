@@ -1,8 +1,7 @@
 //! The cutoffs that follow from the text of a program, before any search.
 
-use fencepost_language::analysis::waiting_writes::has_disturbed_write;
 use fencepost_language::program::clocks::Rate;
-use fencepost_language::program::{Code, CrashRule, PauseRule, Program};
+use fencepost_language::program::{CrashRule, PauseRule, Program};
 
 use crate::interpreter::cutoff::Cutoff;
 use crate::property::{Monitors, Property, PropertySet};
@@ -17,16 +16,6 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
             Cutoff::PauseRules,
             depends_on_order(&program.adversary.pauses)
                 || crash_rules_compete(&program.adversary.crashes),
-        ),
-        (
-            Cutoff::WaitingWrite,
-            (0..)
-                .take(program.threads.len())
-                .any(|it| has_disturbed_write(program, it)),
-        ),
-        (
-            Cutoff::WaitingRead,
-            program.codes.iter().any(Code::has_unreturned_read),
         ),
         (
             Cutoff::ClockDrift,

@@ -296,7 +296,7 @@ impl<'a> Analysis<'a> {
     /// Monitors are opaque, and declare their own footprints.
     fn observe(&mut self, event: &Event, state: &mut State) {
         let monitors = &self.system.monitors;
-        let mut operand = |expr: &Expr| {
+        let operand = |expr: &Expr| {
             self.expr(expr, state, NOW);
             1 // The footprint does not depend on the values of operands.
         };
@@ -306,11 +306,6 @@ impl<'a> Analysis<'a> {
             Event::Signal(signal) => {
                 let footprint = monitors.signal_footprint(signal).unwrap_or_default();
                 (footprint.reads, footprint.writes)
-            }
-            Event::ReadBegins(thread, data) => both(monitors.signal_slots(*thread, *data)),
-            Event::ReadEnds(thread, data, replied) => {
-                operand(replied);
-                both(monitors.signal_slots(*thread, *data))
             }
             _ => {
                 let (observation, _) = event

@@ -9,7 +9,6 @@ use fencepost_language::program::Program;
 use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::TransitionLabel;
 use fencepost_semantics::property::PropertySet;
 
@@ -326,13 +325,6 @@ impl<'a> Evaluator<'a> {
                     self.findings.cutoffs.note(Cutoff::MissingUnder);
                 }
             }
-            Event::ReadBegins(thread, data) => {
-                monitors.observe_signal(self.monitor_state(), &Signal::ReadBegins(*thread, *data));
-            }
-            Event::ReadEnds(thread, data, replied) => {
-                let signal = Signal::ReadEnds(*thread, *data, self.value(replied) != 0);
-                monitors.observe_signal(self.monitor_state(), &signal);
-            }
             _ => {
                 if let Some((observation, is_new)) = event.observation(|it| self.value(it)) {
                     self.run_monitors(&observation, is_new);
@@ -425,7 +417,7 @@ impl Event {
                     false,
                 )
             }
-            Event::ReadBegins(..) | Event::ReadEnds(..) | Event::Signal(_) | Event::Tick(_) => {
+            Event::Signal(_) | Event::Tick(_) => {
                 return None;
             }
         })

@@ -18,7 +18,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use fencepost_language::program::{
-    ClassId, ClientId, CodeId, DataId, Domain, LockId, Pc, Program, ServerId, ThreadId,
+    ClassId, ClientId, CodeId, Domain, LockId, Pc, Program, ServerId, ThreadId,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
@@ -389,10 +389,6 @@ pub enum Event {
         /// The type of the job.
         sort: Sort,
     },
-    /// A call that can read a protected value starts on the instant network.
-    ReadBegins(ThreadId, DataId),
-    /// That call ends. The condition says whether the value's server replied.
-    ReadEnds(ThreadId, DataId, Expr),
     /// A signal without run-time operands.
     Signal(Signal),
     /// One tick passes for one of [`Monitors::parts`].

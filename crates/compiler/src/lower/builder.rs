@@ -57,7 +57,7 @@ pub(super) enum Scratch {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Flag {
     Read(DataId),
-    Wrote(DataId),
+    Wrote,
 }
 
 /// The label of a procedure's last block.

@@ -7,6 +7,8 @@ use fencepost_language::program::{Call, Delay, Link, ReplyMode, Sender, ServerId
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, Values};
 
+use fencepost_semantics::interpreter::signal::Signal;
+
 use super::builder::{Builder, Key};
 use super::rpc::{Reply, Request};
 use super::scope::{Actor, Address};
@@ -93,6 +95,8 @@ impl<'a> Builder<'a> {
 
     /// Appends a request to the link of each addressed server.
     pub(super) fn enqueue(&mut self, sender: Actor, request: &Request<'_>, awaited: bool) {
+        let invocation = self.invocation(sender, request.call);
+        self.signal_all(invocation.map(Signal::CallBegins));
         for (server, is_target) in (0..).zip(&request.targets) {
             self.when(is_target.clone(), |b| {
                 let Some(link) = b.link_to(sender, request.call, server) else {
@@ -109,6 +113,7 @@ impl<'a> Builder<'a> {
                 });
             });
         }
+        self.signal_all(invocation.map(Signal::CallEnds));
     }
 
     fn fill(

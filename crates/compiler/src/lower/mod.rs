@@ -24,6 +24,7 @@ mod promise;
 mod property;
 mod rpc;
 mod scope;
+mod snapshot;
 mod statement;
 mod thread;
 mod time;

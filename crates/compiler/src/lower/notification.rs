@@ -4,7 +4,9 @@
 //! and blocks the tick while the head of its queue is delivered and its node is not paused.
 
 use fencepost_language::analysis::steps::Progress;
-use fencepost_language::program::{ClientId, ClientKind, CodeId, Handler, Instruction, Machine};
+use fencepost_language::program::{
+    ClientId, ClientKind, CodeId, Handler, Instruction, Machine, ThreadId,
+};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -81,22 +83,31 @@ impl<'a> Builder<'a> {
         });
     }
 
-    /// Pops a delivered notification. One without a value yields `yes`.
+    /// Reports the snapshots in a notification that a thread or handler has taken.
+    pub(super) fn signal_notice(&mut self, thread: ThreadId, notice: u8, value: &Value) {
+        let ty = self.program.notices[usize::from(notice)].value.as_ref();
+        self.signal_snapshots(ty.map(|it| (it, value)), |it| {
+            Signal::NoticeCarries(thread, it)
+        });
+    }
+
+    /// Pops a delivered notification, and returns its value. One without a value yields `yes`.
     pub(super) fn take_notification(
         &mut self,
         client: ClientId,
         notice: u8,
         into: Option<&Address>,
-    ) {
+    ) -> Value {
         let Some(head) = self.mailbox(client, notice) else {
-            return;
+            return Value::None;
         };
         self.observe(Observation::TookNotice(client, notice));
+        let value = head
+            .value
+            .as_ref()
+            .map_or(Value::boolean(TRUE), |it| self.load(&Address::of(it)));
+        let value = self.save_value(&value);
         if let Some(into) = into {
-            let value = head
-                .value
-                .as_ref()
-                .map_or(Value::boolean(TRUE), |it| self.load(&Address::of(it)));
             self.store(into, &value);
         }
         let queue = self.program.notice_queue(client, notice);
@@ -109,6 +120,7 @@ impl<'a> Builder<'a> {
             .windows(2)
             .for_each(|pair| self.copy(pair[1].slots(), pair[0].slots()));
         self.reset(entries.last().into_iter().flat_map(|it| it.slots()));
+        value
     }
 
     pub(super) fn can_handle(&self, client: ClientId, handler: &Handler) -> Expr {
@@ -155,14 +167,14 @@ impl<'a> Builder<'a> {
             &Key::Handler(client, code, handler.map(|it| it.notice)),
             |b| {
                 let scope = &b.scope(code, Actor::of_client(client, None), &[]);
-                if let Some(handler) = handler {
-                    b.take_notification(
-                        client,
-                        handler.notice,
-                        scope.locals.first().filter(|_| handler.takes_value),
-                    );
-                }
+                let taken = handler.map(|it| {
+                    let into = scope.locals.first().filter(|_| it.takes_value);
+                    (it.notice, b.take_notification(client, it.notice, into))
+                });
                 b.signal(Signal::HandlerBegins(client));
+                if let Some((notice, value)) = taken {
+                    b.signal_notice(scope.actor.thread(b.program), notice, &value);
+                }
                 b.lines(
                     scope,
                     Point {

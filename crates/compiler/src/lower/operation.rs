@@ -5,7 +5,9 @@
 //! code is never interrupted.
 
 use fencepost_language::analysis::steps::Progress;
-use fencepost_language::program::{Base, Code, CodeId, Expr as Source, Instruction, Pc, Type};
+use fencepost_language::program::{
+    Base, Code, CodeId, DataId, Expr as Source, Instruction, Pc, Type,
+};
 use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::{Builder, EXIT, Flag, Key, Scratch};
@@ -172,11 +174,6 @@ impl<'a> Builder<'a> {
         });
         let (outcome, return_site, sent) = (self.local(), self.local(), self.local());
         let (mut returns, mut outboxes) = (Vec::new(), Vec::new());
-        if let Some((pc, (_, server))) = resume.zip(actor.server) {
-            for data in self.program.codes[usize::from(scope.code)].written_before(pc, server) {
-                self.set_flag(Flag::Wrote(data));
-            }
-        }
         let start = Point {
             pc: resume.unwrap_or(0),
             resumed: resume.is_some(),
@@ -225,24 +222,26 @@ impl<'a> Builder<'a> {
         });
         if let Some(declared) = declared {
             let thread = actor.thread(self.program);
-            let reads = declared
-                .can_read
-                .iter()
-                .map(|it| (*it, Flag::Read(*it), Observation::ReadRefused(thread, *it)));
-            let writes = declared.can_write.iter().map(|it| {
+            let refuses_write = self.refuses_write(scope, &outcome.get());
+            let is_here = |data: &&DataId| {
+                let stored_at = self.program.data[usize::from(**data)].server;
+                stored_at.is_none() || stored_at == actor.server.map(|it| it.1)
+            };
+            let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
+            let reads = declared.can_read.iter().filter(is_here).map(|it| {
                 (
-                    *it,
-                    Flag::Wrote(*it),
+                    ended.and(self.flag(Flag::Read(*it)).not()),
+                    Observation::ReadRefused(thread, *it),
+                )
+            });
+            let writes = declared.can_write.iter().filter(is_here).map(|it| {
+                (
+                    refuses_write.clone(),
                     Observation::WriteRefused(thread, *it),
                 )
             });
-            for (data, done, refusal) in reads.chain(writes) {
-                let stored_at = self.program.data[usize::from(data)].server;
-                let is_here = stored_at.is_none() || stored_at == actor.server.map(|it| it.1);
-                let ended = outcome.get().lt(status::WAITING).or(!declared.waits);
-                self.when(ended.and(is_here).and(self.flag(done).not()), |b| {
-                    b.observe(refusal);
-                });
+            for (condition, refusal) in reads.chain(writes).collect::<Vec<_>>() {
+                self.when(condition, |b| b.observe(refusal));
             }
         }
         self.flush(scope, &outboxes, sent);
@@ -254,6 +253,22 @@ impl<'a> Builder<'a> {
             Value::number(outcome.get(), 0, status::WAITING.into()),
             values,
         ]
+    }
+
+    /// Whether an operation has ended without a positive answer, and has written nothing.
+    fn refuses_write(&mut self, scope: &Scope, outcome: &Expr) -> Expr {
+        let code = &self.program.codes[usize::from(scope.code)];
+        let can_refuse = code
+            .lines
+            .iter()
+            .any(|it| matches!(it, Instruction::Refuse | Instruction::NoAnswer));
+        let earlier = code.written_flag().map_or(FALSE, |it| {
+            self.load(&scope.locals[usize::from(it)]).number_or(0)
+        });
+        let is_negative = outcome.is(status::NO).or(outcome.is(status::SILENCE));
+        is_negative
+            .and(can_refuse)
+            .and(self.flag(Flag::Wrote).or(earlier).not())
     }
 
     fn suspend(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {

@@ -4,16 +4,16 @@
 //! all replies of its call are kept in the caller's slots until the caller resumes.
 
 use fencepost_language::program::{
-    Call, CallTarget, DataId, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode,
-    ServerId, ThreadId, Type,
+    Call, CallTarget, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode, ServerId,
+    ThreadId, Type,
 };
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Invocation, Signal};
 
 use super::builder::{Builder, Scratch};
 use super::command::Priority;
 use super::scope::{Actor, Address, Scope};
 use super::value::Value;
-use crate::ir::{Event, Expr, all, any, sum};
+use crate::ir::{Expr, all, sum};
 use crate::layout::{Continuation, status, to_i32};
 
 /// A call with its operands evaluated.
@@ -113,11 +113,25 @@ impl<'a> Builder<'a> {
         if self.is_delayed(call) {
             return self.enqueue(scope.actor, request, false);
         }
-        let tracks_reads = !self.program.only_reads(call);
-        self.invoke(scope, request, None, tracks_reads);
-        if tracks_reads {
-            self.end_reads(scope.actor, call, &[]);
+        self.invoke(scope, request, None);
+        if let Some(invocation) = self.invocation(scope.actor, call) {
+            if self.program.send_is_read(call) {
+                for (server, is_target) in (0..).zip(&request.targets) {
+                    self.when(is_target.clone(), |b| {
+                        b.signal(Signal::ReplyArrives(invocation, server))
+                    });
+                }
+            }
+            self.signal(Signal::CallEnds(invocation));
         }
+    }
+
+    /// How the monitors know a call, if a client makes it.
+    pub(super) fn invocation(&self, caller: Actor, call: &Call) -> Option<Invocation> {
+        caller
+            .server
+            .is_none()
+            .then(|| Invocation::of(caller.thread(self.program), call))
     }
 
     /// Executes a request on the instant network. `line` is given if the caller can wait there.
@@ -126,7 +140,6 @@ impl<'a> Builder<'a> {
         scope: &Scope,
         request: &Request<'_>,
         line: Option<Pc>,
-        tracks_reads: bool,
     ) -> Vec<Reply> {
         let (caller, call) = (scope.actor, request.call);
         let thread = caller.thread(self.program);
@@ -139,13 +152,7 @@ impl<'a> Builder<'a> {
             LossKind::Request,
             &sent,
         );
-        for data in self
-            .instant_reads(caller, call)
-            .iter()
-            .filter(|_| tracks_reads)
-        {
-            self.event(Event::ReadBegins(thread, *data));
-        }
+        self.signal_all(self.invocation(caller, call).map(Signal::CallBegins));
         let code = self.program.callee(call).code;
         // Folding computed arguments would unroll a recursion that counts.
         let may_fold = |index| {
@@ -215,31 +222,30 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// The protected values that a client's call can read on the instant network.
-    fn instant_reads(&self, caller: Actor, call: &Call) -> &'a [DataId] {
-        match self.is_delayed(call) || caller.server.is_some() {
-            true => &[],
-            false => &self.program.callee(call).can_read,
+    /// Tells the monitors which answers a thread takes, and what they carry.
+    fn end_call(&mut self, invocation: Invocation, call: &Call, replies: &[Reply]) {
+        let operation = self.program.callee(call);
+        let carries = self.program.returns_stored_snapshot(operation);
+        for (server, reply) in (0..).zip(replies) {
+            self.when(reply.is_answer().and(!self.is_delayed(call)), |b| {
+                b.signal(Signal::ReplyArrives(invocation, server))
+            });
+            let values = operation
+                .answers
+                .iter()
+                .zip(reply.values.items().iter().map(|it| &it.1));
+            self.when(reply.status.is(status::YES).and(carries), |b| {
+                b.signal_snapshots(values, |it| Signal::ReplyCarries(invocation.thread, it));
+            });
         }
-    }
-
-    fn end_reads(&mut self, caller: Actor, call: &Call, replies: &[Reply]) {
-        for data in self.instant_reads(caller, call) {
-            let stored_at = self.program.data[usize::from(*data)].server;
-            let relevant = (0..)
-                .zip(replies)
-                .filter(|(server, _)| stored_at.is_none_or(|it| it == *server));
-            self.event(Event::ReadEnds(
-                caller.thread(self.program),
-                *data,
-                any(relevant.map(|(_, it)| it.is_answer())),
-            ));
-        }
+        self.signal(Signal::CallEnds(invocation));
     }
 
     /// Assigns the results of a call.
     pub(super) fn finish_call(&mut self, scope: &Scope, call: &Call, replies: &[Reply]) {
-        self.end_reads(scope.actor, call, replies);
+        if let Some(invocation) = self.invocation(scope.actor, call) {
+            self.end_call(invocation, call, replies);
+        }
         let positive: Vec<Expr> = replies.iter().map(|it| it.status.is(status::YES)).collect();
         let has_quorum = sum(&positive).lt(call.enough).not();
         if let Some(agent) = scope.actor.agent() {

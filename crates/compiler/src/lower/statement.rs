@@ -226,7 +226,7 @@ impl<'a> Builder<'a> {
             }
             Instruction::Call(call) if actor.server.is_none() && !self.is_delayed(call) => {
                 let request = self.request(scope, call);
-                let replies = self.invoke(scope, &request, None, true);
+                let replies = self.invoke(scope, &request, None);
                 self.finish_call(scope, call, &replies);
             }
             Instruction::Call(_)
@@ -332,9 +332,14 @@ impl<'a> Builder<'a> {
         match basis {
             Basis::LastRead => wrote(self, Provenance::LastRead),
             Basis::Blind => wrote(self, Provenance::Nothing),
-            Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, wrote),
+            Basis::Copy(snapshot) => self.with_snapshot(scope, snapshot, |b, from| {
+                if from == Provenance::Nothing {
+                    b.signal(Signal::WritesFrom(thread, data, None));
+                }
+                wrote(b, from);
+            }),
         }
-        self.set_flag(Flag::Wrote(data));
+        self.set_flag(Flag::Wrote);
         // Every snapshot of the value becomes stale. The caller updates its own locals.
         for slot in self.layout.snapshots.get(&data).into_iter().flatten() {
             self.set(*slot, self.get(*slot).min(1));

@@ -265,7 +265,11 @@ impl<'a> Builder<'a> {
                     let into = into.as_ref().map(|it| b.address(scope, it));
                     b.branch(
                         arrived,
-                        |b| b.take_notification(declared.client, *notice, into.as_ref()),
+                        |b| {
+                            let value =
+                                b.take_notification(declared.client, *notice, into.as_ref());
+                            b.signal_notice(thread, *notice, &value);
+                        },
                         |b| {
                             into.iter().for_each(|it| {
                                 b.store(
@@ -321,7 +325,7 @@ impl<'a> Builder<'a> {
             b.signal_call(scope, point.pc);
             let request = b.request(scope, call);
             if let Some(states) = states {
-                let replies = b.invoke(scope, &request, Some(point.pc), true);
+                let replies = b.invoke(scope, &request, Some(point.pc));
                 b.when(
                     any(replies.iter().map(|it| it.status.is(status::WAITING))),
                     |b| {

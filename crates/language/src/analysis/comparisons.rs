@@ -47,7 +47,7 @@ impl Program {
     }
 
     /// Whether the value of an expression can contain a stored scalar of a kind.
-    fn loads(&self, expr: &Expr, is_kind: fn(&Type) -> bool) -> bool {
+    pub(crate) fn loads(&self, expr: &Expr, is_kind: fn(&Type) -> bool) -> bool {
         match expr {
             Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _) => {
                 place.ty.count(is_kind, self) > 0
@@ -160,8 +160,8 @@ impl Program {
             })
     }
 
-    /// Whether a kept snapshot that is served or written from can be of one of several values: the entries of a
-    /// table, or the replicas on several servers.
+    /// Whether a kept snapshot that is served, written from or taken as a basis can be of one of several values: the
+    /// entries of a table, or the replicas on several servers.
     pub fn has_ambiguous_snapshots(&self) -> bool {
         use crate::program::{Basis, Snapshot};
         let mut has_several = false;
@@ -170,11 +170,13 @@ impl Program {
                 matches!(expr, Expr::SnapshotOf(data) if data.values(&self.data).len() > 1);
         });
         has_several
-            && self.reachable_lines().any(|line| {
-                matches!(
-                    line,
-                    Instruction::Serve(Snapshot::Copy(_)) | Instruction::Write(_, Basis::Copy(_))
-                )
+            && self.reachable_lines().any(|line| match line {
+                Instruction::Serve(Snapshot::Copy(_)) | Instruction::Write(_, Basis::Copy(_)) => {
+                    true
+                }
+                Instruction::Serve(Snapshot::LastRead(_))
+                | Instruction::Write(_, Basis::LastRead) => self.passes_on_stored_snapshots(),
+                _ => false,
             })
     }
 }

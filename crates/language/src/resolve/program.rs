@@ -223,6 +223,7 @@ impl ProgramBuilder<'_, '_, '_> {
             lower.block(body);
         });
         super::reads::read_what_is_returned(&mut self.codes[usize::from(code)]);
+        self.codes[usize::from(code)].remember_writes();
         let summary = summary::summary(&self.codes[usize::from(code)].lines, self.env);
         if self.env.services[service].operations[operation].reads != summary.reads {
             self.env.services[service].operations[operation].reads = summary.reads.clone();

@@ -2,19 +2,14 @@
 
 use crate::program::control_flow::successors;
 use crate::program::{
-    Base, Code, DataId, DataPlace, Expr, Instruction, Literal, PathStep, Pc, Place, ServerId, Type,
-    Variable,
+    Base, Code, DataPlace, Expr, Instruction, Literal, PathStep, Place, Type, Variable,
 };
 
 /// Returning a protected value, directly or through locals, reads it.
 ///
-/// The read stands in front of the `return`, under the condition that the value is really returned. In an operation
-/// that waits, a local can be outdated by then, so the read stands where the local is assigned.
+/// The read stands in front of the `return`, under the condition that the current value is really returned.
 pub(super) fn read_what_is_returned(code: &mut Code) {
     let lines = code.lines.clone();
-    let waits = lines
-        .iter()
-        .any(|line| matches!(line, Instruction::Wait { .. } | Instruction::WaitUntil(_)));
     let mut values = Vec::new();
     for expr in lines.iter().flat_map(Instruction::expressions) {
         if let Expr::SnapshotOf(data) = expr
@@ -26,9 +21,6 @@ pub(super) fn read_what_is_returned(code: &mut Code) {
     code.insert_before(|at, line| {
         let exprs = match line {
             Instruction::Return(exprs) => &exprs[..],
-            Instruction::Set(place, expr) if waits && may_return(&lines, place.base) => {
-                std::slice::from_ref(expr)
-            }
             _ => &[],
         };
         let mut reads = Vec::new();
@@ -97,74 +89,9 @@ fn contains_current(expr: &Expr, data: &DataPlace) -> Option<Expr> {
     }
 }
 
-/// Whether a variable is returned, or copied to another that might be.
-fn may_return(lines: &[Instruction], variable: Base) -> bool {
-    lines
-        .iter()
-        .filter(|line| matches!(line, Instruction::Return(_) | Instruction::Set(..)))
-        .flat_map(Instruction::expressions)
-        .any(|expr| matches!(expr, Expr::Load(it) if it.base == variable))
-}
-
-impl Code {
-    /// The values that this operation has written on every path to `pc`, when it runs at `server`. Tables are left out.
-    #[must_use]
-    pub fn written_before(&self, pc: Pc, server: ServerId) -> Vec<DataId> {
-        let written = self.lines.iter().filter_map(|line| match line {
-            Instruction::Write(data, _) if data.index.is_none() => Some(data),
-            _ => None,
-        });
-        written
-            .filter(|data| {
-                !is_reached_without(
-                    &self.lines,
-                    pc.into(),
-                    |line| matches!(line, Instruction::Write(it, _) if it == *data),
-                )
-            })
-            .map(|data| data.first + if data.of_each_server { server } else { 0 })
-            .collect()
-    }
-
-    /// Whether this operation waits and counts an assignment as a read, although some reply lacks the assigned value.
-    #[must_use]
-    pub fn has_unreturned_read(&self) -> bool {
-        self.lines.windows(2).enumerate().any(|(at, pair)| {
-            let ([Instruction::Read(_), Instruction::Set(kept, _)], true) =
-                (pair, self.spans[at].is_empty())
-            else {
-                return false;
-            };
-            let mut reached = vec![false; self.lines.len()];
-            let mut todo = vec![at + 2];
-            while let Some(at) = todo.pop() {
-                match &self.lines[at] {
-                    Instruction::Return(values) if values.contains(&Expr::Load(kept.clone())) => {}
-                    Instruction::Return(_) | Instruction::Refuse | Instruction::End => return true,
-                    Instruction::Set(place, _) if place.base == kept.base => return true,
-                    _ if std::mem::replace(&mut reached[at], true) => {}
-                    _ => todo.extend(successors(&self.lines, at)),
-                }
-            }
-            false
-        })
-    }
-}
-
 /// Whether some path reaches a line without a read or write of the value.
 fn is_reached_unread(lines: &[Instruction], target: usize, data: &DataPlace) -> bool {
-    is_reached_without(
-        lines,
-        target,
-        |line| matches!(line, Instruction::Read(it) | Instruction::Write(it, _) if it == data),
-    )
-}
-
-fn is_reached_without(
-    lines: &[Instruction],
-    target: usize,
-    blocks: impl Fn(&Instruction) -> bool,
-) -> bool {
+    let blocks = |line: &Instruction| matches!(line, Instruction::Read(it) | Instruction::Write(it, _) if it == data);
     let mut reached = vec![false; lines.len()];
     let mut todo = vec![0];
     while let Some(at) = todo.pop() {

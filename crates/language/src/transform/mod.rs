@@ -8,3 +8,4 @@ pub mod notifications;
 pub(crate) mod rewrite;
 mod untimed;
 mod versions;
+mod written_flag;

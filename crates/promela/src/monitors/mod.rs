@@ -1,7 +1,7 @@
 //! The safety monitors in Promela: each observe statement of the IR becomes an update of ghost variables.
 //!
 //! This is a second implementation of the checker's monitors, so that SPIN can reveal a bug in either. The two share
-//! only the static analyses that decide which clients and messages need tracking.
+//! only the static analyses that decide which clients and messages need tracking, and the monitor in [`reads`].
 //!
 //! Invariants:
 //! - The code is deterministic and writes no variable of the model.
@@ -43,7 +43,7 @@ pub(crate) fn property_name(program: &Program, property: Property) -> String {
 pub(crate) struct Monitors<'a> {
     cx: Context<'a>,
     locks: Vec<Lock>,
-    reads: Vec<Reads>,
+    reads: Reads,
     effects: Vec<Effects>,
 }
 
@@ -84,10 +84,7 @@ impl<'a> Monitors<'a> {
         });
         Monitors {
             locks: locks.collect(),
-            reads: (0..)
-                .take(program.data.len())
-                .map(|it| Reads::new(&cx, it, variables))
-                .collect(),
+            reads: Reads::new(&cx, variables),
             effects: (0..)
                 .take(program.effects.len())
                 .map(|it| Effects::new(&cx, it, variables))
@@ -137,7 +134,7 @@ impl<'a> Monitors<'a> {
                     block.extend(lock.grants.observe(cx, seen));
                     block.extend(lock.beliefs.observe(seen));
                 }
-                block.extend(self.reads.iter().flat_map(|it| it.observe(cx, seen)));
+                block.extend(self.reads.observe(cx, seen));
                 block
             }
             Event::Granted {
@@ -187,13 +184,9 @@ impl<'a> Monitors<'a> {
                 sort,
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
-            Event::ReadBegins(thread, data) => self.reads[usize::from(data)].begin_call(thread),
-            Event::ReadEnds(thread, data, ref replied) => {
-                self.reads[usize::from(data)].end_call(thread, print(replied))
-            }
+            Event::Signal(ref signal) => self.reads.signal(signal),
             // These number the parts of the checker's monitors. `tick` stands in for all of them.
-            // Calls matter only to liveness, which is not exported.
-            Event::Tick(_) | Event::Signal(_) => Vec::new(),
+            Event::Tick(_) => Vec::new(),
         }
     }
 

@@ -130,10 +130,6 @@ fn the_header_states_the_limits_of_a_proof() {
         ),
         ("two-pause-rules", "not a proof, because two pause,"),
         ("untracked-jobs", "not a proof, because an effect"),
-        (
-            "waiting-write-stopped",
-            "not a proof, because while a write waits",
-        ),
         ("under-way-stops-time", "only within that bound"),
     ] {
         assert!(

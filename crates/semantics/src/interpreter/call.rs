@@ -6,7 +6,8 @@ use fencepost_language::program::{
 
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, Run};
-use super::signal::Signal;
+use super::signal::{Invocation, Signal};
+use super::snapshots::snapshots_in;
 use super::state::{CallState, Reply, Value};
 use super::{Observation, Response};
 
@@ -66,13 +67,8 @@ impl Run<'_> {
             )?,
             false => vec![true; servers.len()],
         };
-        let needs_answer = !(sent && self.program().only_reads(call));
-        if let Executor::Thread(thread) = executor
-            && needs_answer
-        {
-            for data in &self.program().callee(call).can_read {
-                self.signal(Signal::ReadBegins(thread, *data));
-            }
+        if let Executor::Thread(thread) = executor {
+            self.signal(Signal::CallBegins(Invocation::of(thread, call)));
         }
         let mut outcomes = Vec::with_capacity(servers.len());
         for (server, reached) in servers.iter().zip(reached) {
@@ -92,25 +88,38 @@ impl Run<'_> {
         if by_client {
             self.lose_answers(thread, call, &mut outcomes)?;
         }
-        if sent && needs_answer {
-            self.end_reads(executor, call, &[]);
+        if let (Executor::Thread(thread), true) = (executor, sent) {
+            let invocation = Invocation::of(thread, call);
+            if self.program().send_is_read(call) {
+                self.signal_all(
+                    servers
+                        .iter()
+                        .map(|it| Signal::ReplyArrives(invocation, *it)),
+                );
+            }
+            self.signal(Signal::CallEnds(invocation));
         }
         Ok(outcomes)
     }
 
-    /// Tells the properties which reads of a call on the instant network were answered.
-    fn end_reads(&mut self, executor: Executor, call: &Call, outcomes: &[(ServerId, Outcome)]) {
-        let (Executor::Thread(thread), false) = (executor, self.is_delayed(call)) else {
-            return;
-        };
-        for data in &self.program().callee(call).can_read {
-            let stored_at = self.program().data[usize::from(*data)].server;
-            let is_answered = outcomes.iter().any(|(server, outcome)| {
-                stored_at.is_none_or(|stored_at| stored_at == *server)
-                    && matches!(outcome, Outcome::Yes(_) | Outcome::No)
-            });
-            self.signal(Signal::ReadEnds(thread, *data, is_answered));
+    /// Tells the properties which answers a thread takes, and what they carry.
+    fn end_call(&mut self, thread: ThreadId, call: &Call, outcomes: &[(ServerId, Outcome)]) {
+        let (invocation, operation) = (Invocation::of(thread, call), self.program().callee(call));
+        let carries = self.program().returns_stored_snapshot(operation);
+        for (server, outcome) in outcomes {
+            if !self.is_delayed(call) && matches!(outcome, Outcome::Yes(_) | Outcome::No) {
+                self.signal(Signal::ReplyArrives(invocation, *server));
+            }
+            if let (Outcome::Yes(values), true) = (outcome, carries) {
+                let snapshots = snapshots_in(operation.answers.iter().zip(values));
+                self.signal_all(
+                    snapshots
+                        .into_iter()
+                        .map(|it| Signal::ReplyCarries(thread, it)),
+                );
+            }
         }
+        self.signal(Signal::CallEnds(invocation));
     }
 
     fn emit_lost(&mut self, thread: Option<ThreadId>, server: ServerId, answer: bool) {
@@ -247,7 +256,9 @@ impl Run<'_> {
         call: &Call,
         outcomes: &[(ServerId, Outcome)],
     ) -> Fallible<()> {
-        self.end_reads(frame.executor, call, outcomes);
+        if let Executor::Thread(thread) = frame.executor {
+            self.end_call(thread, call, outcomes);
+        }
         self.outdate_locals(frame);
         let positive: Vec<&Vec<Value>> = outcomes
             .iter()

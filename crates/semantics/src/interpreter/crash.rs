@@ -236,7 +236,7 @@ impl<'a> Run<'a> {
                 self.program(),
                 &self.program().codes[usize::from(code)].locals,
             );
-            self.handler_lines(code, locals, first)?;
+            self.handler_lines(code, locals, first, None)?;
         }
         self.reset_dead_variables(client);
         Ok(())

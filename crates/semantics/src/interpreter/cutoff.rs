@@ -23,10 +23,8 @@ pub enum Cutoff {
     Jobs,
     /// Too many locks and clients for the liveness check.
     Progress,
-    /// A client can change state while its write is blocked.
-    WaitingWrite,
-    /// An operation that waits may not return the snapshot that counts as its read.
-    WaitingRead,
+    /// An outdated snapshot of one replica became a basis for others.
+    ReplicaSnapshot,
     /// Code reads a clock that drifts.
     ClockDrift,
     /// A write can miss a snapshot in a deferred `send` or a pending reply.
@@ -45,7 +43,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 17] = [
+    pub const ALL: [Cutoff; 16] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -54,8 +52,7 @@ impl Cutoff {
         Cutoff::PauseRules,
         Cutoff::Jobs,
         Cutoff::Progress,
-        Cutoff::WaitingWrite,
-        Cutoff::WaitingRead,
+        Cutoff::ReplicaSnapshot,
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
         Cutoff::MovedTimer,
@@ -92,11 +89,8 @@ impl Cutoff {
             Cutoff::Progress => {
                 "there are more locks and clients than the liveness check supports; use fewer"
             }
-            Cutoff::WaitingWrite => {
-                "while a write waits on the instant network, its client can stop the thread, get a new grant or read again; give the service a `delay`"
-            }
-            Cutoff::WaitingRead => {
-                "an operation that waits takes a snapshot and does not always return it; put `read` where the caller learns the value"
+            Cutoff::ReplicaSnapshot => {
+                "a snapshot is used after its replica was written again, and cannot be compared with the other replicas; use `read` and `write` without `from`, or make the data `shared`"
             }
             Cutoff::ClockDrift => {
                 "a clock with a `rate` is read with `now`, and drifts without bound; use `offset` instead"

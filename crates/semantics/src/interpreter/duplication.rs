@@ -1,7 +1,7 @@
 //! Duplicate delivery of requests.
 //!
 //! A delivered request may leave a copy in flight for up to one more maximum delay. Only the
-//! original is answered. The copy inherits the original's read state after its execution, so
+//! original is answered. The copy inherits the original's basis after its execution, so
 //! repeating a write is not in itself a lost update.
 
 use fencepost_language::program::{Link, LossKind, ThreadId};

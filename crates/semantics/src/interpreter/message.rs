@@ -14,7 +14,7 @@ use fencepost_language::program::{
 
 use super::operation::Outcome;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
-use super::signal::Signal;
+use super::signal::{Invocation, Signal};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply, State, Value};
 use super::{Event, Observation};
 
@@ -257,6 +257,8 @@ impl Run<'_> {
             thread: program.sender(thread),
             server: executor.server(),
         };
+        let invocation = from.server.is_none().then(|| Invocation::of(thread, call));
+        self.signal_all(invocation.map(Signal::CallBegins));
         for server in servers {
             let Some(at) = program.network.link(from, call.service, *server) else {
                 return Err(self.error("a message on a link that has no room"));
@@ -288,6 +290,7 @@ impl Run<'_> {
                 awaited: is_awaited,
             });
         }
+        self.signal_all(invocation.map(Signal::CallEnds));
         Ok(())
     }
 

@@ -36,6 +36,7 @@ mod readings;
 mod run;
 mod server_messages;
 pub mod signal;
+mod snapshots;
 mod state;
 mod step;
 mod thread_status;

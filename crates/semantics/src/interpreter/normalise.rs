@@ -1,18 +1,16 @@
-//! Normalisation of counters, ids, instants and snapshots, which keeps the state space finite.
+//! Normalisation of counters, ids and instants, which keeps the state space finite.
 //!
 //! Counters are only compared, and a raised one exceeds all of its class, so replacing the live
 //! values by their ranks 1, 2, 3, … preserves behaviour; 0 stays lowest. Ids are only tested for
-//! equality, and are renumbered per pool in order of creation. A snapshot records only whether it
-//! is current.
+//! equality, and are renumbered per pool in order of creation.
 //!
 //! Raising a counter that lags behind its class breaks this argument. That is detected at run time
 //! and reported in [`Successor::lagged`](super::Successor::lagged). In a class with keys, each key is ranked alone.
 
-use fencepost_language::program::{ClassId, DataId, Program, Type, Variable};
+use fencepost_language::program::{ClassId, Program, Type, Variable};
 use smallvec::SmallVec;
 
 use super::counter::{key_offset, note_maximum};
-use super::run::Frame;
 use super::state::{BlockedOperation, DeliveryStage, Reply, State, Value};
 use crate::next_state::{IDS_PER_POOL, SlotType};
 
@@ -339,63 +337,4 @@ impl State {
             .flat_map(|it| it.notices.iter().flatten());
         notices.for_each(|pending| deep(&pending.value, look));
     }
-}
-
-/// Marks the snapshots and versions of a protected value within one variable as outdated.
-pub(super) fn outdate_in(value: &mut Value, data: DataId) {
-    match value {
-        Value::Snapshot { data: of, current } if *of == data => *current = false,
-        Value::List(all) | Value::Record(all) | Value::Table(all) => {
-            all.iter_mut().for_each(|part| outdate_in(part, data));
-        }
-        _ => {}
-    }
-}
-
-/// Marks every stored snapshot and version of a value as outdated.
-pub(super) fn outdate(state: &mut State, frame: &mut Frame, data: DataId) {
-    let services = state
-        .services
-        .iter_mut()
-        .flat_map(|it| it.servers.iter_mut().chain([&mut it.shared]));
-    services.flatten().for_each(|value| outdate_in(value, data));
-    for client in &mut state.clients {
-        client
-            .state
-            .iter_mut()
-            .for_each(|value| outdate_in(value, data));
-        let notices = client.notices.iter_mut().flatten();
-        notices.for_each(|pending| outdate_in(&mut pending.value, data));
-    }
-    state
-        .nodes
-        .iter_mut()
-        .flatten()
-        .for_each(|value| outdate_in(value, data));
-    for thread in &mut state.threads {
-        thread
-            .locals
-            .iter_mut()
-            .for_each(|value| outdate_in(value, data));
-        for (_, reply) in thread.call.iter_mut().flat_map(|call| &mut call.replies) {
-            match reply {
-                Reply::Yes(values) => values.iter_mut().for_each(|value| outdate_in(value, data)),
-                Reply::Waits(pending) => {
-                    pending
-                        .locals
-                        .iter_mut()
-                        .for_each(|value| outdate_in(value, data));
-                }
-                Reply::No | Reply::Silence => {}
-            }
-        }
-    }
-    for message in state.letters.iter_mut().flatten() {
-        let value = message.way.payload_mut().into_iter().flatten();
-        value.for_each(|value| outdate_in(value, data));
-    }
-    frame
-        .locals
-        .iter_mut()
-        .for_each(|value| outdate_in(value, data));
 }

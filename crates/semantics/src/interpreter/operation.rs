@@ -23,7 +23,7 @@ pub(super) enum Outcome {
 #[derive(Default)]
 struct Progress {
     read: Vec<DataId>,
-    written: Vec<DataId>,
+    has_written: bool,
     /// Deferred sends: instruction, call, arguments and targets.
     sends: Vec<(Pc, Call, Vec<Value>, Vec<ServerId>)>,
 }
@@ -77,10 +77,6 @@ impl Run<'_> {
         leaving: bool,
     ) -> Fallible<Outcome> {
         let mut progress = Progress::default();
-        if let (true, Executor::Server { server, .. }) = (leaving, frame.executor) {
-            progress.written =
-                self.program().codes[usize::from(frame.code)].written_before(from, server);
-        }
         let outcome = self.lines(frame, from, leaving, &mut progress)?;
         if let (
             Some(operation),
@@ -92,7 +88,18 @@ impl Run<'_> {
         ) = (operation, frame.executor)
             && !matches!(outcome, Outcome::Waits(_))
         {
-            self.refused(service, operation, server, thread, &progress);
+            let flag = self.program().codes[usize::from(frame.code)].written_flag();
+            let has_written = progress.has_written
+                || flag.is_some_and(|it| frame.locals[usize::from(it)] == Value::YesNo(true));
+            let refuses_write = !has_written && !matches!(outcome, Outcome::Yes(_));
+            self.refused(
+                service,
+                operation,
+                server,
+                thread,
+                &progress.read,
+                refuses_write,
+            );
         }
         for (pc, call, args, servers) in progress.sends {
             self.note_line(frame.code, pc)?; // Errors point at the `send`.
@@ -174,8 +181,8 @@ impl Run<'_> {
                     progress.read.push(self.data(frame, place)?);
                     self.change(frame, pc, line)?;
                 }
-                Instruction::Write(place, _) => {
-                    progress.written.push(self.data(frame, place)?);
+                Instruction::Write(..) => {
+                    progress.has_written = true;
                     self.change(frame, pc, line)?;
                 }
                 line => self.change(frame, pc, line)?,
@@ -243,14 +250,16 @@ impl Run<'_> {
         Ok(min + u16::try_from(choice).unwrap_or(0))
     }
 
-    /// Emits a refusal for each value that the operation could have accessed here and did not.
+    /// Emits a refusal for each value that the operation could have read here and did not. If it `refuses_write`,
+    /// also for each that it could have written.
     fn refused(
         &mut self,
         service: ServiceId,
         operation: u8,
         server: ServerId,
         thread: ThreadId,
-        progress: &Progress,
+        read: &[DataId],
+        refuses_write: bool,
     ) {
         let it = &self.program().services[usize::from(service)].operations[usize::from(operation)];
         let is_here = |data: &DataId| {
@@ -259,16 +268,16 @@ impl Run<'_> {
         };
         let reads = it.can_read.iter().copied().filter(is_here);
         let writes = it.can_write.iter().copied().filter(is_here);
-        let not_read: Vec<_> = reads.filter(|data| !progress.read.contains(data)).collect();
-        let not_written: Vec<_> = writes
-            .filter(|data| !progress.written.contains(data))
+        let refusals: Vec<_> = reads
+            .filter(|it| !read.contains(it))
+            .map(|it| Observation::ReadRefused(thread, it))
+            .chain(
+                writes
+                    .filter(|_| refuses_write)
+                    .map(|it| Observation::WriteRefused(thread, it)),
+            )
             .collect();
-        for data in not_read {
-            self.emit(Observation::ReadRefused(thread, data));
-        }
-        for data in not_written {
-            self.emit(Observation::WriteRefused(thread, data));
-        }
+        self.seen.extend(refusals);
     }
 }
 

@@ -285,6 +285,9 @@ impl Product {
                 ) {
                     self.cutoffs.note(Cutoff::Jobs);
                 }
+                if self.monitors.is_inexact(&memory, signal) {
+                    self.cutoffs.note(Cutoff::ReplicaSnapshot);
+                }
                 let output = self.monitors.observe_signal(&mut memory, signal);
                 marks |= output.marks;
                 if output.lacks_under {

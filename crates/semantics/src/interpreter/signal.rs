@@ -1,7 +1,7 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
 use fencepost_language::program::{
-    ClientId, CodeId, DataId, LockId, Pc, Program, ServiceId, ThreadId,
+    Call, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ServiceId, ThreadId,
 };
 
 use super::state::Value;
@@ -9,10 +9,19 @@ use super::state::Value;
 /// A signal. Signals are interleaved with observations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Signal {
-    /// On the instant network, a thread calls an operation that can read this value.
-    ReadBegins(ThreadId, DataId),
-    /// That call is over, and its answer has reached the thread or has not.
-    ReadEnds(ThreadId, DataId, bool),
+    /// A client's call or `send` begins. On the instant network it is executed, and otherwise its messages are sent.
+    CallBegins(Invocation),
+    /// On the instant network, the answer of a server to that call reaches the thread.
+    ReplyArrives(Invocation, ServerId),
+    /// A positive answer that a thread takes contains a snapshot from a variable.
+    ReplyCarries(ThreadId, SnapshotOf),
+    /// The thread has sent the messages of a call, or has taken its answers.
+    CallEnds(Invocation),
+    /// A notice that a thread or handler takes contains a snapshot.
+    NoticeCarries(ThreadId, SnapshotOf),
+    /// The write of this value that is observed next is `from` a variable that is `none` or, if the value is
+    /// replicated, from this snapshot.
+    WritesFrom(ThreadId, DataId, Option<SnapshotOf>),
     /// The lease observed next is not a renewal, and completes a quorum of fields that name its
     /// client.
     NewGrant,
@@ -54,6 +63,37 @@ pub enum Signal {
     HandlerBegins(ClientId),
     /// It ends.
     HandlerEnds(ClientId),
+}
+
+/// A call or `send` of a thread. Those of a handler name the first thread of its client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Invocation {
+    /// The caller.
+    pub thread: ThreadId,
+    /// The service.
+    pub service: ServiceId,
+    /// The operation.
+    pub operation: u8,
+}
+
+impl Invocation {
+    /// A thread's execution of a call.
+    pub fn of(thread: ThreadId, call: &Call) -> Invocation {
+        Invocation {
+            thread,
+            service: call.service,
+            operation: call.operation,
+        }
+    }
+}
+
+/// A snapshot in a variable or message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct SnapshotOf {
+    /// Whether its value has not been written since.
+    pub is_current: bool,
+    /// The value, on the server where it was taken.
+    pub data: DataId,
 }
 
 /// What executes a client's code.

@@ -124,6 +124,9 @@ impl Run<'_> {
                     return Ok(Next::Yield(pc, left));
                 }
                 let value = self.take_notice(id, *notice);
+                if let Some(value) = &value {
+                    self.signal_notice(id, *notice, value);
+                }
                 if let Some(place) = into {
                     let absent = match place.base {
                         Base::Local(_) => super::state::unset(self.program(), &place.ty),
@@ -253,9 +256,9 @@ impl Run<'_> {
         if handler.takes_value
             && let Some(local) = locals.first_mut()
         {
-            *local = value;
+            *local = value.clone();
         }
-        self.handler_lines(handler.code, locals, first)?;
+        self.handler_lines(handler.code, locals, first, Some((handler.notice, &value)))?;
         self.reset_dead_variables(client);
         Ok(())
     }
@@ -266,6 +269,7 @@ impl Run<'_> {
         number: CodeId,
         locals: Vec<Value>,
         thread: ThreadId,
+        notice: Option<(u8, &Value)>,
     ) -> Fallible<()> {
         let code = &self.program().codes[usize::from(number)];
         let mut frame = Frame {
@@ -275,6 +279,9 @@ impl Run<'_> {
         };
         let client = self.program().client_of(thread);
         self.signal(Signal::HandlerBegins(client));
+        if let Some((notice, value)) = notice {
+            self.signal_notice(thread, notice, value);
+        }
         let mut pc = 0;
         while let Some(line) = code.lines.get(usize::from(pc)) {
             self.note_line(number, pc)?;

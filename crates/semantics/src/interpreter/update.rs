@@ -303,9 +303,15 @@ impl Run<'_> {
         let from = match basis {
             Basis::LastRead => Provenance::LastRead,
             Basis::Blind => Provenance::Nothing,
-            Basis::Copy(copy) => kept(&self.eval(frame, copy)?),
+            Basis::Copy(copy) => {
+                let snapshot = self.eval(frame, copy)?;
+                if let Some(thread) = thread_of(frame.executor) {
+                    self.signal_source(thread, data, &snapshot);
+                }
+                kept(&snapshot)
+            }
         };
-        super::normalise::outdate(self.state, frame, data);
+        super::snapshots::outdate(self.state, frame, data);
         self.written.push(data);
         if let Some(thread) = thread_of(frame.executor) {
             self.emit(Observation::Wrote { thread, data, from });
@@ -319,7 +325,7 @@ impl Run<'_> {
             frame
                 .locals
                 .iter_mut()
-                .for_each(|held| super::normalise::outdate_in(held, data));
+                .for_each(|held| super::snapshots::outdate_in(held, data));
         }
     }
 

@@ -4,12 +4,12 @@
 use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
 use super::attempts::Attempts;
+use super::basis::Bases;
 use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout, set};
 use super::ledger::Ledger;
-use super::snapshots::Snapshots;
 use super::uses::Uses;
 use super::{Property, PropertySet};
 use crate::interpreter::signal::{Agent, Signal};
@@ -27,7 +27,7 @@ pub(crate) struct GhostState {
     pub(crate) ledger: Ledger,
     pub(crate) beliefs: Beliefs,
     pub(crate) attempts: Attempts,
-    pub(crate) snapshots: Snapshots,
+    pub(crate) bases: Bases,
 }
 
 impl GhostState {
@@ -62,7 +62,9 @@ impl GhostState {
             ledger,
             beliefs,
             attempts,
-            snapshots: Snapshots::new(layout, program, uses, asked),
+            bases: Bases::new(program, uses, asked, &mut |name, max, owner| {
+                layout.plain(name, max, owner)
+            }),
         }
     }
 
@@ -121,7 +123,7 @@ impl GhostState {
         self.attempts
             .ended_by(input.seen)
             .for_each(|it| set(memory, it, 0));
-        self.snapshots.record(memory, input);
+        self.bases.record(memory, input.seen);
     }
 
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
@@ -131,7 +133,7 @@ impl GhostState {
         self.attempts
             .set_by(signal)
             .for_each(|(slot, value)| set(memory, slot, value));
-        self.snapshots.signal(memory, signal);
+        self.bases.signal(memory, signal);
     }
 
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
@@ -141,6 +143,7 @@ impl GhostState {
         self.attempts
             .set_by(signal)
             .for_each(|it| footprint.write(it.0));
+        self.bases.signal(footprint, signal);
     }
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].
@@ -153,6 +156,6 @@ impl GhostState {
         self.attempts
             .ended_by(input.seen)
             .for_each(|it| footprint.write(it));
-        self.snapshots.add_footprint(input, footprint);
+        self.bases.add_footprint(input.seen, footprint);
     }
 }

@@ -1,5 +1,4 @@
-//! `lost-update`: an accepted write was computed from a snapshot that another accepted write had
-//! replaced.
+//! `lost-update`: an accepted write replaces a version that is neither its basis nor an ancestor of it.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -7,24 +6,19 @@ use super::layout::Footprint;
 use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: reads the snapshot ghost state.
+/// Stateless: reads the bases in the ghost state.
 #[derive(Debug)]
 pub(super) struct LostUpdate;
 
 impl Monitor for LostUpdate {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
-        match *input.seen {
-            Observation::Wrote { thread, data, from } => ghost
-                .snapshots
-                .is_replaced(memory, thread, data, from)
-                .into(),
-            _ => MonitorResult::Holds,
-        }
+        let applies = matches!(input.seen, Observation::Wrote { .. });
+        (applies && ghost.bases.is_outdated(memory, input.seen) != 0).into()
     }
 
     fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Observation::Wrote { thread, data, .. } = *input.seen {
-            ghost.snapshots.add_reads(thread, data, footprint);
+        if let Observation::Wrote { .. } = input.seen {
+            ghost.bases.add_check_footprint(input.seen, footprint);
         }
     }
 }

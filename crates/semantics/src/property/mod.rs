@@ -11,6 +11,7 @@ mod attempts;
 mod belief_overlap;
 
 mod applicability;
+pub mod basis;
 mod beliefs;
 
 pub mod carrier;
@@ -40,7 +41,7 @@ pub mod marks;
 mod monitors;
 pub(crate) mod name;
 mod released;
-mod snapshots;
+
 mod stale_overwrite;
 mod stale_read;
 

@@ -5,7 +5,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::program::{ClientId, DataId, LockId, Pc, Program, ServerId, ThreadId};
+use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, ThreadId};
 
 use super::attempts::Acquisition;
 use super::belief_overlap::BeliefOverlap;
@@ -183,9 +183,9 @@ impl Monitors {
         })
     }
 
-    /// The slots that the signals of a thread's read can read and write.
-    pub fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<u16> {
-        self.ghost.snapshots.signal_slots(thread, data)
+    /// Whether a signal raises [`Cutoff::ReplicaSnapshot`](crate::interpreter::cutoff::Cutoff::ReplicaSnapshot).
+    pub(crate) fn is_inexact(&self, memory: &[u16], signal: &Signal) -> bool {
+        self.ghost.bases.is_inexact(memory, signal)
     }
 
     /// Whether the liveness marks tell clients apart, which rules out client symmetry.

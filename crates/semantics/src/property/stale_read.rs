@@ -1,4 +1,4 @@
-//! `stale-read`: a client serves a snapshot that an accepted write has replaced.
+//! `stale-read`: a client serves a version that lacks an accepted write which some server still has.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -6,24 +6,19 @@ use super::layout::Footprint;
 use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
-/// Stateless: reads the snapshot ghost state.
+/// Stateless: reads the bases in the ghost state.
 #[derive(Debug)]
 pub(super) struct StaleRead;
 
 impl Monitor for StaleRead {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
-        match *input.seen {
-            Observation::Served(thread, data, from) => ghost
-                .snapshots
-                .is_replaced(memory, thread, data, from)
-                .into(),
-            _ => MonitorResult::Holds,
-        }
+        let applies = matches!(input.seen, Observation::Served(..));
+        (applies && ghost.bases.is_outdated(memory, input.seen) != 0).into()
     }
 
     fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Observation::Served(thread, data, _) = *input.seen {
-            ghost.snapshots.add_reads(thread, data, footprint);
+        if let Observation::Served(..) = input.seen {
+            ghost.bases.add_check_footprint(input.seen, footprint);
         }
     }
 }

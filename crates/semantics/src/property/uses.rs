@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use fencepost_language::program::{
-    Basis, ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId,
-    Place, Program, ServiceId, Snapshot, Ticks, Type,
+    ClientId, Code, CodeId, DataId, DataPlace, Expr, Instruction, Link, Literal, LockId, Place,
+    Program, ServiceId, Ticks, Type,
 };
 
 use super::control_flow;
@@ -195,30 +195,8 @@ impl<'a> Uses<'a> {
                 .saturating_add(place.count.saturating_mul(servers))
     }
 
-    /// Whether a write of this value can be computed from the last read.
-    pub fn is_written_from_last_read(&self, data: DataId) -> bool {
-        self.lines().any(|line| match line {
-            Instruction::Write(place, Basis::LastRead) => self.data_of(place).contains(&data),
-            _ => false,
-        })
-    }
-
-    /// Whether the last read of this value can be served.
-    pub fn is_served_from_last_read(&self, data: DataId) -> bool {
-        let service = |data: DataId| {
-            self.program
-                .data
-                .get(usize::from(data))
-                .map(|data| data.service)
-        };
-        self.lines().any(|line| match line {
-            Instruction::Serve(Snapshot::LastRead(served)) => service(*served) == service(data),
-            _ => false,
-        })
-    }
-
     /// The lines that a client can execute itself or have executed by its calls.
-    fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
+    pub(crate) fn lines_for(&self, client: ClientId) -> impl Iterator<Item = &'a Instruction> {
         let codes = self
             .program
             .with_callees(client_codes(self.program, client));
@@ -226,16 +204,6 @@ impl<'a> Uses<'a> {
         codes
             .into_iter()
             .flat_map(move |code| &program.codes[usize::from(code)].lines)
-    }
-
-    /// Whether a client can ever have a last read of this value: by a read or a write.
-    pub(crate) fn can_have_read(&self, client: ClientId, data: DataId) -> bool {
-        self.lines_for(client).any(|line| match line {
-            Instruction::Read(place) | Instruction::Write(place, _) => {
-                self.data_of(place).contains(&data)
-            }
-            _ => false,
-        })
     }
 
     /// Whether a message on a link can write this value or, unless `writes`, read it.

@@ -58,12 +58,22 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
         ),
         Witness::LostUpdate(it) => {
             let (write, version) = (words.action(&it.used, "write"), words.version(it));
-            format!("{write} is based on {version}, so that update is lost.")
+            let advice = if it.has_no_basis {
+                " Nothing was read for it, so it starts from the initial value. If that is not meant, write `blind`, or `from` a snapshot."
+            } else {
+                ""
+            };
+            format!("{write} is based on {version}, so that update is lost.{advice}")
         }
         Witness::StaleRead(it) => format!(
-            "{} has served {}.",
+            "{} has served {}.{}",
             words.name(it.used.client),
-            words.version(it)
+            words.version(it),
+            if it.has_no_basis {
+                " Its thread has read nothing, so that is the initial value. If that is not meant, `serve` a snapshot."
+            } else {
+                ""
+            }
         ),
         Witness::DuplicateEffect(effect, both) => {
             let [first, second] =

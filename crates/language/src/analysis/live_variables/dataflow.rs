@@ -16,7 +16,7 @@ pub(super) struct Live {
     pub locals: BTreeSet<u16>,
     /// Variables of the client.
     pub state: BTreeSet<u16>,
-    /// Protected values whose last read is live.
+    /// Protected values whose basis is live.
     pub reads: BTreeSet<DataId>,
     /// Locks whose grant is live.
     pub grants: BTreeSet<LockId>,
@@ -90,6 +90,8 @@ struct Flow<'c> {
     effects: &'c [Vec<Effect>],
     /// The entry point, if the thread can be started again.
     restart_entry: Option<usize>,
+    /// For each thread of the client, the values whose basis is live when it is started.
+    inherited: &'c [BTreeSet<DataId>],
     /// The locks of which the thread can miss a grant.
     missable: BTreeSet<LockId>,
 }
@@ -99,6 +101,7 @@ pub(super) fn live_sets<'c>(
     program: &'c Program,
     effects: &'c [Vec<Effect>],
     restart_entry: Option<usize>,
+    inherited: &'c [BTreeSet<DataId>],
 ) -> LiveSets<'c> {
     let is_own = |it| std::ptr::eq(&program.codes[usize::from(it)], code);
     let client = (0..)
@@ -110,6 +113,7 @@ pub(super) fn live_sets<'c>(
         program,
         effects,
         restart_entry,
+        inherited,
         missable: locks
             .filter(|lock| client.is_some_and(|it| program.can_miss_grants(it, *lock)))
             .collect(),
@@ -185,11 +189,12 @@ impl Flow<'_> {
         live
     }
 
-    /// The live set for a restarted thread, whose locals are reinitialised.
+    /// The live set for a restarted thread, which gets new locals and the bases of its starter.
     fn beginning(&self, lines: &[Live]) -> Live {
         match self.restart_entry {
             Some(line) => Live {
                 locals: BTreeSet::new(),
+                reads: BTreeSet::new(),
                 ..lines[line].clone()
             },
             None => Live::default(),
@@ -219,6 +224,17 @@ impl Flow<'_> {
             }
             Instruction::Serve(Snapshot::LastRead(data)) => {
                 live.reads.insert(*data);
+            }
+            Instruction::StartThread(number) => {
+                live.reads.extend(
+                    self.inherited
+                        .get(usize::from(*number))
+                        .into_iter()
+                        .flatten(),
+                );
+            }
+            Instruction::Refuse | Instruction::NoAnswer => {
+                live.locals.extend(self.code.written_flag())
             }
             // The token is compared with those of earlier grants.
             Instruction::Hold {

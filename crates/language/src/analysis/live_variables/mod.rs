@@ -1,7 +1,7 @@
 //! Live-variable analysis for dead-variable reset, a state-space reduction.
 //!
-//! A variable is live if some path reads it before assigning it. The last read of a protected value
-//! is live if a write can be based on it before the next read. A grant is live if a guarded write
+//! A variable is live if some path reads it before assigning it. A thread's basis for a protected
+//! value is live if it, or a thread that it starts, can use it before the next read. A grant is live if a guarded write
 //! can happen before a new grant is certain. Resetting dead values at yield points lets a protocol
 //! round return to the state it started in.
 //!
@@ -15,7 +15,7 @@ mod supersedes;
 use std::collections::BTreeSet;
 
 use crate::program::{
-    Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
+    ClientKind, Code, DataId, DeadVariables, Instruction, LockId, Machine, Pc, Program, ThreadId,
 };
 use dataflow::{Live, live_sets};
 use operation::Effect;
@@ -31,7 +31,7 @@ pub(crate) fn fill(program: &mut Program) {
         for operation in &service.operations {
             let number = usize::from(operation.code);
             let code = &program.codes[number];
-            let live_sets = live_sets(code, program, &effects, None);
+            let live_sets = live_sets(code, program, &effects, None, &[]);
             let dead_at = |pc: Pc| DeadVariables {
                 locals: dead(
                     code.locals.len(),
@@ -65,7 +65,7 @@ fn of_kind(
     // Handlers can run at any time.
     let mut always = Live::default();
     for handler in &handlers {
-        let live_sets = live_sets(handler, program, effects, None);
+        let live_sets = live_sets(handler, program, effects, None, &[]);
         always.add(&live_sets.at(0));
         always.state.extend(belief_timers::timers_of(handler));
     }
@@ -89,7 +89,7 @@ fn of_kind(
         for code in &all {
             always
                 .grants
-                .extend(live_sets(code, program, effects, None).at(0).grants);
+                .extend(live_sets(code, program, effects, None, &[]).at(0).grants);
         }
     }
     // Other clients on the node can take its grants, or be found to write without them.
@@ -100,11 +100,13 @@ fn of_kind(
             .extend((0..=LockId::MAX).take(program.locks.len()));
     }
     always.locals.clear();
+    always.reads.clear();
+    let inherited = inherited_bases(program, known, effects);
     let mut dead_sets = Vec::new();
     for (number, thread) in threads.iter().enumerate() {
         let started = any_instruction(&all, |line| controls_thread(line, number, true));
         let stopped = any_instruction(&all, |line| controls_thread(line, number, false));
-        let live_sets = live_sets(thread, program, effects, started.then_some(0));
+        let live_sets = live_sets(thread, program, effects, started.then_some(0), &inherited);
         let beliefs = belief_timers::analyse(thread);
         let of_thread = thread.rests.iter().map(|point| {
             let mut live = live_sets.at_yield_point(thread, point.pc);
@@ -113,7 +115,7 @@ fn of_kind(
                 // It can be stopped here, and started again at its beginning.
                 let beginning = live_sets.at(0);
                 live.state.extend(beginning.state);
-                live.reads.extend(beginning.reads);
+
                 live.grants.extend(beginning.grants);
             }
             beliefs.add_to(point.pc, &mut live);
@@ -136,12 +138,58 @@ fn of_kind(
     dead_sets
 }
 
+/// For each thread of a kind, the values whose basis is live at its beginning.
+fn inherited_bases(
+    program: &Program,
+    kind: &ClientKind,
+    effects: &[Vec<Effect>],
+) -> Vec<BTreeSet<DataId>> {
+    let mut inherited = vec![BTreeSet::new(); kind.threads.len()];
+    loop {
+        let codes = kind
+            .threads
+            .iter()
+            .map(|it| &program.codes[usize::from(it.code)]);
+        let next: Vec<_> = codes
+            .map(|it| {
+                live_sets(it, program, effects, None, &inherited)
+                    .at(0)
+                    .reads
+            })
+            .collect();
+        if next == inherited {
+            return inherited;
+        }
+        inherited = next;
+    }
+}
+
 fn can_restart(program: &Program, kind: u8) -> bool {
     let mut clients = program.clients.iter().filter(|client| client.kind == kind);
     clients.any(|client| program.adversary.can_restart(Machine::Node(client.node)))
 }
 
 impl Program {
+    /// Whether a thread or handler can write or serve a value before it has a basis for it.
+    pub fn uses_initial_basis(&self, data: DataId) -> bool {
+        let effects = operation::effects(self);
+        self.kinds.iter().any(|kind| {
+            let inherited = inherited_bases(self, kind, &effects);
+            let threads = kind
+                .threads
+                .iter()
+                .filter(|it| !it.stopped)
+                .map(|it| it.code);
+            threads.chain(kind.other_codes()).any(|code| {
+                let code = &self.codes[usize::from(code)];
+                live_sets(code, self, &effects, None, &inherited)
+                    .at(0)
+                    .reads
+                    .contains(&data)
+            })
+        })
+    }
+
     /// The dead variables at each yield point of a thread, then those while it is stopped.
     pub fn forgets_by_rest(&self, thread: ThreadId) -> Vec<DeadVariables> {
         let points = self.thread_code(thread).rests.iter();
@@ -160,7 +208,10 @@ impl Program {
                 .rests
                 .iter()
                 .find(|point| point.pc == code.rests_first());
-            return first.map(|point| point.forget.clone()).unwrap_or_default();
+            return DeadVariables {
+                reads: (0..).take(self.data.len()).collect(),
+                ..first.map(|point| point.forget.clone()).unwrap_or_default()
+            };
         }
         let mut forget = DeadVariables {
             locals: Vec::new(),
@@ -181,9 +232,7 @@ impl Program {
             forget
                 .state
                 .retain(|it| points().any(|dead| dead.state.contains(it)));
-            forget
-                .reads
-                .retain(|it| points().any(|dead| dead.reads.contains(it)));
+
             forget
                 .grants
                 .retain(|it| points().any(|dead| dead.grants.contains(it)));

@@ -8,7 +8,7 @@ use crate::program::{Basis, DataId, Instruction, LockId, Program};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Effect {
-    /// The protected values that it may write from the caller's last read.
+    /// The protected values that it may write from the caller's basis.
     pub from_last_read: BTreeSet<DataId>,
     /// The locks that guard what it may write.
     pub under: BTreeSet<LockId>,
@@ -107,9 +107,9 @@ fn read_before(lines: &[Instruction], program: &Program) -> Vec<Option<BTreeSet<
     while let Some(at) = worklist.pop() {
         let mut here = known[at].clone().unwrap_or_default();
         if let Instruction::Read(place) | Instruction::Write(place, _) = &lines[at]
-            && let [only] = place.values(&program.data).as_slice()
+            && place.count == 1
         {
-            here.insert(*only);
+            here.extend(place.values(&program.data));
         }
         for next in successors(lines, at) {
             let merged = match &known[next] {

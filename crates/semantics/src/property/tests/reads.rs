@@ -1,75 +1,109 @@
-//! Tests of a thread's last read when replies are lost and when threads share their reads.
-
-use fencepost_language::program::Machine;
+//! Tests of a thread's basis, from observations and signals alone. The oracle's tests cover whole programs.
 
 use super::*;
 use crate::interpreter::Observation::*;
-use crate::interpreter::signal::Signal;
+use crate::interpreter::Provenance;
+use crate::interpreter::signal::{Agent, Invocation, Signal};
 
-/// Whether A's write is a lost update after `before` and an instant call that spans `during`.
-fn is_lost(before: &[Observation], during: &[Observation], is_answered: bool) -> bool {
-    let mut program = fixtures::Small::default().program();
-    let read = &mut program.services[1].operations[0];
-    (read.can_read, read.waits) = (vec![0], true);
-    let mut harness = Harness::new(&program);
-    let slots = harness.monitors.signal_slots(A, 0);
-    assert_eq!(slots.len(), 2, "the last read and the unanswered one");
-    assert_eq!(harness.monitors.touches(&Read(A, 0)).reads.len(), 2);
-    harness.watch(before);
-    harness
-        .monitors
-        .signal(&mut harness.memory, &Signal::ReadBegins(A, 0));
-    harness.watch(during);
-    harness
-        .monitors
-        .signal(&mut harness.memory, &Signal::ReadEnds(A, 0, is_answered));
-    for at in slots.into_iter().map(usize::from) {
-        assert!(harness.memory[at] <= harness.monitors.slots()[at].most);
+/// The threads of the client A are 0 and 1, and B has thread 2.
+const OTHER: ThreadId = 2;
+
+fn harness() -> Harness {
+    let service =
+        "shared\n  d: data\noperation any-access\n  either\n    read d\n  or\n    write d\n";
+    let access = "s.any-access at any server";
+    let threads = format!("thread one\n  a: {access}\n  b: serve s.d\nthread two\n  {access}\n");
+    Harness::new(&resolved(service, [&threads, access], None))
+}
+
+impl Harness {
+    /// Whether an instant call with these observations loses an update.
+    fn call(&mut self, thread: ThreadId, during: &[Observation], is_answered: bool) -> bool {
+        let call = Invocation {
+            thread,
+            service: 0,
+            operation: 0,
+        };
+        self.monitors
+            .observe_signal(&mut self.memory, &Signal::CallBegins(call));
+        let outputs = self.watch(during);
+        let reply = is_answered.then_some(Signal::ReplyArrives(call, 0));
+        for signal in reply.into_iter().chain([Signal::CallEnds(call)]) {
+            self.monitors.observe_signal(&mut self.memory, &signal);
+        }
+        outputs
+            .iter()
+            .any(|it| it.violated.contains(Property::LostUpdate))
     }
-    harness.watch(&[wrote(A)])[0]
-        .violated
-        .contains(Property::LostUpdate)
+
+    fn reads(&mut self, thread: ThreadId) {
+        self.call(thread, &[Read(thread, 0)], true);
+    }
+
+    fn loses(&mut self, thread: ThreadId) -> bool {
+        self.call(thread, &[wrote(thread)], true)
+    }
+
+    fn serves_stale(&mut self, from: Provenance) -> bool {
+        self.watch(&[Served(0, 0, from)])[0]
+            .violated
+            .contains(Property::StaleRead)
+    }
 }
 
 #[test]
 fn a_read_counts_once_it_is_answered() {
-    let outdated = [Read(A, 0), wrote(B)];
-    assert!(!is_lost(&outdated, &[Read(A, 0), Stopped(B)], true));
-    assert!(is_lost(&outdated, &[Read(A, 0)], false));
-    assert!(is_lost(&outdated, &[Read(A, 0), Stopped(A)], true));
-    assert!(
-        is_lost(&outdated, &[Forgot(B, 0)], true),
-        "the call read nothing"
-    );
-    assert!(is_lost(&[], &outdated, true));
-    assert!(!is_lost(&[], &outdated, false));
+    for is_answered in [false, true] {
+        let mut harness = harness();
+        assert!(!harness.loses(OTHER));
+        harness.call(0, &[Read(0, 0)], is_answered);
+        assert_eq!(harness.loses(0), !is_answered);
+    }
 }
 
 #[test]
 fn a_write_needs_an_answer_only_if_the_call_computed_it() {
-    let (read, increment) = ([Read(A, 0)], [Read(A, 0), wrote(A)]);
-    assert!(!is_lost(&read, &increment, true));
-    assert!(is_lost(&read, &increment, false));
-    assert!(!is_lost(&read, &[wrote(A)], false));
+    let is_next_lost = |during: &[Observation], is_answered| {
+        let mut harness = harness();
+        assert!(!harness.call(0, during, is_answered));
+        harness.loses(0)
+    };
+    let increment = [Read(0, 0), wrote(0)];
+    assert!(!is_next_lost(&increment, true));
+    assert!(is_next_lost(&increment, false));
+    assert!(!is_next_lost(&[wrote(0)], false));
 }
 
 #[test]
-fn a_shared_read_lasts_until_its_own_node_restarts() {
-    let service = "shared\n  d: data\noperation get\n  read d\noperation put\n  write d\n";
-    let split =
-        "thread one\n  load: s.get at any server\nthread two\n  save: s.put at any server\n";
-    let program = resolved(service, [split, "save: s.put at any server\n"], None);
-    let lost = |node| {
-        let history = [
-            Read(0, 0),
-            wrote(2),
-            Restarted(Machine::Node(node)),
-            wrote(1),
-        ];
-        violated_in(&program, &history).contains(&"lost-update")
-    };
-    assert!(!lost(A));
-    assert!(lost(B));
+fn a_thread_has_the_read_of_another_only_if_that_starts_it() {
+    for is_started in [false, true] {
+        let mut harness = harness();
+        harness.loses(OTHER);
+        harness.reads(0);
+        if is_started {
+            harness
+                .monitors
+                .observe_signal(&mut harness.memory, &Signal::Starts(Agent::Thread(0), 1));
+        }
+        assert_eq!(harness.loses(1), !is_started);
+    }
+}
+
+#[test]
+fn serving_a_replaced_value_is_a_stale_read() {
+    let mut harness = harness();
+    assert!(
+        !harness.serves_stale(Provenance::LastRead),
+        "the initial value is current"
+    );
+    harness.loses(OTHER);
+    assert!(harness.serves_stale(Provenance::LastRead));
+    harness.reads(0);
+    assert!(!harness.serves_stale(Provenance::LastRead));
+    harness.loses(OTHER);
+    assert!(harness.serves_stale(Provenance::LastRead));
+    assert!(harness.serves_stale(Provenance::Kept(false)));
+    assert!(!harness.serves_stale(Provenance::Kept(true)));
 }
 
 #[test]
@@ -81,7 +115,7 @@ fn a_write_does_not_outdate_another_value() {
     let other = Wrote {
         thread: B,
         data: 1,
-        from: crate::interpreter::Provenance::Nothing,
+        from: Provenance::Nothing,
     };
     assert_eq!(
         violated_in(&small.program(), &[Read(A, 0), other, wrote(A)]),

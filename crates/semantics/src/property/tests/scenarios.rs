@@ -326,10 +326,6 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
         lost(&[reads(A), reads(B), wrote(A), wrote(B), wrote(A)]),
         "but not over B's"
     );
-    assert!(
-        !lost(&[reads(A), wrote(B), Forgot(A, 0), wrote(A)]),
-        "computed from no read"
-    );
     let from = |thread, from| Wrote {
         thread,
         data: 0,
@@ -341,24 +337,6 @@ fn a_write_based_on_a_replaced_value_is_a_lost_update() {
     );
     assert!(lost(&[from(A, Provenance::Kept(false))]));
     assert!(!lost(&[from(A, Provenance::Kept(true)), wrote(A)]));
-}
-
-#[test]
-fn serving_a_replaced_value_is_a_stale_read() {
-    let served = |from| Served(A, 0, from);
-    let stale = |history: &[Observation]| violated(history).contains(&"stale-read");
-    assert!(stale(&[Read(A, 0), wrote(B), served(Provenance::LastRead)]));
-    assert!(
-        !stale(&[Read(A, 0), served(Provenance::LastRead), wrote(B)]),
-        "it was current then"
-    );
-    assert!(!stale(&[
-        wrote(B),
-        Read(A, 0),
-        served(Provenance::LastRead)
-    ]));
-    assert!(stale(&[served(Provenance::Kept(false))]));
-    assert!(!stale(&[served(Provenance::Kept(true))]));
 }
 
 #[test]

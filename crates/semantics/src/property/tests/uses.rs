@@ -72,20 +72,6 @@ fn a_message_reaches_the_data_of_another_server_only_by_forwarding() {
 }
 
 #[test]
-fn serving_the_last_read_is_enough_to_track_it() {
-    let mut small = Small {
-        write: vec![Instruction::End],
-        ..Small::default()
-    };
-    assert!(Uses::of(&small.program()).is_served_from_last_read(0));
-    assert!(!Uses::of(&small.program()).is_written_from_last_read(0));
-    small
-        .worker
-        .retain(|it| !matches!(it, Instruction::Serve(_)));
-    assert!(!Uses::of(&small.program()).is_served_from_last_read(0));
-}
-
-#[test]
 fn lease_lengths_are_bounded_by_their_types() {
     let left = Expr::LeftOf(place(Base::Local(0), Type::Timer(4)));
     let either = Expr::Choose(unknown().into(), left.into(), load(range(0, 5)).into());
@@ -111,6 +97,6 @@ fn unused_locks_and_values_need_no_slots() {
     .program();
     program.services[1].servers = 2;
     let uses = Uses::of(&program);
-    assert!(!uses.can_have_read(A, 1) && !uses.can_write(A, 1));
+    assert!(!uses.can_write(A, 1));
     assert!(uses.clearing(1).is_empty());
 }

@@ -1,0 +1,71 @@
+//! Which protected values are replicas of each other, and which operations pass them on.
+
+use std::collections::BTreeMap;
+
+use crate::program::{DataId, Instruction, Operation, Program, ServiceId, Type};
+
+fn is_snapshot(ty: &Type) -> bool {
+    matches!(ty, Type::Copy(_))
+}
+
+impl Program {
+    /// The copies of a value on all servers of its service, in their order. A `shared` value has only itself.
+    pub fn replicas(&self, data: DataId) -> Vec<DataId> {
+        let field = &self.data[usize::from(data)];
+        let stored_at = |server| {
+            let all = (0..=DataId::MAX).zip(&self.data);
+            all.filter(move |(_, it)| (it.service, it.server) == (field.service, Some(server)))
+                .map(|(id, _)| id)
+        };
+        let position = field
+            .server
+            .and_then(|server| stored_at(server).position(|it| it == data));
+        let Some(position) = position else {
+            return vec![data];
+        };
+        (0..self.services[usize::from(field.service)].servers)
+            .filter_map(|server| stored_at(server).nth(position))
+            .collect()
+    }
+
+    /// The operations that can access a value, directly or through a `send`, or return a stored snapshot. Each has
+    /// whether it can write the value.
+    pub fn operations_with(&self, data: DataId) -> BTreeMap<(ServiceId, u8), bool> {
+        let mut found = BTreeMap::new();
+        for (service, known) in (0..).zip(&self.services) {
+            for (number, operation) in (0..).zip(&known.operations) {
+                let (mut reads, mut writes) = (self.returns_stored_snapshot(operation), false);
+                for code in self.with_callees([operation.code].into()) {
+                    for line in &self.codes[usize::from(code)].lines {
+                        if let Instruction::Read(place) | Instruction::Write(place, _) = line
+                            && place.values(&self.data).contains(&data)
+                        {
+                            reads |= matches!(line, Instruction::Read(_));
+                            writes |= matches!(line, Instruction::Write(..));
+                        }
+                    }
+                }
+                if reads || writes {
+                    found.insert((service, number), writes);
+                }
+            }
+        }
+        found
+    }
+
+    /// Whether an operation can return a snapshot from a variable. Any other is read where it is returned.
+    pub fn returns_stored_snapshot(&self, operation: &Operation) -> bool {
+        let mut answers = operation.answers.iter();
+        let mut lines = self.codes[usize::from(operation.code)].lines.iter();
+        answers.any(|it| it.count(is_snapshot, self) > 0)
+            && lines.any(|line| matches!(line, Instruction::Return(values) if values.iter().any(|it| self.loads(it, is_snapshot))))
+    }
+
+    /// Whether a reply or notice can carry a snapshot that has been stored.
+    pub(crate) fn passes_on_stored_snapshots(&self) -> bool {
+        let mut operations = self.services.iter().flat_map(|it| &it.operations);
+        let mut notices = self.notices.iter().filter_map(|it| it.value.as_ref());
+        operations.any(|it| self.returns_stored_snapshot(it))
+            || notices.any(|it| it.count(is_snapshot, self) > 0)
+    }
+}

@@ -1,0 +1,98 @@
+//! Lookups and small questions about threads and their calls.
+
+use crate::program::{
+    Call, CallTarget, ClientKind, Code, Instruction, Machine, Operation, Program, ReplyMode,
+    ThreadId,
+};
+
+impl Program {
+    /// The code of a thread.
+    pub fn thread_code(&self, thread: ThreadId) -> &Code {
+        &self.codes[usize::from(self.threads[usize::from(thread)].code)]
+    }
+
+    /// The operation that a call invokes.
+    pub fn callee(&self, call: &Call) -> &Operation {
+        &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
+    }
+
+    /// The calls and sends that can run at several servers, in order, within one step.
+    pub fn instant_broadcasts(&self) -> impl Iterator<Item = &Call> {
+        let calls = self
+            .codes
+            .iter()
+            .flat_map(|it| &it.lines)
+            .filter_map(|line| match line {
+                Instruction::Call(call) | Instruction::Send(call) => Some(call),
+                _ => None,
+            });
+        calls.filter(|call| {
+            self.services[usize::from(call.service)].servers > 1
+                && self.network.delay(call.service).is_none()
+                && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+        })
+    }
+
+    /// All threads of the client that a thread belongs to.
+    pub fn siblings(&self, thread: ThreadId) -> std::ops::Range<ThreadId> {
+        self.clients[usize::from(self.client_of(thread))]
+            .threads
+            .clone()
+    }
+
+    /// The lines of the handlers and of `on restart` of a thread's client.
+    pub(crate) fn handler_lines(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
+        let codes = self.kind_of_thread(thread).other_codes();
+        codes.flat_map(|code| &self.codes[usize::from(code)].lines)
+    }
+
+    /// The lines that run on behalf of a thread. Handlers count for the first thread of their client.
+    pub fn lines_of(&self, thread: ThreadId) -> impl Iterator<Item = &Instruction> {
+        let is_first = self.siblings(thread).start == thread;
+        let handlers = self.handler_lines(thread).filter(move |_| is_first);
+        self.thread_code(thread).lines.iter().chain(handlers)
+    }
+
+    /// Whether a call writes nothing. On the instant network its reads then count even if it is a `send`.
+    pub fn only_reads(&self, call: &Call) -> bool {
+        self.callee(call).can_write.is_empty()
+    }
+
+    /// Whether a `send` of this call counts as a read of its sender.
+    pub fn send_is_read(&self, call: &Call) -> bool {
+        self.only_reads(call)
+            && !self.callee(call).can_read.is_empty()
+            && self.network.delay(call.service).is_none()
+    }
+
+    /// Whether a reply can change the result of a call that already has enough.
+    pub fn uses_surplus_replies(&self, call: &Call) -> bool {
+        self.services[usize::from(call.service)].servers > 1
+            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+            && (call.answer != ReplyMode::YesNo && !call.into.is_empty()
+                || !self.callee(call).can_read.is_empty()
+                || self.returns_stored_snapshot(self.callee(call)))
+    }
+
+    /// The kind of a thread's client.
+    pub fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
+        &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)]
+    }
+
+    /// Whether a thread or handler of its client has a `stop` that names this thread.
+    pub fn can_be_stopped(&self, thread: ThreadId) -> bool {
+        let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
+        self.siblings(thread)
+            .any(|other| self.lines_of(other).any(|line| *line == stop))
+    }
+
+    /// Whether a thread can abandon a request to a service, which later requests may then overtake.
+    pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
+        let times_out = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some());
+        self.lines_of(thread).any(times_out)
+            || self.can_be_stopped(thread)
+            || self
+                .adversary
+                .can_restart(Machine::Node(self.node_of(thread)))
+    }
+}

@@ -1,0 +1,398 @@
+//! `lost-update` and `stale-read`, with a number for every version and the full set of its ancestors.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_language::program::{ClientId, DataId, ThreadId};
+use fencepost_semantics::interpreter::signal::{Agent, Signal, SnapshotOf};
+use fencepost_semantics::interpreter::{Observation, Provenance};
+
+use super::history::{History, Position, What};
+use super::witness::{OutdatedUse, Witness};
+
+/// An accepted write replaces a version that it does not descend from.
+pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
+    outdated_uses(history)
+        .find(|(seen, _)| matches!(seen, Observation::Wrote { .. }))
+        .map(|(_, it)| Witness::LostUpdate(it))
+}
+
+/// A client serves a version that lacks the current one of some server.
+pub(super) fn stale_read(history: &History<'_>) -> Option<Witness> {
+    outdated_uses(history)
+        .find(|(seen, _)| matches!(seen, Observation::Served(..)))
+        .map(|(_, it)| Witness::StaleRead(it))
+}
+
+/// The writes and `serve`s whose basis lacks a current version.
+pub(super) fn outdated_uses<'a>(
+    history: &'a History<'a>,
+) -> impl Iterator<Item = (&'a Observation, OutdatedUse)> {
+    let values = (0..).take(history.program.data.len());
+    values.flat_map(move |data| {
+        let replicas = history.program.replicas(data);
+        let records = if replicas[0] == data {
+            history.records.len()
+        } else {
+            0
+        };
+        let mut versions = Versions {
+            history,
+            applied: vec![Vec::new(); replicas.len()],
+            replicas,
+            bases: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            handler: None,
+            answers: Vec::new(),
+            source: None,
+        };
+        (0..records).filter_map(move |at| versions.follow(at))
+    })
+}
+
+/// A version is numbered by the position at which a server accepts it. The initial one is an ancestor of all.
+type Version = Position;
+
+/// A call is one write, wherever it is applied. It is numbered by the position at which it begins.
+type CallNumber = Position;
+
+#[derive(Clone, Default)]
+struct Basis {
+    /// The version and its ancestors.
+    versions: BTreeSet<Version>,
+    /// The calls that its thread has made since its last read.
+    issued: BTreeSet<CallNumber>,
+    /// The calls that it descends from, which may still have to reach some replicas.
+    inherited: BTreeSet<CallNumber>,
+    /// Where it was read or written.
+    origin: Option<Position>,
+    /// Whether it is the snapshot in a variable, of which only the age is known.
+    is_snapshot: bool,
+}
+
+/// Who has a basis.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Holder {
+    Agent(Runner),
+    /// The call that a thread or handler is making.
+    Call(Runner),
+    /// What a replica answers to it on the instant network.
+    Answer(Runner, usize),
+    Message(Position),
+    Replica(usize),
+}
+
+/// A thread, or `None` for the handler that is running.
+type Runner = Option<ThreadId>;
+
+#[derive(Clone, Copy, Default)]
+struct Request {
+    call: CallNumber,
+    has_read: bool,
+    has_accessed: bool,
+}
+
+/// The versions of one value, and who has which.
+struct Versions<'a> {
+    history: &'a History<'a>,
+    replicas: Vec<DataId>,
+    /// The writes that each replica has accepted.
+    applied: Vec<Vec<(Version, CallNumber)>>,
+    bases: BTreeMap<Holder, Basis>,
+    requests: BTreeMap<Holder, Request>,
+    handler: Option<ClientId>,
+    /// The answers that a thread is taking.
+    answers: Vec<Basis>,
+    /// What the next write is from, if that is `none` or a snapshot of a replica.
+    source: Option<Basis>,
+}
+
+impl<'a> Versions<'a> {
+    /// Follows one record, and returns it if it uses an outdated version.
+    fn follow(&mut self, at: Position) -> Option<(&'a Observation, OutdatedUse)> {
+        let message = self.history.records[at].message.map(Holder::Message);
+        let seen = match self.history.records[at].what {
+            What::Seen(seen) => seen,
+            What::Signal(signal) => {
+                self.follow_signal(at, signal);
+                return None;
+            }
+        };
+        let request = |thread| message.unwrap_or(Holder::Call(self.runner(thread)));
+        match *seen {
+            Observation::Read(thread, data) => {
+                let (by, replica) = (request(thread), self.replica(data)?);
+                self.requests.entry(by).or_default().has_read = true;
+                self.access(at, by, replica);
+            }
+            Observation::Wrote { thread, data, from } => {
+                let outdated = self.write(at, request(thread), self.replica(data)?, from);
+                return Some((seen, self.blame(at, thread, outdated?)));
+            }
+            Observation::Served(thread, data, from) => {
+                let replica = self.replica(data)?;
+                let basis = match from {
+                    Provenance::Kept(is_current) => self.snapshot(replica, is_current),
+                    _ => self.basis(Holder::Agent(self.runner(thread))),
+                };
+                let replica = (0..self.replicas.len()).find(|it| self.lacks(&basis, *it))?;
+                return Some((seen, self.blame(at, thread, self.missed(basis, replica))));
+            }
+            Observation::Sent { thread, .. } | Observation::Doubled { letter: thread, .. } => {
+                let (from, to) = (request(thread), Holder::Message(at));
+                let mut request = *self.requests.get(&from)?;
+                if matches!(seen, Observation::Doubled { .. }) {
+                    (request.has_read, request.has_accessed) = (false, false);
+                }
+                self.requests.insert(to, request);
+                self.bases.insert(to, self.basis(from));
+            }
+            Observation::Heard { .. } => self.take_answer(message?),
+            // Only a crash does this in a concrete execution.
+            Observation::Forgot(thread, _) => {
+                self.bases.remove(&Holder::Agent(Some(thread)));
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn follow_signal(&mut self, at: Position, signal: &Signal) {
+        match *signal {
+            Signal::CallBegins(call) => {
+                let runner = self.runner(call.thread);
+                self.end_call(runner);
+                let basis = self.bases.entry(Holder::Agent(runner)).or_default();
+                basis.issued.insert(at);
+                let basis = basis.clone();
+                self.bases.insert(Holder::Call(runner), basis);
+                self.requests.entry(Holder::Call(runner)).or_default().call = at;
+            }
+            Signal::ReplyArrives(call, server) => {
+                let runner = self.runner(call.thread);
+                let service = self.history.program.data[usize::from(self.replicas[0])].service;
+                if self.replicas.len() > 1 && call.service == service {
+                    let answer = self.bases.get(&Holder::Answer(runner, server.into()));
+                    self.answers.extend(answer.cloned());
+                } else {
+                    self.take_answer(Holder::Call(runner));
+                }
+            }
+            Signal::ReplyCarries(_, snapshot) => self.answers.extend(self.carried(snapshot)),
+            Signal::CallEnds(call) => {
+                let (runner, answers) =
+                    (self.runner(call.thread), std::mem::take(&mut self.answers));
+                if let Some(newest) = answers.into_iter().reduce(|a, b| self.newer(a, b)) {
+                    self.bases.insert(Holder::Agent(runner), newest);
+                }
+                self.end_call(runner);
+            }
+            Signal::NoticeCarries(thread, snapshot) => {
+                if let Some(basis) = self.carried(snapshot) {
+                    self.bases.insert(Holder::Agent(self.runner(thread)), basis);
+                }
+            }
+            Signal::WritesFrom(_, data, snapshot) if self.replicas.contains(&data) => {
+                self.source = Some(snapshot.and_then(|it| self.carried(it)).unwrap_or_default());
+            }
+            Signal::Starts(starter, thread) => {
+                let starter = match starter {
+                    Agent::Thread(starter) => Some(starter),
+                    Agent::Handler(_) => None,
+                };
+                let basis = self.basis(Holder::Agent(starter));
+                self.bases.insert(Holder::Agent(Some(thread)), basis);
+            }
+            Signal::HandlerBegins(client) => self.handler = Some(client),
+            Signal::HandlerEnds(_) => {
+                self.handler = None;
+                self.bases.remove(&Holder::Agent(None));
+            }
+            _ => {}
+        }
+    }
+
+    fn runner(&self, thread: ThreadId) -> Runner {
+        self.handler.is_none().then_some(thread)
+    }
+
+    fn replica(&self, data: DataId) -> Option<usize> {
+        self.replicas.iter().position(|it| *it == data)
+    }
+
+    fn basis(&self, of: Holder) -> Basis {
+        self.bases.get(&of).cloned().unwrap_or_default()
+    }
+
+    fn end_call(&mut self, runner: Runner) {
+        self.requests.remove(&Holder::Call(runner));
+        self.bases.retain(
+            |it, _| !matches!(*it, Holder::Call(of) | Holder::Answer(of, _) if of == runner),
+        );
+    }
+
+    fn take_answer(&mut self, request: Holder) {
+        if self
+            .requests
+            .get(&request)
+            .is_some_and(|it| it.has_accessed)
+        {
+            self.answers.push(self.basis(request));
+        }
+    }
+
+    fn lacks(&self, basis: &Basis, replica: usize) -> bool {
+        let current = self.applied[replica].last();
+        current.is_some_and(|(version, _)| !basis.versions.contains(version))
+    }
+
+    /// The newer of two answers. If each lacks a current version that the other has, their common ancestors.
+    fn newer(&self, a: Basis, b: Basis) -> Basis {
+        let is_behind =
+            |a, b| (0..self.replicas.len()).any(|it| self.lacks(a, it) && !self.lacks(b, it));
+        let conflict = is_behind(&a, &b) && is_behind(&b, &a);
+        let merge = |a: &BTreeSet<Position>, b| if conflict { a & b } else { a | b };
+        Basis {
+            versions: merge(&a.versions, &b.versions),
+            issued: merge(&a.issued, &b.issued),
+            inherited: merge(&a.inherited, &b.inherited),
+            ..if is_behind(&a, &b) { b } else { a }
+        }
+    }
+
+    fn carried(&self, snapshot: SnapshotOf) -> Option<Basis> {
+        Some(self.snapshot(self.replica(snapshot.data)?, snapshot.is_current))
+    }
+
+    /// An outdated snapshot is only known to lack the current version of its own replica.
+    fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
+        let mut basis = self.basis(Holder::Replica(replica));
+        if !is_current {
+            basis.inherited.clear();
+            basis.versions = self.applied.iter().flatten().map(|it| it.0).collect();
+            if let Some((current, _)) = self.applied[replica].last() {
+                basis.versions.remove(current);
+            }
+        }
+        Basis {
+            origin: None,
+            is_snapshot: true,
+            ..basis
+        }
+    }
+
+    /// Gives a request the version of the replica that it has just read or written.
+    fn access(&mut self, at: Position, by: Holder, replica: usize) {
+        let request = self.requests.entry(by).or_default();
+        request.has_accessed = true;
+        let basis = Basis {
+            issued: [request.call].into(),
+            origin: Some(at),
+            ..self.basis(Holder::Replica(replica))
+        };
+        if let Holder::Call(runner) = by {
+            self.bases
+                .insert(Holder::Answer(runner, replica), basis.clone());
+        }
+        self.bases.insert(by, basis);
+    }
+
+    /// Applies a write, and returns what it loses.
+    fn write(
+        &mut self,
+        at: Position,
+        by: Holder,
+        replica: usize,
+        from: Provenance,
+    ) -> Option<Missed> {
+        let request = *self.requests.entry(by).or_default();
+        let (call, own) = (request.call, self.basis(by));
+        let stores_it = |applied: &Vec<(Version, CallNumber)>| {
+            applied.last().filter(|it| it.1 == call).map(|it| it.0)
+        };
+        let replaced = self.basis(Holder::Replica(replica));
+        let is_duplicate = stores_it(&self.applied[replica]).is_some() && !request.has_accessed;
+        // Whether this is the same version as wherever else the call is applied.
+        let is_shared =
+            self.replicas.len() > 1 && (is_duplicate || !replaced.inherited.contains(&call));
+        let mut basis = match (from, self.source.take()) {
+            (Provenance::LastRead, _) => Basis {
+                inherited: &own.inherited | &own.issued,
+                ..own
+            },
+            (Provenance::Kept(_), _) if is_shared && own.inherited.contains(&call) => own,
+            (_, Some(source)) => source,
+            (Provenance::Kept(is_current), None) => self.snapshot(replica, is_current),
+            (Provenance::Nothing, None) => replaced,
+        };
+        let lost = self.lacks(&basis, replica);
+        let lost = lost.then(|| self.missed(basis.clone(), replica));
+
+        for (holder, other) in &mut self.bases {
+            let is_own = other.issued.contains(&call) && !request.has_read;
+            if is_own || is_shared && other.inherited.contains(&call) {
+                other.versions.insert(at);
+            }
+            if is_own && matches!(holder, Holder::Agent(_)) {
+                other.origin = Some(at);
+            }
+        }
+        basis.versions.insert(at);
+        if is_shared {
+            basis
+                .versions
+                .extend(self.applied.iter().filter_map(stores_it));
+        }
+        basis.inherited.insert(call);
+        basis.issued.clear();
+        basis.is_snapshot = false;
+        self.applied[replica].push((at, call));
+        self.bases.insert(Holder::Replica(replica), basis.clone());
+        self.access(at, by, replica);
+        if self.replicas.len() > 1 && matches!(from, Provenance::Kept(_)) {
+            let others = self.requests.iter();
+            for (other, _) in others.filter(|(_, it)| it.call == call && !it.has_accessed) {
+                let issued = self.bases.remove(other).unwrap_or_default().issued;
+                let basis = basis.clone();
+                self.bases.insert(*other, Basis { issued, ..basis });
+            }
+        }
+        lost
+    }
+
+    fn missed(&self, basis: Basis, replica: usize) -> Missed {
+        let newest_first = self.applied[replica].iter().rev().map(|it| it.0);
+        let mut versions: Vec<_> = newest_first
+            .take_while(|it| !basis.versions.contains(it))
+            .collect();
+        versions.reverse();
+        Missed {
+            basis,
+            replica,
+            versions,
+        }
+    }
+
+    fn blame(&self, at: Position, thread: ThreadId, missed: Missed) -> OutdatedUse {
+        let history = self.history;
+        let action = |at: Position| match history.records[at].what {
+            What::Seen(&Observation::Read(thread, _) | &Observation::Wrote { thread, .. }) => {
+                Some(history.action(history.program.client_of(thread), at))
+            }
+            _ => None,
+        };
+        OutdatedUse {
+            data: self.replicas[missed.replica],
+            basis: missed.basis.origin.and_then(action),
+            has_no_basis: missed.basis.origin.is_none() && !missed.basis.is_snapshot,
+            missed: missed.versions.into_iter().filter_map(action).collect(),
+            used: history.action(history.program.client_of(thread), at),
+        }
+    }
+}
+
+/// The latest versions of a replica that a basis lacks.
+struct Missed {
+    basis: Basis,
+    replica: usize,
+    versions: Vec<Version>,
+}

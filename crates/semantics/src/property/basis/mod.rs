@@ -1,0 +1,272 @@
+//! The ghost state of `lost-update` and `stale-read`: the version of each protected value that every thread and
+//! request computes from, called its basis.
+//!
+//! A call that can write copies the basis of its thread and takes it to the servers. What it reads or writes there
+//! becomes the thread's basis when the answer arrives. Versions are not numbered. It is enough to know which of the
+//! versions that can still be replaced a basis descends from, and that is finite (see `table.rs`).
+
+mod rows;
+mod store;
+mod table;
+
+use fencepost_language::program::{DataId, Machine, Program, ThreadId};
+
+pub use self::store::{Store, Term};
+pub use self::table::Allocate;
+
+use self::rows::{Version, put_number};
+use self::table::{Party, Table};
+use super::layout::Footprint;
+use super::{PropertySet, Uses};
+use crate::interpreter::observation::{Observation, Provenance};
+use crate::interpreter::signal::{Agent, Signal, SnapshotOf};
+
+/// The bases of all threads and requests, for the values that an asked property depends on.
+#[derive(Clone, Debug, Default)]
+pub struct Bases {
+    tables: Vec<Table>,
+}
+
+impl Bases {
+    /// Allocates the slots. They are all 0 initially.
+    pub fn new(
+        program: &Program,
+        uses: &Uses<'_>,
+        asked: PropertySet,
+        allocate: &mut Allocate<'_>,
+    ) -> Bases {
+        let values = (0..).take(program.data.len());
+        let tables = values.filter_map(|data| Table::new(program, uses, asked, data, allocate));
+        Bases {
+            tables: tables.collect(),
+        }
+    }
+
+    fn find(&self, data: DataId) -> Option<(&Table, usize)> {
+        let mut tables = self.tables.iter();
+        tables.find_map(|it| Some((it, it.replica(data)?)))
+    }
+
+    /// Whether an observation is a write that loses an update, or a `serve` of a replaced version.
+    pub fn is_outdated<S: Store + ?Sized>(&self, store: &S, seen: &Observation) -> S::Term {
+        let (Observation::Wrote { thread, data, from } | Observation::Served(thread, data, from)) =
+            *seen
+        else {
+            return Term::number(0);
+        };
+        let Some((table, replica)) = self.find(data) else {
+            return Term::number((from == Provenance::Kept(false)).into());
+        };
+        let party = table.party(thread);
+        match (seen, from) {
+            (Observation::Wrote { .. }, _) => table.is_lost(store, &party.request, replica, from),
+            (_, Provenance::LastRead) => table.lacks_any(store, Version::Of(party.basis)),
+            (_, Provenance::Kept(true)) if table.is_replicated() => {
+                table.lacks_any(store, Version::Current(replica))
+            }
+            _ => Term::number((from == Provenance::Kept(false)).into()),
+        }
+    }
+
+    /// Whether a signal makes an outdated snapshot of one replica a basis for others. Its ancestors are not known.
+    pub(crate) fn is_inexact(&self, memory: &[u16], signal: &Signal) -> bool {
+        match *signal {
+            Signal::ReplyCarries(_, it) | Signal::NoticeCarries(_, it) => {
+                self.find(it.data).is_some_and(|(table, _)| {
+                    !it.is_current && table.is_replicated() && table.uses_bases
+                })
+            }
+            Signal::WritesFrom(thread, data, Some(it)) if !it.is_current && it.data != data => {
+                self.find(data).is_some_and(|(table, replica)| {
+                    let request = &table.party(thread).request;
+                    table.is_accepted_elsewhere(memory, request, replica) == 0
+                })
+            }
+            _ => false,
+        }
+    }
+
+    /// Updates the slots after an observation has been checked.
+    pub fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+        self.tables.iter().for_each(|it| it.record(store, seen));
+    }
+
+    /// Updates the slots.
+    pub fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        self.tables.iter().for_each(|it| it.signal(store, signal));
+    }
+
+    /// Adds the read set of [`Bases::is_outdated`], whatever the provenance.
+    pub(crate) fn add_check_footprint(&self, seen: &Observation, footprint: &mut Footprint) {
+        for seen in with_each_provenance(seen) {
+            let reads = self.is_outdated(footprint, &seen);
+            footprint.reads.extend(reads.0);
+        }
+    }
+
+    /// Adds the footprint of [`Bases::record`], whatever the provenance.
+    pub(crate) fn add_footprint(&self, seen: &Observation, footprint: &mut Footprint) {
+        let Observation::Wrote { .. } = seen else {
+            return self.record(footprint, seen);
+        };
+        let mut any = Footprint::default();
+        with_each_provenance(seen).for_each(|it| self.record(&mut any, &it));
+        footprint.reads.extend(any.reads);
+        any.writes.into_iter().for_each(|it| footprint.change(it));
+    }
+}
+
+/// A write or `serve` with every provenance.
+fn with_each_provenance(seen: &Observation) -> impl Iterator<Item = Observation> {
+    let all = [
+        Provenance::LastRead,
+        Provenance::Kept(true),
+        Provenance::Nothing,
+    ];
+    all.into_iter().filter_map(move |from| match *seen {
+        Observation::Wrote { thread, data, .. } => Some(Observation::Wrote { thread, data, from }),
+        Observation::Served(thread, data, _) => Some(Observation::Served(thread, data, from)),
+        _ => None,
+    })
+}
+
+impl Table {
+    fn party(&self, id: ThreadId) -> &Party {
+        &self.parties[usize::from(id)]
+    }
+
+    fn version(&self, snapshot: SnapshotOf) -> Option<Version> {
+        let replica = self.replica(snapshot.data)?;
+        Some(match snapshot.is_current {
+            true => Version::Current(replica),
+            false => Version::Outdated(replica),
+        })
+    }
+
+    /// Where the state of a thread is while a handler runs, if elsewhere.
+    fn suspended(&self, thread: ThreadId) -> Option<&Party> {
+        let mut all = self.suspended.values();
+        all.find(|it| it.0 == thread).map(|it| &it.1)
+    }
+
+    fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+        let request = |id| &self.party(id).request;
+        match *seen {
+            Observation::Read(thread, data) => {
+                if let Some(replica) = self.replica(data) {
+                    self.read(store, request(thread), replica);
+                }
+            }
+            Observation::Wrote { thread, data, from } => {
+                if let Some(replica) = self.replica(data) {
+                    self.write(store, request(thread), replica, from);
+                }
+            }
+            Observation::Sent {
+                thread,
+                letter: message,
+                ..
+            } => self.copy_request(store, request(thread), request(message)),
+            Observation::Doubled {
+                letter: original,
+                copy,
+            } => {
+                self.copy_request(store, request(original), request(copy));
+                put_number(store, self.rows[request(copy).row].access, 0);
+            }
+            Observation::Heard {
+                letter: message,
+                thread,
+            } => self.take_reply(store, self.party(thread), request(message).row),
+            Observation::Renumbered { from, to } => {
+                self.move_party(store, self.party(from), self.party(to));
+            }
+            Observation::Gone(message) => self.end_request(store, request(message)),
+            Observation::Forgot(thread, data) if data == self.replicas[0] => {
+                self.clear(store, self.party(thread).basis);
+            }
+            Observation::Stopped(thread) => {
+                for party in self
+                    .suspended(thread)
+                    .into_iter()
+                    .chain([self.party(thread)])
+                {
+                    self.end_request(store, &party.request);
+                }
+            }
+            Observation::Crashed(Machine::Node(node))
+            | Observation::Restarted(Machine::Node(node)) => {
+                for party in self.parties.iter().filter(|it| it.node == Some(node)) {
+                    self.end_request(store, &party.request);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        let can_write = |service, operation| self.operations.get(&(service, operation)).copied();
+        match *signal {
+            Signal::CallBegins(call) if can_write(call.service, call.operation) == Some(true) => {
+                self.issue(store, self.party(call.thread));
+            }
+            Signal::ReplyArrives(call, server)
+                if can_write(call.service, call.operation).is_some() =>
+            {
+                let thread = self.party(call.thread);
+                let own = thread.request.answers.get(usize::from(server));
+                let answer = own.filter(|_| call.service == self.service);
+                self.take_reply(store, thread, *answer.unwrap_or(&thread.request.row));
+            }
+            Signal::CallEnds(call) if can_write(call.service, call.operation).is_some() => {
+                self.end_call(store, self.party(call.thread));
+            }
+            Signal::ReplyCarries(thread, snapshot) => {
+                if let Some(version) = self.version(snapshot) {
+                    self.take_answer(store, self.party(thread), version, &Term::number(1));
+                }
+            }
+            Signal::NoticeCarries(thread, snapshot) => {
+                if let Some(version) = self.version(snapshot) {
+                    self.assign(store, self.party(thread).basis, version);
+                }
+            }
+            Signal::WritesFrom(thread, data, snapshot) => {
+                match (self.replica(data), snapshot.and_then(|it| self.version(it))) {
+                    (Some(replica), Some(version)) => {
+                        self.write_from(store, &self.party(thread).request, replica, version);
+                    }
+                    (Some(_), None) => put_number(store, self.flag, 1),
+                    (None, _) => {}
+                }
+            }
+            Signal::Starts(starter, thread) => self.start(store, starter, thread),
+            Signal::HandlerBegins(client) => {
+                if let Some((first, suspended)) = self.suspended.get(&client) {
+                    self.move_party(store, self.party(*first), suspended);
+                }
+            }
+            Signal::HandlerEnds(client) => {
+                if let Some((first, suspended)) = self.suspended.get(&client) {
+                    self.move_party(store, suspended, self.party(*first));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn start<S: Store + ?Sized>(&self, store: &mut S, starter: Agent, thread: ThreadId) {
+        let started = self.party(thread);
+        let (from, to) = match starter {
+            Agent::Thread(starter) => (starter, started),
+            Agent::Handler(client) => match self.suspended.get(&client) {
+                Some((first, _)) => (*first, self.suspended(thread).unwrap_or(started)),
+                None => return,
+            },
+        };
+        match started.inherits {
+            true => self.assign(store, to.basis, Version::Of(self.party(from).basis)),
+            false => self.clear(store, to.basis),
+        }
+    }
+}

@@ -1,0 +1,334 @@
+//! The slots for one protected value and its replicas.
+//!
+//! A *row* describes a version of the value: the basis of a thread or request, or what a server stores. It says which
+//! of the versions that a write can still replace are among its ancestors. Those are the current version of each
+//! replica, and the writes of requests in progress, each of which has a *column*.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_language::program::{
+    Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
+};
+
+use crate::next_state::Owner;
+use crate::property::layout::{SlotIndex, message_name, message_owner};
+use crate::property::{Property, PropertySet, Uses};
+
+/// The values of [`Row::current`]. At 0 the version is the initial one, so the answer is whether the replica still is.
+pub(super) const INCLUDES: u16 = 1;
+pub(super) const LACKS: u16 = 2;
+
+/// The values of [`Row::access`]. At 0 the request has done neither.
+pub(super) const WROTE: u16 = 1;
+pub(super) const READ: u16 = 2;
+
+/// A missing slot is always 0.
+pub(super) type Cell = Option<SlotIndex>;
+
+/// Allocates a slot, given its name, largest value and owner.
+pub type Allocate<'a> = dyn FnMut(String, u16, Owner) -> SlotIndex + 'a;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Row {
+    /// For each replica, whether this version is or descends from its current one.
+    pub(super) current: Vec<Cell>,
+    /// For each column, whether the thread has issued that write since its last read. For one of several replicas,
+    /// whether that write is its current version.
+    pub(super) issued: Vec<Cell>,
+    /// For each column, whether that write is an ancestor. Only with several replicas can it be before it is applied.
+    pub(super) inherited: Vec<Cell>,
+    /// What a request has done with the value.
+    pub(super) access: Cell,
+}
+
+impl Row {
+    /// The cells that describe a version, whoever has it.
+    pub(super) fn ancestry(&self) -> impl Iterator<Item = Cell> {
+        self.current.iter().chain(&self.inherited).copied()
+    }
+
+    pub(super) fn cells(&self) -> impl Iterator<Item = Cell> {
+        let own = self.issued.iter().copied().chain([self.access]);
+        self.ancestry().chain(own)
+    }
+}
+
+/// An index into [`Table::rows`].
+pub(super) type RowId = usize;
+
+/// The row without slots.
+const UNTRACKED: RowId = 0;
+
+/// A message, or the call that a thread is making. A call on the instant network is executed from here.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Request {
+    pub(super) row: RowId,
+    pub(super) column: Option<usize>,
+    /// What each of several replicas answers to an instant call.
+    pub(super) answers: Vec<RowId>,
+}
+
+/// A thread or a message. A message has only a request.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Party {
+    pub(super) basis: RowId,
+    pub(super) request: Request,
+    /// The newest of the answers that a thread is taking. It is empty between steps.
+    pub(super) newest: RowId,
+    pub(super) node: Option<u8>,
+    /// Whether a thread can use the basis that it starts with.
+    pub(super) inherits: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Table {
+    pub(super) replicas: Vec<DataId>,
+    pub(super) service: ServiceId,
+    pub(super) rows: Vec<Row>,
+    /// The rows that last beyond a step.
+    pub(super) lasting: Vec<RowId>,
+    /// What each replica stores. It includes its own current version, which needs no slot.
+    pub(super) stored: Vec<RowId>,
+    /// Whether each replica has been written. Not tracked if the initial version is never a basis.
+    pub(super) written: Vec<Cell>,
+    /// By thread or message.
+    pub(super) parties: Vec<Party>,
+    /// Where the first thread of a client is kept while a handler runs under its id.
+    pub(super) suspended: BTreeMap<ClientId, (ThreadId, Party)>,
+    /// The operations that can access the value or return a snapshot of it, and whether they can write it.
+    pub(super) operations: BTreeMap<(ServiceId, u8), bool>,
+    /// Whether any write or `serve` uses the basis of its thread.
+    pub(super) uses_bases: bool,
+    /// A temporary, which is 0 between steps.
+    pub(super) flag: Cell,
+}
+
+/// How some code uses a value.
+#[derive(Default)]
+struct Usage {
+    writes: bool,
+    writes_from_basis: bool,
+    writes_from_snapshot: bool,
+    serves_basis: bool,
+}
+
+impl Usage {
+    fn of<'a>(
+        uses: &Uses<'_>,
+        lines: impl Iterator<Item = &'a Instruction>,
+        data: DataId,
+    ) -> Usage {
+        let mut usage = Usage::default();
+        for line in lines {
+            match line {
+                Instruction::Write(place, basis) if uses.data_of(place).contains(&data) => {
+                    usage.writes = true;
+                    usage.writes_from_basis |= *basis == Basis::LastRead;
+                    usage.writes_from_snapshot |= matches!(basis, Basis::Copy(_));
+                }
+                Instruction::Serve(Snapshot::LastRead(it)) => usage.serves_basis |= *it == data,
+                _ => {}
+            }
+        }
+        usage
+    }
+}
+
+struct Builder<'a, 'b> {
+    table: Table,
+    allocate: &'a mut Allocate<'b>,
+    value: &'a str,
+    /// The client and name of each column.
+    columns: Vec<(ClientId, String)>,
+}
+
+impl Builder<'_, '_> {
+    /// `client` is `None` for what a replica stores.
+    fn row(&mut self, name: &str, owner: Owner, client: Option<ClientId>, access: bool) -> RowId {
+        let (value, replicas) = (self.value, self.table.replicas.len());
+        let own = client.is_none().then_some(self.table.stored.len());
+        let mut cell = |exists: bool, what: String, max| {
+            exists.then(|| (self.allocate)(format!("{name} of {value}{what}"), max, owner))
+        };
+        let current = (0..replicas).map(|at| match replicas {
+            1 => cell(own.is_none(), String::new(), LACKS),
+            _ => cell(own != Some(at), format!(" against replica {at}"), LACKS),
+        });
+        let mut row = Row {
+            current: current.collect(),
+            access: cell(access, ": access".to_owned(), READ),
+            ..Row::default()
+        };
+        for (of, write) in &self.columns {
+            let exists = client.map_or(replicas > 1, |it| it == *of);
+            let issued = cell(exists, format!(": issued {write}"), 1);
+            row.issued.push(issued);
+            let inherited = cell(replicas > 1, format!(": includes {write}"), 1);
+            row.inherited.push(inherited);
+        }
+        self.table.rows.push(row);
+        self.table.lasting.push(self.table.rows.len() - 1);
+        self.table.rows.len() - 1
+    }
+
+    fn request(&mut self, name: &str, owner: Owner, client: ClientId) -> Request {
+        Request {
+            row: self.row(&format!("{name}: basis"), owner, Some(client), true),
+            column: self.columns.iter().position(|it| it.1 == name),
+            answers: Vec::new(),
+        }
+    }
+
+    fn thread(&mut self, name: &str, client: ClientId) -> Party {
+        let owner = Owner::Client(client);
+        let mut request = self.request(&call_name(name), owner, client);
+        if self.table.replicas.len() > 1 {
+            request.answers = (0..self.table.replicas.len())
+                .map(|at| self.row(&format!("{name}: answer {at}"), owner, Some(client), true))
+                .collect();
+        }
+        Party {
+            basis: self.row(&format!("{name}: basis"), owner, Some(client), false),
+            request,
+            ..Party::default()
+        }
+    }
+}
+
+fn call_name(thread: &str) -> String {
+    format!("call by {thread}")
+}
+
+impl Table {
+    /// The table for a value's first replica; `None` if the asked properties need none.
+    pub(super) fn new(
+        program: &Program,
+        uses: &Uses<'_>,
+        asked: PropertySet,
+        data: DataId,
+        allocate: &mut Allocate<'_>,
+    ) -> Option<Table> {
+        let replicas = program.replicas(data);
+        let is_replicated = replicas.len() > 1;
+        let checks_writes = asked.contains(Property::LostUpdate);
+        let checks_serves = asked.contains(Property::StaleRead);
+        let needs_rows = |it: &Usage| {
+            checks_writes && it.writes_from_basis
+                || checks_serves && it.serves_basis
+                || (checks_writes || checks_serves) && is_replicated && it.writes
+        };
+        let clients: BTreeSet<ClientId> = (0..)
+            .take(program.clients.len())
+            .filter(|it| needs_rows(&Usage::of(uses, uses.lines_for(*it), data)))
+            .collect();
+        let usage = Usage::of(uses, uses.lines(), data);
+        let takes_snapshots = checks_writes && usage.writes_from_snapshot;
+        if replicas[0] != data || clients.is_empty() && !takes_snapshots {
+            return None;
+        }
+
+        let field = &program.data[usize::from(data)];
+        let needs_initial = is_replicated || takes_snapshots || program.uses_initial_basis(data);
+        let mut flag = |exists: bool, name| exists.then(|| allocate(name, 1, Owner::World));
+        let written = (0..replicas.len())
+            .map(|at| flag(needs_initial, format!("{} ({at}) is written", field.name)));
+        let table = Table {
+            written: written.collect(),
+            flag: flag(
+                is_replicated || takes_snapshots,
+                format!("{}: temporary", field.name),
+            ),
+            operations: program.operations_with(data),
+            service: field.service,
+            uses_bases: usage.writes_from_basis || usage.serves_basis,
+            replicas,
+            rows: vec![Row::default()],
+            lasting: Vec::new(),
+            stored: Vec::new(),
+            parties: vec![Party::default(); program.threads_and_letters()],
+            suspended: BTreeMap::new(),
+        };
+        let mut builder = Builder {
+            table,
+            allocate,
+            value: &field.name,
+            columns: Vec::new(),
+        };
+        builder.add_rows(program, uses, &clients);
+        Some(builder.table)
+    }
+}
+
+impl Builder<'_, '_> {
+    fn add_rows(&mut self, program: &Program, uses: &Uses<'_>, clients: &BTreeSet<ClientId>) {
+        let (replicas, operations) = (self.table.replicas.clone(), self.table.operations.clone());
+        let calls = |thread, writes: bool| {
+            program.lines_of(thread).any(|line| {
+                matches!(line, Instruction::Call(call) | Instruction::Send(call)
+                    if operations.get(&(call.service, call.operation)).is_some_and(|it| *it || !writes))
+            })
+        };
+        let carries = |link: &Link, writes| {
+            calls(link.from.thread, writes)
+                && replicas.iter().any(|it| uses.can_touch(link, *it, writes))
+        };
+        let links = |client| {
+            let links = program.network.links.iter();
+            links.filter(move |it| program.client_of(it.from.thread) == client)
+        };
+        let known = |client: ClientId| &program.clients[usize::from(client)];
+        let suspended_name = |client| {
+            let mut handlers = program.kinds[usize::from(known(client).kind)].other_codes();
+            let name = format!("{} while suspended", known(client).name);
+            handlers.next().map(|_| name)
+        };
+
+        for &client in clients {
+            let threads = known(client).threads.clone();
+            let suspended = suspended_name(client).filter(|_| calls(threads.start, true));
+            let threads = threads.filter(|it| calls(*it, true));
+            let names = threads.map(|it| program.thread_name(it)).chain(suspended);
+            let messages = links(client)
+                .filter(|it| carries(it, true))
+                .flat_map(|link| link.letters().map(|it| message_name(program, link, it)));
+            let names = names.map(|it| call_name(&it)).chain(messages);
+            self.columns.extend(names.map(|it| (client, it)));
+        }
+        self.table.rows[UNTRACKED] = Row {
+            current: vec![None; replicas.len()],
+            issued: vec![None; self.columns.len()],
+            inherited: vec![None; self.columns.len()],
+            access: None,
+        };
+        for at in 0..replicas.len() {
+            let row = self.row(&format!("replica {at}"), Owner::World, None, false);
+            self.table.stored.push(row);
+        }
+        for &client in clients {
+            let name = format!("{}: newest answer", known(client).name);
+            let newest = self.row(&name, Owner::Client(client), Some(client), true);
+            self.table.lasting.pop();
+            for thread in known(client).threads.clone() {
+                let code = program.thread_code(thread);
+                let start = code.rests.iter().find(|it| it.pc == code.rests_first());
+                self.table.parties[usize::from(thread)] = Party {
+                    newest,
+                    node: Some(known(client).node),
+                    inherits: start.is_none_or(|it| !it.forget.reads.contains(&replicas[0])),
+                    ..self.thread(&program.thread_name(thread), client)
+                };
+            }
+            if let Some(name) = suspended_name(client) {
+                let suspended = (known(client).threads.start, self.thread(&name, client));
+                self.table.suspended.insert(client, suspended);
+            }
+            for link in links(client).filter(|it| carries(it, false)) {
+                for message in link.letters() {
+                    let name = message_name(program, link, message);
+                    self.table.parties[usize::from(message)].request =
+                        self.request(&name, message_owner(program, link), client);
+                }
+            }
+        }
+    }
+}
