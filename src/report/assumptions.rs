@@ -434,6 +434,40 @@ mod tests {
     }
 
     #[test]
+    fn rules_about_writes_are_stated_where_they_apply() {
+        let rules = |text| {
+            Assumptions::of(
+                &ModelFile::parse("test.toml", text)
+                    .unwrap()
+                    .model(None, &[])
+                    .unwrap(),
+            )
+            .rules
+        };
+        assert_eq!(
+            rules(include_str!(
+                "../../tests/soundness/deduplicated-write-answered.toml"
+            )),
+            [
+                "a positive answer without a write is no rejection",
+                "a repeated write builds on its first copy"
+            ]
+        );
+        assert_eq!(
+            rules(include_str!(
+                "../../tests/soundness/read-one-write-all.toml"
+            )),
+            ["replicas get the same write only from the same call"]
+        );
+        assert!(
+            rules(include_str!(
+                "../../tests/soundness/table-write-accepted.toml"
+            ))
+            .is_empty()
+        );
+    }
+
+    #[test]
     fn partial_assumptions_name_the_parts_they_apply_to() {
         let found = assumptions(
             r#"

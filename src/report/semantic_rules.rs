@@ -1,7 +1,8 @@
 //! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
 
-use fencepost_language::program::{ClientId, CodeId, Instruction, Program, ThreadId};
+use fencepost_language::program::{ClientId, CodeId, Instruction, LossKind, Program, ThreadId};
 use fencepost_loader::Model;
+use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
@@ -46,7 +47,35 @@ pub(super) fn rules(program: &Program) -> Vec<String> {
         ),
     ];
     let rules = applying(rules).into_iter().map(str::to_string);
+    let rules = rules.chain(of_writes(program).into_iter().map(str::to_string));
     start_of_tick(program).into_iter().chain(rules).collect()
+}
+
+/// The rules that decide `false-rejection` and `lost-update`.
+fn of_writes(program: &Program) -> Vec<&'static str> {
+    let is_asked = |property: Property| property.not_asked(program).is_none();
+    let repeats = program.adversary.losses.iter().any(|rule| {
+        let operations = &program.services[usize::from(rule.service)].operations;
+        let writes = (0..)
+            .zip(operations)
+            .any(|(at, it)| rule.operation.is_none_or(|of| of == at) && !it.can_write.is_empty());
+        writes && rule.what != LossKind::Request && rule.budget != Some(0)
+    });
+    let is_replicated = program.data.iter().any(|it| it.server > Some(0));
+    applying([
+        (
+            program.can_answer_without_writing() && is_asked(Property::FalseRejection),
+            "a positive answer without a write is no rejection",
+        ),
+        (
+            repeats && is_asked(Property::LostUpdate),
+            "a repeated write builds on its first copy",
+        ),
+        (
+            is_replicated && is_asked(Property::LostUpdate),
+            "replicas get the same write only from the same call",
+        ),
+    ])
 }
 
 fn start_of_tick(program: &Program) -> Option<String> {

@@ -12,6 +12,7 @@
 
 mod calls;
 mod clocks;
+mod contents;
 mod episodes;
 pub mod escape;
 pub mod explanation;

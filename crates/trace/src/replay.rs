@@ -1,14 +1,12 @@
 //! Builds a [`Trace`] by running events through the interpreter without rank normalisation,
 //! tracking absolute time, data values and grants.
 
-use fencepost_language::program::{ClientId, LockId, Machine, Program};
-use fencepost_semantics::interpreter::{
-    Event, ModelError, Observation, Product, ProductState, Provenance,
-};
+use fencepost_language::program::{ClientId, LockId, Program};
+use fencepost_semantics::interpreter::{Event, ModelError, Observation, Product, ProductState};
 
 use super::leases::LeaseTracker;
-use super::value::appended;
-use super::{Frame, Grant, LeaseInterval, Step, Trace, time};
+
+use super::{Frame, Grant, LeaseInterval, Step, Trace, contents, time};
 
 impl Trace {
     /// Replays a path from the initial state. For a lasso, `loop_from` is where the cycle starts.
@@ -149,19 +147,10 @@ impl Replay<'_> {
         let stepped = self
             .model
             .step_for_people(&self.now.node, event, &mut seen)?;
+        let signals = self.model.signals(&self.now.node, event)?;
         self.now.node = stepped.node;
-        let known = self.now.memory.clone();
-        for observation in &seen {
-            self.record(observation);
-            if let Observation::Doubled {
-                letter: message_id,
-                copy,
-            } = *observation
-            {
-                // The copy writes the same value as the first.
-                self.now.memory[usize::from(copy)] = known[usize::from(message_id)].clone();
-            }
-        }
+        contents::follow(self.program, &mut self.now, &seen, &signals);
+        seen.iter().for_each(|it| self.record(it));
         self.leases.record_all(self.program, self.tick, &seen);
         Ok(Step {
             tick,
@@ -245,48 +234,6 @@ impl Replay<'_> {
     fn record(&mut self, observation: &Observation) {
         let now = &mut self.now;
         match *observation {
-            Observation::Read(thread, data) => {
-                let value = now.values[usize::from(data)].clone();
-                now.memory[usize::from(thread)][usize::from(data)] = Some(value);
-            }
-            Observation::Wrote { thread, data, from } => {
-                let memory = &now.memory[usize::from(thread)][usize::from(data)];
-                let client = self.program.client_of(thread);
-                let value = match from {
-                    Provenance::Nothing => appended(self.program, None, client),
-                    Provenance::LastRead => appended(self.program, memory.as_ref(), client),
-                    Provenance::Kept(true) => {
-                        appended(self.program, Some(&now.values[usize::from(data)]), client)
-                    }
-                    Provenance::Kept(false) => appended(self.program, memory.as_ref(), client),
-                };
-                now.values[usize::from(data)] = value.clone();
-                now.memory[usize::from(thread)][usize::from(data)] = Some(value);
-            }
-            Observation::Sent {
-                letter: message_id,
-                thread,
-                ..
-            }
-            | Observation::Heard {
-                letter: thread,
-                thread: message_id,
-            }
-            | Observation::Renumbered {
-                from: thread,
-                to: message_id,
-            } => {
-                now.memory[usize::from(message_id)] = now.memory[usize::from(thread)].clone();
-            }
-            Observation::Gone(message_id) => now.memory[usize::from(message_id)].fill(None),
-            Observation::Crashed(Machine::Node(node)) => {
-                let clients = self.program.clients.iter();
-                for client in clients.filter(|client| client.node == node) {
-                    for thread in client.threads.clone() {
-                        now.memory[usize::from(thread)].fill(None);
-                    }
-                }
-            }
             Observation::Granted {
                 lock,
                 server,

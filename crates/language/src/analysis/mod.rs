@@ -10,6 +10,6 @@ pub mod missing_annotations;
 mod protected_values;
 pub mod queries;
 mod reachable;
-pub mod steps;
 mod released_reads;
+pub mod steps;
 mod threads;

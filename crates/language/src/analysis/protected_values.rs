@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::program::control_flow::successors;
 use crate::program::{DataId, Instruction, Operation, Program, ServiceId, Type};
 
 fn is_snapshot(ty: &Type) -> bool {
@@ -59,6 +60,25 @@ impl Program {
         let mut lines = self.codes[usize::from(operation.code)].lines.iter();
         answers.any(|it| it.count(is_snapshot, self) > 0)
             && lines.any(|line| matches!(line, Instruction::Return(values) if values.iter().any(|it| self.loads(it, is_snapshot))))
+    }
+
+    /// Whether an operation that can write has a path to a positive answer on which it does not.
+    pub fn can_answer_without_writing(&self) -> bool {
+        let is_write = |line: &Instruction| matches!(line, Instruction::Write(..));
+        self.reachable_codes().into_iter().any(|code| {
+            let lines = &self.codes[usize::from(code)].lines;
+            let (mut reached, mut todo) = (vec![false; lines.len()], vec![0]);
+            while let Some(at) = todo.pop() {
+                if lines.get(at).is_some_and(|it| !is_write(it))
+                    && !std::mem::replace(&mut reached[at], true)
+                {
+                    todo.extend(successors(lines, at));
+                }
+            }
+            let mut unwritten = lines.iter().zip(reached).filter(|it| it.1);
+            lines.iter().any(is_write)
+                && unwritten.any(|it| matches!(it.0, Instruction::Return(_) | Instruction::End))
+        })
     }
 
     /// Whether a reply or notice can carry a snapshot that has been stored.
