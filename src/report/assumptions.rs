@@ -63,7 +63,7 @@ impl Assumptions {
             pace: grouped(paces),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
-            rules: semantic_rules::rules(program),
+            rules: semantic_rules::rules(model),
             atomic_steps: semantic_rules::atomic_steps(model),
             faults_off: faults_off(program),
             fairness: match program.checks_starvation() && program.sharing.fair_polling {
@@ -404,6 +404,26 @@ mod tests {
         );
         assert!(with_client(&code("act: "), pauses).atomic_steps.is_empty());
         assert!(with_client(&code(""), "").atomic_steps.is_empty());
+    }
+
+    #[test]
+    fn a_local_that_can_be_read_unassigned_is_listed_with_the_line() {
+        let rules = |code: &str, tables: &str| {
+            let code = format!("start valid for 2\nbell.ring\nawait rung\n{code}\n");
+            with_client(&code, tables).rules.split_off(1)
+        };
+        assert_eq!(
+            rules("if valid is over\n  x = 2\nassert x is 2", ""),
+            ["`x` is the lowest value that any line assigns if line 11 reads it unassigned"]
+        );
+        let assigned =
+            "if valid is over\n  x = 2\nelse\n  x = any n in 0..2 where n > 1\nassert x is 2";
+        assert!(rules(assigned, "").is_empty());
+        let property = "[property.p]\nalways = 'C.x is 2'";
+        assert_eq!(
+            rules("if valid is over\n  x = 2\n  assert x is 2", property).len(),
+            1
+        );
     }
 
     #[test]

@@ -1,12 +1,15 @@
 //! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
 
-use fencepost_language::program::{ClientId, CodeId, Instruction, LossKind, Program, ThreadId};
+use fencepost_language::program::{
+    ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
+};
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
-pub(super) fn rules(program: &Program) -> Vec<String> {
+pub(super) fn rules(model: &Model) -> Vec<String> {
+    let program = &*model.program;
     let awaits_late = threads(program).any(|thread| {
         let mut lines = program.thread_code(thread).lines.iter();
         can_be_delayed(program, thread)
@@ -48,7 +51,25 @@ pub(super) fn rules(program: &Program) -> Vec<String> {
     ];
     let rules = applying(rules).into_iter().map(str::to_string);
     let rules = rules.chain(of_writes(program).into_iter().map(str::to_string));
-    start_of_tick(program).into_iter().chain(rules).collect()
+    let rules = start_of_tick(program).into_iter().chain(rules);
+    rules.chain(unassigned_locals(model)).collect()
+}
+
+fn unassigned_locals(model: &Model) -> IndexSet<String> {
+    let reads = model.program.unassigned_reads().into_iter().map(|read| {
+        let code = &model.program.codes[usize::from(read.code)];
+        let source = &model.sources[usize::from(code.source)];
+        let (line, _) = source.line_and_column(&code.spans[usize::from(read.pc)]);
+        let value = match &read.local.ty {
+            Type::Choice { words, .. } => format!("`{}`", words[0]),
+            _ => "the lowest value that any line assigns".to_string(),
+        };
+        format!(
+            "`{}` is {value} if line {line} reads it unassigned",
+            read.local.name
+        )
+    });
+    reads.collect()
 }
 
 /// The rules that decide `false-rejection` and `lost-update`.

@@ -13,3 +13,4 @@ mod reachable;
 mod released_reads;
 pub mod steps;
 mod threads;
+pub mod unassigned;
