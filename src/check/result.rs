@@ -132,7 +132,7 @@ impl CheckResult {
     #[must_use]
     pub fn empty_check(&self) -> Option<&'static str> {
         let is_empty =
-            |row: &PropertyResult| row.vacuity().is_some() && !self.plan.expected.contains(&row.id);
+            |row: &PropertyResult| row.checks_nothing() && !self.plan.expected.contains(&row.id);
         if self.error.is_some() {
             None
         } else if self.properties.is_empty() {
@@ -210,6 +210,14 @@ impl PropertyResult {
         let never = self.search.vacuity(self.id);
         let never = never.filter(|_| self.verdict.is_proof() && !self.info().is_goal())?;
         Some(format!("{never} in this model"))
+    }
+
+    /// Whether it is a vacuous proof. An older file keeps its exit code if it reaches the code that the property is about.
+    fn checks_nothing(&self) -> bool {
+        let is_unreached = |it| self.search.findings.unreached_trigger(it).is_some();
+        self.vacuity().is_some()
+            && (!self.plan.model.format.predates_annotations()
+                || self.id.built_in().is_none_or(is_unreached))
     }
 
     /// What prevents a proof, apart from a limit.

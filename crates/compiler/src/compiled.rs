@@ -114,6 +114,12 @@ impl Compiled {
         &self.findings.coverage
     }
 
+    /// The properties whose subject has not occurred so far.
+    #[must_use]
+    pub fn without_subject(&self) -> PropertySet {
+        self.system.monitors.subjects().absent(self.like_clients())
+    }
+
     /// The bounds that have been reached so far.
     pub fn cutoffs(&self) -> &Cutoffs {
         &self.findings.cutoffs
@@ -402,14 +408,16 @@ impl NextState for Compiled {
     fn executed(&self) -> Vec<u8> {
         [
             &self.cutoffs().bits().to_le_bytes()[..],
+            &self.system.monitors.subjects().to_bytes(),
             &self.coverage().to_bytes(),
         ]
         .concat()
     }
 
     fn execute(&self, executed: &[u8]) {
-        if let Some((cutoffs, lines)) = executed.split_first_chunk() {
+        if let Some((cutoffs, rest)) = executed.split_first_chunk() {
             self.cutoffs().merge(u32::from_le_bytes(*cutoffs));
+            let lines = self.system.monitors.subjects().merge(rest);
             self.coverage().merge(lines);
         }
     }

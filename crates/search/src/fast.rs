@@ -165,13 +165,14 @@ fn inexact_class(pass: &Pass, compiled: &Compiled) -> Option<ClassId> {
 /// Adds the cutoffs and the coverage, which the compiled model records while it runs.
 fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -> Findings {
     findings.cutoffs.extend(compiled.cutoffs().met());
-    findings.coverage = (findings.stop == Stop::Complete).then(|| {
+    if findings.stop == Stop::Complete {
         let taken = compiled.coverage();
-        Coverage::new(&pass.program, |code, pc| {
+        findings.without_subject = compiled.without_subject();
+        findings.coverage = Some(Coverage::new(&pass.program, |code, pc| {
             let (when_true, when_false) = taken.sides(code, pc);
             (taken.was_executed(code, pc), when_true, when_false)
-        })
-    });
+        }));
+    }
     findings
 }
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 use fencepost_language::program::Program;
 use fencepost_semantics::coverage::{Coverage, Trigger};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet, carrier};
+use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
 use fencepost_semantics::vacuity;
 
 use crate::limits::Limit;
@@ -33,6 +33,8 @@ pub struct Findings {
     pub stop: Stop,
     /// Code coverage, after a complete search.
     pub coverage: Option<Coverage>,
+    /// The properties whose [subject](Subjects) never occurred in a complete search.
+    pub without_subject: PropertySet,
     /// The size of the search.
     pub statistics: Statistics,
 }
@@ -176,6 +178,7 @@ impl Findings {
             bounds,
             stop,
             coverage,
+            without_subject,
             statistics,
         } = other;
         self.asked = self.asked.union(asked);
@@ -194,6 +197,7 @@ impl Findings {
             (Stop::Answered, Stop::Answered) => Stop::Answered,
         };
         self.coverage = self.coverage.take().or(coverage);
+        self.without_subject = self.without_subject.union(without_subject);
         self.statistics = self.statistics.plus(statistics);
     }
 
@@ -238,6 +242,14 @@ impl Findings {
     /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
     #[must_use]
     pub fn vacuity(&self, property: Property) -> Option<&'static str> {
+        let absence =
+            Subjects::absence(property).filter(|_| self.without_subject.contains(property));
+        self.unreached_trigger(property).or(absence)
+    }
+
+    /// As [`Findings::vacuity`], but only if no statement that a violation needs is ever executed.
+    #[must_use]
+    pub fn unreached_trigger(&self, property: Property) -> Option<&'static str> {
         let (trigger, never) = Trigger::needed_by(property);
         (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
     }
@@ -245,7 +257,7 @@ impl Findings {
     /// As [`Findings::vacuity`], for the property that a program is specialised for.
     #[must_use]
     pub fn selected_vacuity(&self, program: &Program) -> Option<&'static str> {
-        let built_in = self.vacuity(carrier::of(program)?)?;
+        let built_in = self.unreached_trigger(carrier::of(program)?)?;
         Some(vacuity::requirement(program).map_or(built_in, |(_, reason)| reason))
     }
 }

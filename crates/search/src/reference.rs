@@ -34,6 +34,7 @@ impl Engine for Reference {
         findings.cutoffs.extend(space.checked.cutoffs.met());
         if findings.stop == Stop::Complete {
             findings.coverage = Some(Coverage::of(&pass.program, space.taken()));
+            findings.without_subject = space.checked.monitors().subjects().absent(&[]);
         }
         if !pass.builds_lassos {
             findings.violations.retain(|it, _| !it.is_about_loops());

@@ -96,7 +96,9 @@ impl Findings {
     fn affects(&self, cutoff: Cutoff, property: Property) -> bool {
         match cutoff {
             Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
-            Cutoff::InFlightBound => property.is_about_loops() || self.vacuity(property).is_some(),
+            Cutoff::InFlightBound => {
+                property.is_about_loops() || self.unreached_trigger(property).is_some()
+            }
             Cutoff::MissingWant => matches!(property, Property::StuckLock | Property::WorkDone),
             Cutoff::MissingUnder => matches!(
                 property,

@@ -7,6 +7,7 @@ mod parallel;
 mod regressions;
 mod symbolic;
 mod user_properties;
+mod vacuity;
 mod zeno;
 
 use std::ops::Range;

@@ -88,12 +88,19 @@ impl<'a> Round<'a> {
             self.strategy.symmetric = Interchangeable::default();
             return Ok(());
         }
-        self.findings.coverage = Some(Coverage::of(
-            self.automaton.program(),
-            &self.automaton.coverage,
-        ));
+        self.record_coverage();
         self.findings.complete(PropertySet::EMPTY);
         Ok(())
+    }
+
+    /// Records what the complete over-approximation has executed.
+    fn record_coverage(&mut self) {
+        let Automaton {
+            product, coverage, ..
+        } = &self.automaton;
+        let subjects = product.monitors().subjects();
+        self.findings.coverage = Some(Coverage::of(self.automaton.program(), coverage));
+        self.findings.without_subject = subjects.absent(&self.strategy.symmetric.clients);
     }
 
     /// The properties of this round that have a counterexample.
@@ -166,7 +173,7 @@ impl<'a> Round<'a> {
                     self.findings.statistics.states += self.reach.zones;
                     self.findings.statistics.transitions += self.reach.taken().count();
                     (self.automaton, self.reach) = search;
-                    self.findings.coverage = Some(Coverage::of(&program, &self.automaton.coverage));
+                    self.record_coverage();
                     return true;
                 }
                 Err(failed) => *failures = failures.union(failed),

@@ -44,6 +44,7 @@ mod released;
 
 mod stale_overwrite;
 mod stale_read;
+mod subjects;
 
 #[cfg(test)]
 mod tests;
@@ -61,6 +62,7 @@ pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use monitors::{MonitorOutput, Monitors, SignalOutput};
 pub use name::{Level, Property, PropertySet};
+pub use subjects::Subjects;
 pub use uses::Uses;
 
 use std::fmt::Debug;

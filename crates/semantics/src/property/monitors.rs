@@ -22,6 +22,7 @@ use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
 use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
+use super::subjects::Subjects;
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
@@ -40,6 +41,7 @@ pub struct Monitors {
     ghost: GhostState,
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
     liveness: Liveness,
+    subjects: Arc<Subjects>,
     /// The locks whose grants may be renewed after [`Observation::Idle`].
     extensible: Vec<LockId>,
 
@@ -91,6 +93,7 @@ impl Monitors {
             extensible: locks().filter(|lock| program.may_extend(*lock)).collect(),
             slots: layout.finish(),
             liveness: Liveness::new(program, &uses, &ghost, asked),
+            subjects: Arc::new(Subjects::new(program, asked)),
             parts: ghost.ledger.parts(),
             lists: monitors
                 .iter()
@@ -105,6 +108,12 @@ impl Monitors {
     #[must_use]
     pub fn asked(&self) -> PropertySet {
         self.asked
+    }
+
+    /// What these monitors and their clones have observed, in any state.
+    #[must_use]
+    pub fn subjects(&self) -> &Subjects {
+        &self.subjects
     }
 
     /// The monitors' slots. Rank slots are unbounded here, as their range depends on the whole
@@ -238,6 +247,7 @@ impl Monitors {
                 MonitorResult::Full => output.is_full = true,
             }
         }
+        self.subjects.record(&self.ghost, memory, &input);
         self.ghost.record(memory, &input);
         output.marks |= self.acquire(memory, Acquisition::of(seen));
         output
@@ -272,6 +282,8 @@ impl Monitors {
             _ => Acquisition::of(seen),
         };
         self.add_acquisition(acquisition, &mut footprint);
+        self.subjects
+            .add_footprint(&self.ghost, &input, &mut footprint);
         self.liveness
             .add_footprint(&self.ghost, &input, &mut footprint);
         for (_, monitor) in &self.monitors {

@@ -1,0 +1,193 @@
+//! Records whether the subject of a property ever occurs in a search. If it does not, a proof is vacuous.
+//!
+//! This is no part of the state. Bits are only ever set, so the result does not depend on the order of the search.
+
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+
+use fencepost_language::program::{ClientId, LockId, Program, Sharing, ThreadId};
+
+use super::beliefs::belief_change;
+use super::context::Input;
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
+use super::{Property, PropertySet};
+use crate::interpreter::observation::Observation;
+
+/// The properties whose subjects are recorded, each with the sentence that reports the absence of its subject.
+const PROPERTIES: [(Property, &str); 5] = [
+    (
+        Property::GrantOverlap,
+        "too few clients are ever granted a lock to compete for it",
+    ),
+    (
+        Property::DoubleGrant,
+        "too few clients are ever granted a lock to compete for it",
+    ),
+    (
+        Property::BeliefOverlap,
+        "too few clients ever act as holder of a lock to compete for it",
+    ),
+    (
+        Property::StaleOverwrite,
+        "no write is ever accepted under a grant",
+    ),
+    (Property::FalseRejection, "no write is ever under a grant"),
+];
+
+/// For each property and lock, the clients that have taken part in its subject. All search threads share it.
+#[derive(Debug)]
+pub struct Subjects {
+    asked: PropertySet,
+    sharing: Sharing,
+    locks: usize,
+    /// One bit per client.
+    clients: Vec<AtomicU64>,
+}
+
+impl Subjects {
+    pub(super) fn new(program: &Program, asked: PropertySet) -> Subjects {
+        let locks = program.locks.len();
+        Subjects {
+            asked,
+            sharing: program.sharing.clone(),
+            locks,
+            clients: (0..PROPERTIES.len() * locks)
+                .map(|_| AtomicU64::new(0))
+                .collect(),
+        }
+    }
+
+    /// The sentence for a property that [`Subjects::absent`] returns.
+    #[must_use]
+    pub fn absence(property: Property) -> Option<&'static str> {
+        PROPERTIES.iter().find(|it| it.0 == property).map(|it| it.1)
+    }
+
+    fn of(&self, property: Property, lock: LockId) -> Option<&AtomicU64> {
+        let row = PROPERTIES.iter().position(|it| it.0 == property)?;
+        self.clients.get(row * self.locks + usize::from(lock))
+    }
+
+    fn add(&self, property: Property, lock: LockId, client: ClientId) {
+        // A read alone does not take the cache line from other threads.
+        if let Some(clients) = self.of(property, lock)
+            && clients.load(Relaxed) >> client & 1 == 0
+        {
+            clients.fetch_or(1 << client, Relaxed);
+        }
+    }
+
+    /// The guard and the sender of a write that is the subject of an asked property.
+    fn write(&self, ghost: &GhostState, input: &Input<'_>) -> Option<(LockId, ThreadId)> {
+        let counts_refused = self.asked.contains(Property::FalseRejection);
+        let counts_accepted = counts_refused || self.asked.contains(Property::StaleOverwrite);
+        match *input.seen {
+            Observation::Wrote { thread, data, .. } if counts_accepted => {
+                Some((ghost.guard(data)?, thread))
+            }
+            Observation::WriteRefused(thread, data) if counts_refused => {
+                Some((ghost.guard(data)?, thread))
+            }
+            _ => None,
+        }
+    }
+
+    /// Records an input, given the ghost state before it.
+    pub(super) fn record(&self, ghost: &GhostState, memory: &[u16], input: &Input<'_>) {
+        if let Observation::Granted {
+            lock,
+            client,
+            lease,
+            ..
+        } = *input.seen
+            && lease != Some(0)
+        {
+            self.add(Property::GrantOverlap, lock, client);
+        }
+        if let Some((lock, client)) = input.grant {
+            self.add(Property::DoubleGrant, lock, client);
+        }
+        if let Some((client, lock, true)) = belief_change(input.seen) {
+            self.add(Property::BeliefOverlap, lock, client);
+        }
+        if let Some((lock, thread)) = self.write(ghost, input)
+            && let Some(order) = ghost.ledger.order(lock)
+            && order.rank(memory, order.principal(memory, thread)) > 0
+        {
+            self.add(Property::FalseRejection, lock, ghost.client(thread));
+            if matches!(input.seen, Observation::Wrote { .. }) {
+                self.add(Property::StaleOverwrite, lock, ghost.client(thread));
+            }
+        }
+    }
+
+    pub(super) fn add_footprint(
+        &self,
+        ghost: &GhostState,
+        input: &Input<'_>,
+        footprint: &mut Footprint,
+    ) {
+        if let Some((lock, thread)) = self.write(ghost, input)
+            && let Some(order) = ghost.ledger.order(lock)
+        {
+            order.add_reads(thread, footprint);
+        }
+    }
+
+    /// The asked properties whose subject has never occurred. What one of a set of `symmetric` clients does, all
+    /// can do, although a reduced search sees it only once.
+    #[must_use]
+    pub fn absent(&self, symmetric: &[Vec<ClientId>]) -> PropertySet {
+        let sets = symmetric
+            .iter()
+            .map(|set| set.iter().fold(0, |all, it| all | 1_u64 << it));
+        let occurs = |property: Property, lock: LockId| {
+            let clients = |lock| {
+                let seen = self.of(property, lock).map_or(0, |it| it.load(Relaxed));
+                sets.clone()
+                    .filter(|set| set & seen != 0)
+                    .fold(seen, |all, set| all | set)
+            };
+            let own = clients(lock);
+            let competes = |other: u64| own != 0 && other != 0 && (own | other).count_ones() > 1;
+            match property {
+                Property::StaleOverwrite | Property::FalseRejection => own != 0,
+                _ => {
+                    own.count_ones() as usize > self.sharing.permits(lock)
+                        || self.sharing.conflicts(lock).map(clients).any(competes)
+                }
+            }
+        };
+        let asked = PROPERTIES
+            .iter()
+            .map(|it| it.0)
+            .filter(|it| self.asked.contains(*it));
+        asked
+            .filter(|it| {
+                !(0..=LockId::MAX)
+                    .take(self.locks)
+                    .any(|lock| occurs(*it, lock))
+            })
+            .collect()
+    }
+
+    /// The record, for another process.
+    #[must_use]
+    pub fn to_bytes(&self) -> Vec<u8> {
+        self.clients
+            .iter()
+            .flat_map(|it| it.load(Relaxed).to_le_bytes())
+            .collect()
+    }
+
+    /// Adds the record of another process from the start of `bytes`, and returns the rest.
+    pub fn merge<'a>(&self, mut bytes: &'a [u8]) -> &'a [u8] {
+        for clients in &self.clients {
+            if let Some((word, rest)) = bytes.split_first_chunk() {
+                clients.fetch_or(u64::from_le_bytes(*word), Relaxed);
+                bytes = rest;
+            }
+        }
+        bytes
+    }
+}
