@@ -98,9 +98,9 @@ fn has_pending_replicated_writes(program: &Program) -> bool {
             .operations_with(data)
             .into_iter()
             .any(|((service, operation), writes)| {
-                writes
-                    && program.services[usize::from(service)].operations[usize::from(operation)]
-                        .waits
+                let known =
+                    &program.services[usize::from(service)].operations[usize::from(operation)];
+                writes && (known.waits || !program.network.is_instant())
             })
     })
 }

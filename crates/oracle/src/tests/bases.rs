@@ -3,9 +3,11 @@
 use std::sync::Arc;
 
 use fencepost_compiler::lockstep::{lockstep, whole};
+use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Observation, Product};
+use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_test_support::random_data::text;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -88,4 +90,18 @@ fn compiled_models_of_data_match_the_interpreter() {
         }
     });
     assert!(states.iter().sum::<usize>() > 50 * states.len());
+}
+
+#[test]
+fn clients_keep_their_names_if_a_replicated_write_can_be_pending() {
+    let is_symmetric = |text| {
+        let compiled = Compiled::new(&model(text).unwrap().program, asked(), Options::default());
+        !compiled.unwrap().like_clients().is_empty()
+    };
+    assert!(is_symmetric(include_str!(
+        "../../../../tests/soundness/read-one-write-all.toml"
+    )));
+    assert!(!is_symmetric(include_str!(
+        "../../../../tests/soundness/read-one-write-all-delayed.toml"
+    )));
 }

@@ -12,7 +12,9 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
-use fencepost_test_support::{catalogue, random_model, random_property, random_sharing};
+use fencepost_test_support::{
+    catalogue, random_data, random_model, random_property, random_sharing,
+};
 
 use self::harness::{Spin, Summary, compare};
 
@@ -323,6 +325,23 @@ fn spin_agrees_on_random_programs() {
         };
         compare(&model.program, asked, &Reference, 5_000)
     }));
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
+fn spin_agrees_on_random_models_of_data() {
+    let results = each_seed(seeds(0, 28), |seed| {
+        let model = model(&random_data::text(seed));
+        match model.program.has_ambiguous_snapshots() {
+            true => Ok(None),
+            false => compare(&model.program, safety(&model), &Reference, 5_000),
+        }
+    });
+    assert!(
+        results
+            .iter()
+            .any(|it| matches!(it, Some(Summary::Complete { .. })))
+    );
 }
 
 #[test]
