@@ -1,18 +1,21 @@
 //! Numbers the grants of one lock in the order in which they begin; checks `stale-overwrite`.
 //!
-//! Invariant: a client carries the number of its latest grant, a message the number that its sender had when it
-//! was sent, and 0 stands for no grant. No number exceeds `newest`.
+//! Invariant: a client carries the number of its latest grant, a thread or handler that of the grant which it is under,
+//! and a message the number that its sender had. 0 stands for no grant. No number exceeds `newest`.
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, DataId, LockId, ThreadId};
+use fencepost_language::program::{ClientId, DataId, LockId, Machine, ThreadId};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::next_state::SlotType;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{GrantTracking, Property, TrackedAgent};
 
-use super::shared::{Context, copy, follow_message};
+use super::attempts::Attempts;
+use super::shared::{Context, follow_message};
 use crate::normalise::{Member, renumber};
-use crate::syntax::{Block, any, clear, set, set_if};
+use crate::syntax::{Block, all, any, clear, not, print, set, set_if, set_max, ternary, when};
 use crate::variables::Variables;
 
 /// Grant numbers are `short`s.
@@ -23,32 +26,37 @@ const MAX_NEW_GRANTS: usize = 16;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Actor {
     Client(ClientId),
+    Agent(Agent),
     Message(ThreadId),
-}
-
-fn actor(cx: &Context<'_>, id: ThreadId) -> Actor {
-    let thread = cx.program.threads.get(usize::from(id));
-    thread.map_or(Actor::Message(id), |it| Actor::Client(it.client))
 }
 
 #[derive(Default)]
 pub(super) struct Grants {
+    lock: LockId,
+    tracking: Option<GrantTracking>,
     newest: Option<String>,
     numbers: BTreeMap<Actor, String>,
-    /// For each guarded value and writer: whether the value was written under a later grant.
-    overtaken: BTreeMap<DataId, BTreeMap<Actor, String>>,
+    /// For each guarded value, the highest grant that is older than that of one of its writes.
+    overtaken: BTreeMap<DataId, String>,
+    released: BTreeMap<Agent, String>,
+    dropped: BTreeMap<ClientId, String>,
+    in_handler: BTreeMap<ClientId, String>,
+    sent_by_handler: BTreeMap<ThreadId, String>,
+}
+
+fn or_zero(variable: Option<&String>) -> String {
+    any(variable.cloned())
 }
 
 impl Grants {
     pub(super) fn new(cx: &Context<'_>, id: LockId, variables: &mut Variables) -> Grants {
-        let mut grants = Grants::default();
-        if !cx.asks_any(&[
-            Property::TokenOrder,
-            Property::StaleOverwrite,
-            Property::FalseRejection,
-        ]) {
+        let mut grants = Grants {
+            lock: id,
+            ..Grants::default()
+        };
+        let Some(tracking) = GrantTracking::of(cx.program, &cx.uses, id, cx.asked) else {
             return grants;
-        }
+        };
         let lock = &cx.program.locks[usize::from(id)].name;
         grants.newest = Some(variables.declare(
             &format!("newest grant of {lock}"),
@@ -56,120 +64,319 @@ impl Grants {
             1,
             SlotType::Plain,
         ));
-        let guarded = || {
-            (0..)
-                .zip(&cx.program.data)
-                .filter(|it| it.1.guard == Some(id))
-        };
-        let mut track = |actor, name: &str, can_write: &dyn Fn(DataId) -> bool| {
+        let mut declare = |what: String, max| variables.number(&format!("{what} in {lock}"), max);
+        for ((client, name), tracked) in cx.clients().zip(&tracking.clients) {
             grants.numbers.insert(
-                actor,
-                variables.number(&format!("rank of {name} in {lock}"), MAX_GRANT),
+                Actor::Client(client),
+                declare(format!("rank of {name}"), MAX_GRANT),
             );
-            for (data, value) in guarded() {
-                if cx.asked.contains(Property::StaleOverwrite)
-                    && cx.program.sharing.permits(id) == 1
-                    && can_write(data)
-                {
-                    let flag = variables.number(&format!("{name} overtaken in {}", value.name), 1);
-                    grants
-                        .overtaken
-                        .entry(data)
-                        .or_default()
-                        .insert(actor, flag);
-                }
+            for &TrackedAgent {
+                agent, has_want, ..
+            } in &tracked.agents
+            {
+                let name = agent.name(cx.program);
+                grants.numbers.insert(
+                    Actor::Agent(agent),
+                    declare(format!("grant of {name}"), MAX_GRANT),
+                );
+                grants
+                    .released
+                    .extend(has_want.then(|| (agent, declare(format!("{name} released"), 1))));
             }
+            grants.dropped.extend(
+                tracked
+                    .can_miss_grants
+                    .then(|| (client, declare(format!("{name} dropped"), 1))),
+            );
+            grants.in_handler.extend(
+                tracked
+                    .has_handlers
+                    .then(|| (client, declare(format!("{name} handles"), 1))),
+            );
+        }
+        for (message, name) in cx
+            .program
+            .network
+            .links
+            .iter()
+            .flat_map(|it| cx.messages(it))
+        {
+            if tracking.messages.contains(&message) {
+                grants.numbers.insert(
+                    Actor::Message(message),
+                    declare(format!("rank of {name}"), MAX_GRANT),
+                );
+            }
+            if tracking.handler_messages.contains(&message) {
+                grants
+                    .sent_by_handler
+                    .insert(message, declare(format!("{name} of a handler"), 1));
+            }
+        }
+        for &data in &tracking.data {
+            let name = &cx.program.data[usize::from(data)].name;
+            grants
+                .overtaken
+                .insert(data, declare(format!("overtaken in {name}"), MAX_GRANT));
+        }
+        Grants {
+            tracking: Some(tracking),
+            ..grants
+        }
+    }
+
+    /// Whether a thread of the client can take a grant because its attempt is open, or miss one.
+    pub(super) fn can_miss(&self, client: ClientId) -> bool {
+        self.dropped.contains_key(&client)
+    }
+
+    fn agents(&self, client: ClientId) -> impl Iterator<Item = &TrackedAgent> {
+        self.tracking
+            .iter()
+            .flat_map(move |it| &it.clients[usize::from(client)].agents)
+    }
+
+    pub(super) fn number(&self, client: ClientId) -> String {
+        self.of(Actor::Client(client))
+    }
+
+    fn of(&self, actor: Actor) -> String {
+        or_zero(self.numbers.get(&actor))
+    }
+
+    /// Whether a handler is behind what an observation attributes to a thread or message.
+    fn is_handler(&self, cx: &Context<'_>, id: ThreadId) -> String {
+        match cx.program.threads.get(usize::from(id)) {
+            Some(thread) => or_zero(self.in_handler.get(&thread.client)),
+            None => or_zero(self.sent_by_handler.get(&id)),
+        }
+    }
+
+    /// The grant behind a thread or message.
+    fn under(&self, cx: &Context<'_>, id: ThreadId) -> String {
+        let Some(thread) = cx.program.threads.get(usize::from(id)) else {
+            return self.of(Actor::Message(id));
         };
-        for (client, name) in cx.clients() {
-            track(Actor::Client(client), name, &|data| {
-                cx.uses.can_write(client, data)
-            });
-        }
-        for link in &cx.program.network.links {
-            let client = cx.program.client_of(link.from.thread);
-            let reaches = |data| cx.uses.can_touch(link, data, true);
-            if guarded().any(|it| reaches(it.0)) {
-                for (message, name) in cx.messages(link) {
-                    track(Actor::Message(message), &name, &|data| {
-                        reaches(data) && cx.uses.can_write(client, data)
-                    });
-                }
-            }
-        }
-        grants
+        let [handler, own] =
+            [Agent::Handler(thread.client), Agent::Thread(id)].map(|it| self.of(Actor::Agent(it)));
+        ternary(&self.is_handler(cx, id), handler, own)
     }
 
-    fn tables(&self) -> impl Iterator<Item = &BTreeMap<Actor, String>> {
-        self.overtaken.values().chain([&self.numbers])
+    fn is_newest(&self, number: &str) -> String {
+        any(self
+            .newest
+            .iter()
+            .map(|newest| format!("({number} == {newest})")))
     }
 
-    pub(super) fn number(&self, client: ClientId) -> &str {
-        &self.numbers[&Actor::Client(client)]
+    /// Whether a thread or message is under the newest grant, and `has_quorum` is true of the client that got it.
+    pub(super) fn is_of_holder(
+        &self,
+        cx: &Context<'_>,
+        id: ThreadId,
+        has_quorum: impl Fn(ClientId) -> String,
+    ) -> String {
+        let holders = cx
+            .clients()
+            .map(|(client, _)| all([self.is_newest(&self.number(client)), has_quorum(client)]));
+        all([self.is_newest(&self.under(cx, id)), any(holders)])
     }
 
-    pub(super) fn is_newest(&self, cx: &Context<'_>, thread: ThreadId) -> String {
-        let numbers = self
+    /// Whether a thread is under an older grant than its client's newest.
+    pub(super) fn has_missed(&self, cx: &Context<'_>, id: ThreadId) -> String {
+        let thread = cx
+            .program
+            .threads
+            .get(usize::from(id))
+            .filter(|it| self.can_miss(it.client));
+        let own = self.under(cx, id);
+        any(thread.map(|it| format!("(0 < {own} && {own} < {})", self.number(it.client))))
+    }
+
+    fn take(&self, agent: Agent, number: &str) -> Block {
+        let own = self
             .numbers
-            .get(&actor(cx, thread))
-            .zip(self.newest.as_ref());
-        any(numbers.map(|(own, newest)| format!("({own} == {newest})")))
+            .get(&Actor::Agent(agent))
+            .map(|it| set(it, number));
+        own.into_iter()
+            .chain(clear(self.released.get(&agent)))
+            .collect()
     }
 
-    pub(super) fn begin(&self, client: ClientId) -> Block {
-        let mut block = clear(
-            self.overtaken
-                .values()
-                .filter_map(|it| it.get(&Actor::Client(client))),
-        );
-        if let Some(newest) = &self.newest {
-            block.extend([
-                set(newest, format!("{newest} + 1")),
-                set(self.number(client), newest),
+    /// Begins a grant, at the request of `caller`.
+    pub(super) fn begin(
+        &self,
+        cx: &Context<'_>,
+        attempts: &Attempts,
+        client: ClientId,
+        caller: Option<ThreadId>,
+    ) -> Block {
+        let Some(newest) = &self.newest else {
+            return Vec::new();
+        };
+        let (last, next) = (self.number(client), format!("({newest} + 1)"));
+        let continues = any(self
+            .dropped
+            .get(&client)
+            .map(|it| all([self.is_newest(&last), not(it)])));
+        let caller = caller.filter(|it| cx.program.client_of(*it) == client);
+        let mut block = Vec::new();
+        for &TrackedAgent { agent, .. } in self.agents(client) {
+            let calls = caller.map(|id| match agent {
+                Agent::Thread(it) if it == cx.program.sender(id) => not(&self.is_handler(cx, id)),
+                Agent::Handler(_) if id == cx.program.sender(id) => "1".to_owned(),
+                _ => "0".to_owned(),
+            });
+            let asks = self.can_miss(client).then(|| attempts.is_open(agent));
+            let is_active = match agent {
+                Agent::Thread(_) => "1".to_owned(),
+                Agent::Handler(_) => or_zero(self.in_handler.get(&client)),
+            };
+            let follows = all([
+                continues.clone(),
+                format!("({} == {last})", self.of(Actor::Agent(agent))),
             ]);
+            let takes = any([
+                all([is_active, any(calls.into_iter().chain(asks))]),
+                follows,
+            ]);
+            block.extend(when(&takes, self.take(agent, &next)));
         }
+        block.extend([set(newest, next), set(last, newest)]);
+        block.extend(clear(self.dropped.get(&client)));
         block
     }
 
     pub(super) fn end(&self, client: ClientId) -> Block {
-        clear(
-            self.tables()
-                .filter_map(|it| it.get(&Actor::Client(client))),
-        )
+        let own = self
+            .numbers
+            .get(&Actor::Client(client))
+            .into_iter()
+            .chain(self.dropped.get(&client));
+        self.agents(client)
+            .flat_map(|it| self.take(it.agent, "0"))
+            .chain(clear(own))
+            .collect()
     }
 
     pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
-        if let Observation::Wrote { thread, data, .. } = *seen {
-            return self.write(cx, actor(cx, thread), data);
-        }
-        let updates = self.tables().flat_map(|table| {
-            let variable = |id| table.get(&actor(cx, id));
-            match *seen {
-                Observation::Sent {
-                    letter: message,
-                    thread,
-                    ..
-                } => copy(variable(thread), variable(message)),
-                _ => follow_message(seen, variable),
+        match *seen {
+            Observation::Wrote { thread, data, .. } => {
+                self.overtaken.get(&data).map_or(Vec::new(), |overtaken| {
+                    let own = self.under(cx, thread);
+                    let mut block = cx.violate(
+                        Property::StaleOverwrite,
+                        &format!("(0 < {own} && {own} <= {overtaken})"),
+                    );
+                    block.push(set_max(overtaken, &format!("({own} - 1)")));
+                    block
+                })
             }
-        });
-        updates.collect()
+            Observation::Dropped(client, lock) if lock == self.lock => Vec::from_iter(
+                self.dropped
+                    .get(&client)
+                    .map(|it| set(it, format!("({} > 0)", self.number(client)))),
+            ),
+            Observation::Stopped(thread) => self.take(Agent::Thread(thread), "0"),
+            Observation::Crashed(Machine::Node(node))
+            | Observation::Restarted(Machine::Node(node)) => {
+                let is_up = matches!(seen, Observation::Restarted(_));
+                let agents = cx
+                    .program
+                    .inhabitants(node)
+                    .flat_map(|client| self.agents(client).map(move |it| (client, it)));
+                let number = |client, runs| {
+                    if is_up && runs {
+                        self.number(client)
+                    } else {
+                        "0".to_owned()
+                    }
+                };
+                agents
+                    .flat_map(|(client, it)| self.take(it.agent, &number(client, it.runs_at_first)))
+                    .collect()
+            }
+            Observation::Sent {
+                letter: message,
+                thread,
+                ..
+            } => {
+                let number = self
+                    .numbers
+                    .get(&Actor::Message(message))
+                    .map(|it| set(it, self.under(cx, thread)));
+                let flag = self
+                    .sent_by_handler
+                    .get(&message)
+                    .map(|it| set(it, self.is_handler(cx, thread)));
+                number.into_iter().chain(flag).collect()
+            }
+            _ => [
+                follow_message(seen, |it| self.numbers.get(&Actor::Message(it))),
+                follow_message(seen, |it| self.sent_by_handler.get(&it)),
+            ]
+            .concat(),
+        }
     }
 
-    fn write(&self, cx: &Context<'_>, writer: Actor, data: DataId) -> Block {
-        let (Some(flags), Some(own)) = (self.overtaken.get(&data), self.numbers.get(&writer))
-        else {
+    pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
+        let Some(tracking) = &self.tracking else {
             return Vec::new();
         };
-        let mut block = cx.violate(Property::StaleOverwrite, &any(flags.get(&writer).cloned()));
-        for (other, flag) in flags.iter().filter(|it| *it.0 != writer) {
-            let other = &self.numbers[other];
-            block.push(set_if(
-                &format!("(0 < {other} && {other} < {own})"),
-                flag,
-                1,
-            ));
+        let on_node = |agent: Agent| {
+            let node = cx.program.clients[usize::from(agent.client(cx.program))].node;
+            cx.program.inhabitants(node).map(|it| self.number(it))
+        };
+        match *signal {
+            Signal::TakesGrant(agent, lock) if lock == self.lock => {
+                let own = self.number(agent.client(cx.program));
+                let mut block = self.take(agent, &own);
+                if let Some(number) = self.numbers.get(&Actor::Agent(agent)) {
+                    block.extend(when(
+                        &not(&own),
+                        on_node(agent)
+                            .filter(|it| *it != own)
+                            .map(|it| set_max(number, &it))
+                            .collect(),
+                    ));
+                }
+                block
+            }
+            Signal::Starts(starter, thread) => {
+                self.take(Agent::Thread(thread), &self.of(Actor::Agent(starter)))
+            }
+            Signal::HandlerBegins(client) => {
+                let flag = self.in_handler.get(&client).map(|it| set(it, 1));
+                self.take(Agent::Handler(client), &self.number(client))
+                    .into_iter()
+                    .chain(flag)
+                    .collect()
+            }
+            Signal::HandlerEnds(client) => [
+                self.take(Agent::Handler(client), "0"),
+                clear(self.in_handler.get(&client)),
+            ]
+            .concat(),
+            Signal::Calls(agent, service, operation) => {
+                let (own, released) = (self.of(Actor::Agent(agent)), self.released.get(&agent));
+                let lacks_under = all([not(&own), not(&or_zero(released)), any(on_node(agent))]);
+                let unknown = tracking
+                    .writes
+                    .contains(&(service, operation))
+                    .then(|| print("unknown", Cutoff::MissingUnder.reason()));
+                let release =
+                    released.filter(|_| tracking.releases.contains(&(service, operation)));
+                when(&lacks_under, Vec::from_iter(unknown))
+                    .into_iter()
+                    .chain(release.map(|it| set_if(&own, it, 1)))
+                    .collect()
+            }
+            Signal::Wants(agent, lock) if lock == self.lock => when(
+                &or_zero(self.released.get(&agent)),
+                clear(self.numbers.get(&Actor::Agent(agent))),
+            ),
+            _ => Vec::new(),
         }
-        block
     }
 
     pub(super) fn rank_length(&self) -> usize {
@@ -180,7 +387,22 @@ impl Grants {
         let Some(newest) = &self.newest else {
             return Vec::new();
         };
-        let names = self.numbers.values().chain([newest]);
+        // Only the grants that are still in use can be overtaken.
+        let mut block = Vec::new();
+        for overtaken in self.overtaken.values() {
+            block.push(set("n_", 0));
+            block.extend(
+                self.numbers
+                    .values()
+                    .map(|it| set_if(&format!("(n_ < {it} && {it} <= {overtaken})"), "n_", it)),
+            );
+            block.push(set(overtaken, "n_"));
+        }
+        let names = self
+            .numbers
+            .values()
+            .chain(self.overtaken.values())
+            .chain([newest]);
         let members: Vec<_> = names
             .map(|name| Member {
                 name,
@@ -188,6 +410,7 @@ impl Grants {
                 is_weak: false,
             })
             .collect();
-        renumber(&members, &format!("({newest} + 1)"))
+        block.extend(renumber(&members, &format!("({newest} + 1)")));
+        block
     }
 }

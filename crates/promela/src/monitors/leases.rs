@@ -10,6 +10,7 @@ use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
 use fencepost_semantics::property::{Property, can_be_late};
 
+use super::grants::Grants;
 use super::shared::{Context, follow_message};
 use crate::syntax::{
     Block, all, any, clear, if_else, not, set, set_if, set_max, sum, ternary, when,
@@ -163,12 +164,15 @@ impl Leases {
         self.remaining.values().map(countdown).collect()
     }
 
-    pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
+    pub(super) fn observe(&self, cx: &Context<'_>, grants: &Grants, seen: &Observation) -> Block {
         let refers_to = |message| self.releases.get(&message).map(|it| &it.refers_to);
         let is_late = |caller: Option<ThreadId>| {
-            any(caller
+            let is_delayed = caller
                 .and_then(refers_to)
-                .map(|it| format!("({it} == {EARLIER})")))
+                .map(|it| format!("({it} == {EARLIER})"));
+            any(is_delayed
+                .into_iter()
+                .chain(caller.map(|it| grants.has_missed(cx, it))))
         };
         let end = |server, client| clear(self.at(self.scope(Some(server)), client));
         match *seen {
@@ -208,6 +212,7 @@ impl Leases {
                         CURRENT,
                         NEXT,
                     );
+                    let own = ternary(&grants.has_missed(cx, thread), EARLIER, own);
                     // A forwarded release refers to the same lease as the original.
                     let original = refers_to(thread).map_or("0", String::as_str);
                     vec![set(&release.refers_to, ternary(original, original, own))]

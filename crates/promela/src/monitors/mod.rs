@@ -7,6 +7,7 @@
 //! - The code is deterministic and writes no variable of the model.
 //! - After normalisation, its states correspond one to one to those of the checker's monitors.
 
+mod attempts;
 mod beliefs;
 mod effects;
 mod grants;
@@ -18,11 +19,13 @@ mod tokens;
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::{Event, Expr, System};
-use fencepost_language::program::{ClientId, LockId, Program};
+use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::SlotType;
 use fencepost_semantics::property::{Property, PropertyId, Uses, carrier};
 
+use self::attempts::Attempts;
 use self::beliefs::Beliefs;
 use self::effects::Effects;
 use self::grants::Grants;
@@ -53,6 +56,7 @@ struct Lock {
     grants: Grants,
     tokens: Tokens,
     beliefs: Beliefs,
+    attempts: Attempts,
 }
 
 impl<'a> Monitors<'a> {
@@ -76,11 +80,18 @@ impl<'a> Monitors<'a> {
             asked,
             flags,
         };
-        let locks = (0..).take(program.locks.len()).map(|lock| Lock {
-            leases: Leases::new(&cx, lock, variables),
-            grants: Grants::new(&cx, lock, variables),
-            tokens: Tokens::new(&cx, lock, variables),
-            beliefs: Beliefs::new(&cx, lock, variables),
+        let locks = (0..).take(program.locks.len()).map(|lock| {
+            let (leases, grants) = (
+                Leases::new(&cx, lock, variables),
+                Grants::new(&cx, lock, variables),
+            );
+            Lock {
+                tokens: Tokens::new(&cx, lock, variables),
+                beliefs: Beliefs::new(&cx, lock, variables),
+                attempts: Attempts::new(&cx, lock, &grants, variables),
+                leases,
+                grants,
+            }
         });
         Monitors {
             locks: locks.collect(),
@@ -130,9 +141,10 @@ impl<'a> Monitors<'a> {
             Event::Fixed(ref seen) => {
                 let mut block = self.observe_fixed(seen);
                 for lock in &self.locks {
-                    block.extend(lock.leases.observe(cx, seen));
+                    block.extend(lock.leases.observe(cx, &lock.grants, seen));
                     block.extend(lock.grants.observe(cx, seen));
                     block.extend(lock.beliefs.observe(seen));
+                    block.extend(lock.attempts.observe(cx, seen));
                 }
                 block.extend(self.reads.observe(cx, seen));
                 block
@@ -149,7 +161,7 @@ impl<'a> Monitors<'a> {
                 let is_regranted = all([print(is_new), leases.has_quorum(client)]);
                 let begins = any([leases.completes_quorum(server, client), is_regranted]);
                 let length = lease.as_ref().map(print);
-                let mut block = when(&begins, self.begin_grant(lock, client));
+                let mut block = when(&begins, self.begin_grant(lock, client, thread));
                 let overlaps = self.is_full(lock, client, |it, other| {
                     it.leases.is_live(Some(server), other)
                 });
@@ -175,7 +187,7 @@ impl<'a> Monitors<'a> {
                 );
                 block.extend(check);
                 block.extend(lock.beliefs.believe(client, &now));
-                block.extend(lock.beliefs.end_attempt(client));
+                block.extend(when(&now, lock.attempts.end(cx, client)));
                 block
             }
             Event::Effect {
@@ -184,7 +196,17 @@ impl<'a> Monitors<'a> {
                 sort,
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
-            Event::Signal(ref signal) => self.reads.signal(signal),
+            Event::Signal(ref signal) => {
+                let mut block = self.reads.signal(signal);
+                if let Signal::Answered(agent, true) = *signal {
+                    block.extend(self.get_by_answer(agent.client(cx.program)));
+                }
+                for lock in &self.locks {
+                    block.extend(lock.grants.signal(cx, &lock.leases, signal));
+                    block.extend(lock.attempts.signal(signal));
+                }
+                block
+            }
             // These number the parts of the checker's monitors. `tick` stands in for all of them.
             Event::Tick(_) => Vec::new(),
         }
@@ -205,7 +227,7 @@ impl<'a> Monitors<'a> {
                     leases.completes_quorum(server, client),
                 ]);
                 [
-                    when(&begins, self.begin_grant(lock, client)),
+                    when(&begins, self.begin_grant(lock, client, None)),
                     leases.join(server, client),
                 ]
                 .concat()
@@ -214,13 +236,8 @@ impl<'a> Monitors<'a> {
                 client,
                 lock,
                 now: true,
-            } => {
-                let mut block = self.check_belief(lock, client, "1");
-                if program.sharing.is_implicit() {
-                    block.extend(self.lock(lock).beliefs.end_attempt(client));
-                }
-                block
-            }
+            } => self.check_belief(lock, client, "1"),
+            Observation::TookNotice(client, _) => self.get_by_answer(client),
             Observation::Idle(client, lock) if program.may_extend(lock) => {
                 self.end_lapsed_grant(lock, client)
             }
@@ -238,7 +255,7 @@ impl<'a> Monitors<'a> {
                     _ if program.sharing.permits(guard) > 1 => Vec::new(),
                     _ => cx.violate(
                         Property::FalseRejection,
-                        &all([is_locked, grants.is_newest(cx, thread)]),
+                        &grants.is_of_holder(cx, thread, |it| leases.has_quorum(it)),
                     ),
                 }
             }
@@ -284,14 +301,28 @@ impl<'a> Monitors<'a> {
         )
     }
 
-    fn begin_grant(&self, lock: LockId, client: ClientId) -> Block {
+    /// Ends a client's attempts for the locks of which it has a quorum and no `hold`.
+    fn get_by_answer(&self, client: ClientId) -> Block {
+        let locks = (0..)
+            .zip(&self.locks)
+            .filter(|it| !self.cx.uses.can_hold(client, it.0));
+        locks
+            .flat_map(|(_, it)| {
+                when(
+                    &it.leases.has_quorum(client),
+                    it.attempts.end(&self.cx, client),
+                )
+            })
+            .collect()
+    }
+
+    fn begin_grant(&self, lock: LockId, client: ClientId, caller: Option<ThreadId>) -> Block {
         let overlaps = self.is_full(lock, client, |it, other| it.leases.has_quorum(other));
         let lock = self.lock(lock);
         [
             self.cx.violate(Property::DoubleGrant, &overlaps),
-            lock.grants.begin(client),
+            lock.grants.begin(&self.cx, &lock.attempts, client, caller),
             lock.tokens.begin(client),
-            lock.beliefs.end_attempt(client),
         ]
         .concat()
     }

@@ -3,24 +3,26 @@
 //! A grant is stored as its rank among those still in use: 1 is the oldest, and 0 is none. docs/properties.md states
 //! the rules by which a thread takes a grant.
 
+mod footprint;
 mod ranks;
+mod tracking;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{
-    ClientId, DataId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
+    ClientId, DataId, LockId, Machine, Program, ServiceId, ThreadId,
 };
 
 use super::attempts::Attempts;
 use super::context::Input;
-use super::layout::{Footprint, Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
-use super::uses::Uses;
-use super::{Property, PropertySet};
+use super::layout::{Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
+
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
 pub(crate) use ranks::Principal;
 use ranks::Ranks;
+pub use tracking::{GrantTracking, TrackedAgent, TrackedClient};
 
 #[derive(Clone, Debug)]
 pub(crate) struct GrantOrder {
@@ -41,127 +43,71 @@ pub(crate) struct GrantOrder {
 #[derive(Clone, Debug)]
 struct Client {
     node: u8,
-    first_thread: ThreadId,
-    /// Those that use their grant, and whether each runs after a restart.
-    agents: Vec<(Agent, bool)>,
-    can_miss_grants: bool,
-    /// Whether it has executed `drop` since its last grant.
+    agents: Vec<TrackedAgent>,
+    /// Whether it has executed `drop` since its last grant. Absent if its thread obtains every grant itself.
     dropped: Option<SlotIndex>,
     /// Whether a handler is running. Always 0 between transitions.
     in_handler: Option<SlotIndex>,
 }
 
 impl GrantOrder {
-    /// `None` if no checked property depends on the order of the lock's grants.
     pub(crate) fn new(
         layout: &mut Layout,
         program: &Program,
-        uses: &Uses<'_>,
         lock: LockId,
-        asked: PropertySet,
-    ) -> Option<GrantOrder> {
-        let checks_writes =
-            asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection);
-        let checks_releases =
-            asked.iter().any(Property::reads_ledger) && uses.can_release_newer_grant(lock);
-        if !(checks_writes || checks_releases || asked.contains(Property::TokenOrder)) {
-            return None;
-        }
-        let operations = |is_kind: &dyn Fn(u16) -> bool| -> BTreeSet<(ServiceId, u8)> {
-            let services = (0..).zip(&program.services);
-            let all = services.flat_map(|(id, it)| {
-                (0..)
-                    .zip(&it.operations)
-                    .map(move |(number, it)| (id, number, it.code))
-            });
-            all.filter(|it| is_kind(it.2))
-                .map(|it| (it.0, it.1))
-                .collect()
-        };
-        let writes = |code| checks_writes && program.guards_of_writes(code).contains(&lock);
+        tracking: GrantTracking,
+    ) -> GrantOrder {
         let of = of_lock(program, lock);
-        let mut principals = Vec::new();
-        let mut released = BTreeMap::new();
-        let mut clients = Vec::new();
-        for (id, known) in (0..).zip(&program.clients) {
-            let (owner, can_miss_grants) = (Owner::Client(id), program.can_miss_grants(id, lock));
-            let needs_grant = |code| {
-                writes(code)
-                    || checks_releases
-                        && can_miss_grants
-                        && program.cleared_by(code).contains(&lock)
-            };
-            let is_needed = program.codes_of(id).any(needs_grant);
-            let mut agents = Vec::new();
-            for agent in Agent::all_of(program, id).filter(|_| is_needed) {
-                let codes = agent.codes(program);
-                let lines = || {
-                    codes
-                        .iter()
-                        .flat_map(|it| &program.codes[usize::from(*it)].lines)
-                };
-                if codes.iter().any(|it| needs_grant(*it))
-                    || lines().any(|it| matches!(it, Instruction::StartThread(_)))
-                {
-                    let name = agent.name(program);
-                    if lines().any(|it| *it == Instruction::Want(lock)) {
-                        released.insert(
-                            agent,
-                            layout.plain(format!("{name}: released its grant{of}"), 1, owner),
-                        );
-                    }
-                    principals.push((
-                        Principal::Agent(agent),
-                        format!("{name}: order of its grant{of}"),
-                        owner,
-                    ));
-                    agents.push((agent, runs_at_first(program, agent)));
-                }
+        let (mut principals, mut released, mut clients) = (Vec::new(), BTreeMap::new(), Vec::new());
+        for ((id, known), tracked) in (0..).zip(&program.clients).zip(tracking.clients) {
+            let owner = Owner::Client(id);
+            let mut flag =
+                |name: &str, what: &str| layout.plain(format!("{name}: {what}{of}"), 1, owner);
+            for &TrackedAgent {
+                agent, has_want, ..
+            } in &tracked.agents
+            {
+                let name = agent.name(program);
+                released.extend(has_want.then(|| (agent, flag(&name, "released its grant"))));
+                principals.push((
+                    Principal::Agent(agent),
+                    format!("{name}: order of its grant{of}"),
+                    owner,
+                ));
             }
-            if uses.can_be_granted(id, lock) || program.sharing.is_implicit() {
+            if tracked.is_granted {
                 principals.push((
                     Principal::Client(id),
                     format!("{}: order of its newest grant{of}", known.name),
                     owner,
                 ));
             }
-            let mut flag = |what| layout.plain(format!("{}: {what}{of}", known.name), 1, owner);
             clients.push(Client {
                 node: known.node,
-                first_thread: known.threads.start,
-                dropped: (can_miss_grants && !agents.is_empty()).then(|| flag("dropped its grant")),
-                in_handler: (!agents.is_empty() && !Agent::Handler(id).codes(program).is_empty())
-                    .then(|| flag("in a handler")),
-                agents,
-                can_miss_grants,
+                agents: tracked.agents,
+                dropped: tracked
+                    .can_miss_grants
+                    .then(|| flag(&known.name, "dropped its grant")),
+                in_handler: tracked
+                    .has_handlers
+                    .then(|| flag(&known.name, "in a handler")),
             });
         }
-        let guarded = (0..)
-            .zip(&program.data)
-            .filter(|it| it.1.guard == Some(lock));
         let mut of_handler = BTreeMap::new();
         for link in &program.network.links {
-            let can_write =
-                checks_writes && guarded.clone().any(|it| uses.can_touch(link, it.0, true));
-            let client = program.client_of(link.from.thread);
-            let known = &clients[usize::from(client)];
-            let mut handlers = Agent::Handler(client).codes(program).into_iter();
-            let is_shared_with_handler = known.in_handler.is_some()
-                && link.from.thread == known.first_thread
-                && handlers.any(|it| program.granted_by(it).contains(&lock));
             for message in link.letters() {
                 let (name, owner) = (
                     message_name(program, link, message),
                     message_owner(program, link),
                 );
-                if can_write {
+                if tracking.messages.contains(&message) {
                     principals.push((
                         Principal::Message(message),
                         format!("{name}: order of its grant{of}"),
                         owner,
                     ));
                 }
-                if is_shared_with_handler {
+                if tracking.handler_messages.contains(&message) {
                     of_handler.insert(
                         message,
                         layout.plain(format!("{name}: sent by a handler{of}"), 1, owner),
@@ -169,17 +115,13 @@ impl GrantOrder {
                 }
             }
         }
-        let ordered = guarded.filter(|_| {
-            asked.contains(Property::StaleOverwrite) && program.sharing.permits(lock) == 1
-        });
-        Some(GrantOrder {
+        let data = tracking
+            .data
+            .iter()
+            .map(|it| (*it, program.data[usize::from(*it)].name.as_str()));
+        GrantOrder {
             lock,
-            ranks: Ranks::new(
-                layout,
-                &of,
-                principals,
-                ordered.map(|(id, it)| (id, it.name.as_str())),
-            ),
+            ranks: Ranks::new(layout, &of, principals, data),
             clients,
             origins: (0..)
                 .take(program.threads_and_letters())
@@ -187,15 +129,14 @@ impl GrantOrder {
                 .collect(),
             released,
             of_handler,
-            releases: operations(&|code| program.is_release(code, lock)),
-            writes: operations(&|code| writes(code) && program.sharing.permits(lock) == 1),
-        })
+            releases: tracking.releases,
+            writes: tracking.writes,
+        }
     }
 
     /// Whether a thread of the client can take a grant because its attempt is open.
     pub(crate) fn reads_attempts(&self, client: ClientId) -> bool {
-        let client = self.client(client);
-        client.can_miss_grants && !client.agents.is_empty()
+        self.client(client).dropped.is_some()
     }
 
     fn client(&self, client: ClientId) -> &Client {
@@ -312,13 +253,13 @@ impl GrantOrder {
                 || client.in_handler.is_some_and(|it| get(memory, it) == 1);
             let mut own = attempts
                 .of(id, self.lock)
-                .filter(|it| client.can_miss_grants && it.agent == *agent);
+                .filter(|it| self.reads_attempts(id) && it.agent == *agent);
             is_active && (Some(*agent) == caller || own.any(|it| it.is_open(memory)))
         };
         let follows = |agent: &Agent| {
             continues && self.rank(memory, Principal::Agent(*agent)) == self.rank(memory, newest)
         };
-        let agents = client.agents.iter().map(|it| it.0);
+        let agents = client.agents.iter().map(|it| it.agent);
         let takers: Vec<Agent> = agents.filter(|it| takes(it) || follows(it)).collect();
         self.ranks.append(memory, newest);
         takers
@@ -334,7 +275,7 @@ impl GrantOrder {
                 self.client(id)
                     .agents
                     .iter()
-                    .for_each(|it| self.take(memory, it.0, None));
+                    .for_each(|it| self.take(memory, it.agent, None));
                 self.ranks.copy(memory, None, Principal::Client(id));
                 put(memory, self.client(id).dropped.as_ref(), 0);
             }
@@ -347,11 +288,11 @@ impl GrantOrder {
             | Observation::Restarted(Machine::Node(node)) => {
                 let is_up = matches!(input.seen, Observation::Restarted(_));
                 for id in self.on_node(node) {
-                    for &(agent, runs) in &self.client(id).agents {
+                    for it in &self.client(id).agents {
                         self.take(
                             memory,
-                            agent,
-                            (is_up && runs).then_some(Principal::Client(id)),
+                            it.agent,
+                            (is_up && it.runs_at_first).then_some(Principal::Client(id)),
                         );
                     }
                 }
@@ -434,181 +375,6 @@ impl GrantOrder {
             _ => {}
         }
     }
-
-    /// Adds what the queries about a thread or message read.
-    pub(crate) fn add_reads(&self, id: ThreadId, footprint: &mut Footprint) {
-        self.ranks.slots().for_each(|it| footprint.read(it));
-        self.add_principal_reads(id, footprint);
-    }
-
-    fn add_principal_reads(&self, id: ThreadId, footprint: &mut Footprint) {
-        let in_handler = self.client(self.origins[usize::from(id)].0).in_handler;
-        in_handler
-            .iter()
-            .chain(self.of_handler.get(&id))
-            .for_each(|it| footprint.read(*it));
-    }
-
-    /// Adds the slots that a change of a client's grants can affect.
-    fn add_changes(&self, id: ClientId, footprint: &mut Footprint) {
-        let client = self.client(id);
-        let released = client
-            .agents
-            .iter()
-            .filter_map(|it| self.released.get(&it.0).copied());
-        let flags = released.chain(client.dropped).chain(client.in_handler);
-        self.ranks
-            .slots()
-            .chain(flags)
-            .for_each(|it| footprint.change(it));
-    }
-
-    pub(crate) fn add_footprint(
-        &self,
-        attempts: &Attempts,
-        input: &Input<'_>,
-        footprint: &mut Footprint,
-    ) {
-        let message = Principal::Message;
-        match *input.seen {
-            Observation::Idle(id, lock) if lock == self.lock => self.add_changes(id, footprint),
-            Observation::Dropped(id, lock) if lock == self.lock => {
-                if let Some(dropped) = self.client(id).dropped {
-                    footprint.write(dropped);
-                    self.ranks
-                        .slot(Principal::Client(id))
-                        .into_iter()
-                        .for_each(|it| footprint.read(it));
-                }
-            }
-            Observation::Stopped(thread) if self.is_tracked(Agent::Thread(thread)) => {
-                self.add_changes(self.client_of(Agent::Thread(thread)), footprint);
-            }
-            Observation::Crashed(Machine::Node(node))
-            | Observation::Restarted(Machine::Node(node)) => {
-                self.on_node(node)
-                    .for_each(|it| self.add_changes(it, footprint));
-            }
-            Observation::Wrote { thread, data, .. } => {
-                if let Some(overtaken) = self.ranks.overtaken_slot(data) {
-                    self.add_reads(thread, footprint);
-                    footprint.change(overtaken);
-                }
-            }
-            Observation::Sent {
-                letter: to,
-                thread: from,
-                ..
-            }
-            | Observation::Doubled {
-                letter: from,
-                copy: to,
-            } => {
-                for slot in self
-                    .ranks
-                    .slot(message(to))
-                    .iter()
-                    .chain(self.of_handler.get(&to))
-                {
-                    footprint.write(*slot);
-                    self.add_principal_reads(from, footprint);
-                    let agents = [
-                        Agent::Thread(from),
-                        Agent::Handler(self.origins[usize::from(from)].0),
-                    ];
-                    let senders = agents
-                        .map(Principal::Agent)
-                        .into_iter()
-                        .chain([message(from)]);
-                    senders
-                        .filter_map(|it| self.ranks.slot(it))
-                        .for_each(|it| footprint.read(it));
-                }
-            }
-            Observation::Renumbered { from, to } => {
-                let flags = [from, to].map(|it| self.of_handler.get(&it).copied());
-                let ranks = [from, to].map(|it| self.ranks.slot(message(it)));
-                ranks
-                    .into_iter()
-                    .chain(flags)
-                    .flatten()
-                    .for_each(|it| footprint.change(it));
-            }
-            Observation::Gone(id) => {
-                if self.ranks.slot(message(id)).is_some() {
-                    self.ranks.slots().for_each(|it| footprint.change(it));
-                }
-                self.of_handler
-                    .get(&id)
-                    .into_iter()
-                    .for_each(|it| footprint.write(*it));
-            }
-            _ => {}
-        }
-        if let Some((lock, client)) = input.grant.filter(|it| it.0 == self.lock) {
-            self.add_changes(client, footprint);
-            if self.reads_attempts(client) {
-                attempts.add_reads(client, lock, footprint);
-            }
-            if let Observation::Granted {
-                thread: Some(id), ..
-            } = *input.seen
-            {
-                self.add_principal_reads(id, footprint);
-            }
-        }
-    }
-
-    fn is_tracked(&self, agent: Agent) -> bool {
-        self.ranks.slot(Principal::Agent(agent)).is_some()
-    }
-
-    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
-        let changed = match *signal {
-            Signal::TakesGrant(agent, lock) if lock == self.lock && self.is_tracked(agent) => agent,
-            Signal::Wants(agent, lock)
-                if lock == self.lock && self.released.contains_key(&agent) =>
-            {
-                agent
-            }
-            Signal::Starts(_, thread) if self.is_tracked(Agent::Thread(thread)) => {
-                Agent::Thread(thread)
-            }
-            Signal::HandlerBegins(id) | Signal::HandlerEnds(id)
-                if self.client(id).in_handler.is_some() =>
-            {
-                Agent::Handler(id)
-            }
-            Signal::Calls(agent, service, operation) => {
-                let (released, own) = (
-                    self.released.get(&agent),
-                    self.ranks.slot(Principal::Agent(agent)),
-                );
-                if let Some(released) =
-                    released.filter(|_| self.releases.contains(&(service, operation)))
-                {
-                    footprint.change(*released);
-                    own.into_iter().for_each(|it| footprint.read(it));
-                }
-                if self.writes.contains(&(service, operation)) {
-                    let neighbours = self.neighbours(self.client_of(agent));
-                    let newest = neighbours.filter_map(|it| self.ranks.slot(Principal::Client(it)));
-                    newest
-                        .chain(own)
-                        .chain(released.copied())
-                        .for_each(|it| footprint.read(it));
-                }
-                return;
-            }
-            _ => return,
-        };
-        self.add_changes(self.client_of(changed), footprint);
-    }
-}
-
-fn runs_at_first(program: &Program, agent: Agent) -> bool {
-    matches!(agent, Agent::Thread(thread)
-        if !program.kind_of_thread(thread).threads[usize::from(program.threads[usize::from(thread)].number)].stopped)
 }
 
 fn put(memory: &mut [u16], slot: Option<&SlotIndex>, value: u16) {

@@ -9,7 +9,7 @@ use fencepost_language::program::{ClientId, LockId, Program, ServerId, ThreadId,
 use super::beliefs::{Beliefs, belief_change};
 use super::context::Input;
 use super::count::count;
-use super::grant_order::GrantOrder;
+use super::grant_order::{GrantOrder, GrantTracking};
 use super::late_calls::LateCalls;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, server_name, set};
 use super::uses::Uses;
@@ -522,7 +522,8 @@ impl LockLedger {
             })
             .map(|lease| Some(Lease::new(layout, program, uses, lease?)))
             .collect();
-        let order = GrantOrder::new(layout, program, uses, id, asked);
+        let order = GrantTracking::of(program, uses, id, asked)
+            .map(|it| GrantOrder::new(layout, program, id, it));
         LockLedger {
             quorum: lock.quorum.max(1),
             servers,

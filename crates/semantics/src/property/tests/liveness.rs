@@ -1,5 +1,7 @@
 //! Tests of the liveness facts, marks and acceptance conditions.
 
+use fencepost_language::program::Pc;
+
 use super::*;
 use crate::interpreter::observation::ClearedBy;
 use crate::interpreter::observation::Observation::*;
@@ -38,45 +40,26 @@ fn marks_of(history: &[Observation]) -> Vec<u32> {
 }
 
 #[test]
-fn an_attempt_is_open_until_the_client_is_granted_the_lock_or_goes_idle() {
+fn an_attempt_is_open_until_the_client_holds_the_lock_or_gives_up() {
     let stuck =
         |history: &[Observation]| could_be_in(Property::StuckLock, history, ALL_CLIENTS).len();
     assert_eq!(stuck(&[]), 0);
     assert_eq!(stuck(&[Wanted(A, 0)]), 1);
     assert_eq!(stuck(&[Wanted(A, 0), Wanted(B, 0), Ticked]), 1);
-    for end in [granted(A, 3), Rests(A), Dropped(A, 0), held(A, 1)] {
+    for end in [Rests(A), Dropped(A, 0), held(A, 1)] {
         assert_eq!(stuck(&[Wanted(A, 0), end.clone()]), 0, "{end:?}");
     }
     assert_eq!(
-        stuck(&[Wanted(A, 0), granted(B, 3)]),
+        stuck(&[Wanted(A, 0), granted(A, 3)]),
         1,
-        "somebody else's grant does not close it"
+        "it may never learn of a grant"
     );
-}
-
-#[test]
-fn a_lock_is_not_stuck_while_a_running_client_holds_it_under_a_promise() {
-    let history = [granted(A, 3), held(A, 1), Wanted(B, 0)];
-    let stuck =
-        |history: &[Observation], running| could_be_in(Property::StuckLock, history, running).len();
-    assert_eq!(stuck(&history, ALL_CLIENTS), 0, "a healthy leader");
-    assert_eq!(stuck(&history, ONLY_B), 1, "a dead one");
+    assert_eq!(stuck(&[Wanted(A, 0), held(B, 1)]), 1);
     assert_eq!(
-        stuck(
-            &[&history[..], &[Ticked, Ticked, Ticked]].concat(),
-            ALL_CLIENTS
-        ),
-        1,
-        "one without a promise"
+        could_be_in(Property::StuckLock, &[Wanted(A, 0)], ONLY_B),
+        [],
+        "a paused client does not ask"
     );
-    assert_eq!(stuck(&[Wanted(A, 0)], ONLY_B), 0, "the dead want nothing");
-}
-
-#[test]
-fn a_stuck_loop_has_a_tick_and_no_grant() {
-    let loops = could_be_in(Property::StuckLock, &[Wanted(A, 0)], ALL_CLIENTS);
-    assert_eq!(Some(loops[0].never), marks::granted(0));
-    assert_eq!(loops[0].each, [marks::TICK]);
 }
 
 #[test]
@@ -108,18 +91,6 @@ fn belief_without_end_needs_a_running_believer_without_a_lease() {
         ends(&[&held[..], &[forgotten]].concat(), ALL_CLIENTS),
         0,
         "promised all the same"
-    );
-}
-
-#[test]
-fn a_cycle_that_violates_work_done_has_a_tick_and_no_write() {
-    assert!(could_be_in(Property::WorkDone, &[], ALL_CLIENTS).is_empty());
-    let loops = could_be_in(Property::WorkDone, &[Wanted(A, 0)], ALL_CLIENTS);
-    assert_eq!(loops.len(), 2, "with grants and without");
-    assert!(
-        loops
-            .iter()
-            .all(|it| it.never & marks::WROTE != 0 && it.each.contains(&marks::TICK))
     );
 }
 
@@ -172,36 +143,57 @@ pub(super) fn nested_locks() -> Program {
     small.program()
 }
 
+/// Where the worker of [`nested_locks`] is marked `indefinitely`.
+const MARKED: Pc = 8;
+const AT_MARK: Activity = Activity {
+    at: Some(MARKED),
+    is_paused: false,
+};
+const ELSEWHERE: Activity = Activity {
+    at: Some(0),
+    is_paused: false,
+};
+
 /// Whether the lasso `prefix`, `cycle`, `cycle`, … violates a property. Each cycle ends with a
-/// tick. A's thread has the given activity throughout, and B's is active.
+/// tick. A's thread has the given activity throughout, and B's is not at a mark.
 fn accepts(
     property: Property,
     prefix: &[Observation],
     cycle: &[Observation],
     of_a: Activity,
 ) -> bool {
-    let mut harness = Harness::new(&nested_locks());
+    let mut program = nested_locks();
+    program
+        .properties
+        .annotations
+        .indefinitely
+        .insert((program.threads[0].code, MARKED));
+    let mut harness = Harness::new(&program);
     harness.watch(&[prefix, cycle].concat());
-    let activity = |thread| if thread == A { of_a } else { Activity::Active };
+    let activity = |thread| if thread == A { of_a } else { ELSEWHERE };
     let (mut marks, mut always, mut ever) = (0, u64::MAX, 0);
     for seen in cycle.iter().chain([&Ticked]) {
-        marks |= harness.monitors.observe(&mut harness.memory, seen).marks;
+        marks |= harness.observe(seen).marks;
         let facts = harness
             .monitors
             .facts_with(&harness.memory, ALL_CLIENTS, &activity);
         assert_eq!(facts >> harness.monitors.facts_used(), 0);
         (always, ever) = (always & facts, ever | facts);
     }
-    harness.monitors.loops().iter().any(|it| {
+    let is_met = |it: &AcceptanceCondition| {
         it.property == property
             && always & it.with == it.with
+            && ever & it.without == 0
             && marks & it.never == 0
             && it.each.iter().all(|each| marks & each != 0)
             && it
                 .fair
                 .iter()
                 .all(|(mark, fact)| marks & mark != 0 || ever & fact != 0)
-    })
+    };
+    let is_violated = harness.monitors.loops().iter().any(is_met);
+    assert!(!is_violated || harness.monitors.relaxed_loops().iter().any(is_met));
+    is_violated
 }
 
 fn granted_for_ever(client: ClientId, lock: u8) -> Observation {
@@ -224,84 +216,73 @@ fn released(client: ClientId, lock: u8) -> Observation {
 }
 
 #[test]
-fn only_a_live_holder_excuses_waiting() {
+fn only_a_healthy_holder_excuses_waiting() {
     let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
+    let stopped = Activity {
+        at: None,
+        ..AT_MARK
+    };
+    let paused = Activity {
+        is_paused: true,
+        ..AT_MARK
+    };
     for property in [Property::StuckLock, Property::WorkDone] {
-        assert!(!accepts(property, &waiting, &[], Activity::Active));
-        for hung in [Activity::Stopped, Activity::Paused, Activity::Blocked(0)] {
-            assert!(accepts(property, &waiting, &[], hung));
-            assert!(accepts(
-                property,
-                &waiting,
-                &[Dropped(A, 0), held(A, 1)],
-                hung
-            ));
+        let is_violated =
+            |more: &[Observation], of_a| accepts(property, &[&waiting, more].concat(), &[], of_a);
+        assert!(!is_violated(&[], AT_MARK));
+        for hung in [ELSEWHERE, stopped, paused] {
+            assert!(is_violated(&[], hung), "{hung:?}");
         }
-        // A has a lease but is not the holder, so its state is irrelevant.
-        let other = [
-            granted_for_ever(A, 0),
-            granted_for_ever(B, 0),
-            held(B, 1),
-            Wanted(A, 0),
-        ];
-        assert!(!accepts(property, &other, &[], Activity::Blocked(0)));
+        assert!(
+            is_violated(&[Dropped(A, 0)], AT_MARK),
+            "it does not act as holder"
+        );
+        assert!(is_violated(&[released(A, 0)], AT_MARK), "it has no quorum");
+        assert!(
+            is_violated(&[Wanted(A, 0)], AT_MARK),
+            "it waits for its own lock"
+        );
+        assert!(
+            !is_violated(&[granted_for_ever(B, 0)], AT_MARK),
+            "the other client with a quorum asks"
+        );
     }
 }
 
 #[test]
-fn a_holder_that_starves_on_another_lock_is_not_live() {
+fn a_holder_that_asks_in_vain_for_another_lock_is_not_healthy() {
     let waiting = [granted_for_ever(A, 0), held(A, 1), Wanted(B, 0)];
-    // B keeps taking lock 1, so only lock 0 can be stuck.
-    let busy = [Wanted(B, 1), granted_for_ever(B, 1), released(B, 1)];
-    let stuck = |cycle: &[Observation]| {
-        accepts(
-            Property::StuckLock,
-            &waiting,
-            &[&busy, cycle].concat(),
-            Activity::Active,
-        )
+    let stuck = |cycle: &[Observation]| accepts(Property::StuckLock, &waiting, cycle, AT_MARK);
+    // Nobody has a `hold` for lock 1, so a client gets it by a notice. B keeps getting it, so only lock 0 can be stuck.
+    let gets_inner = |client| {
+        [
+            Wanted(client, 1),
+            granted_for_ever(client, 1),
+            TookNotice(client, 0),
+            released(client, 1),
+        ]
     };
-    assert!(!stuck(&[]));
-    assert!(stuck(&[Wanted(A, 1), Dropped(A, 1)]), "a try-lock loop");
-    assert!(!stuck(&[
-        Wanted(A, 1),
-        granted_for_ever(A, 1),
-        released(A, 1)
-    ]));
-    assert!(!stuck(&[
-        Dropped(A, 0),
-        Wanted(A, 1),
-        Dropped(A, 1),
-        held(A, 1)
-    ]));
-    let holds_inner = Held {
-        client: A,
-        lock: 1,
-        token: None,
-        now: true,
-    };
-    assert!(!stuck(&[Wanted(A, 1), holds_inner, Dropped(A, 1)]));
-    assert!(!stuck(&[
-        Wanted(A, 1),
-        Dropped(A, 1),
-        granted_for_ever(B, 0),
-        released(B, 0),
-        Wanted(B, 0)
-    ]));
-    let open = [&waiting[..], &[Wanted(A, 1)]].concat();
-    assert!(accepts(Property::StuckLock, &open, &busy, Activity::Active));
+    assert!(!stuck(&gets_inner(B)));
+    assert!(!stuck(&gets_inner(A)));
+    assert!(
+        stuck(&[&gets_inner(B)[..], &[Wanted(A, 1), Dropped(A, 1)]].concat()),
+        "a try-lock loop"
+    );
+    assert!(
+        stuck(&[&gets_inner(B)[..], &[Wanted(A, 1), TookNotice(A, 0)]].concat()),
+        "a notice without a quorum"
+    );
 }
 
 #[test]
-fn endless_attempts_without_writes_violate_work_done_unless_another_client_holds() {
+fn endless_attempts_without_writes_violate_work_done_unless_another_client_is_healthy() {
     let owner = [granted_for_ever(A, 0), held(A, 1)];
     let cases: [(&[_], &[_]); 3] = [
         (&[], &[Wanted(A, 0), Rests(A)]),
         (&[], &[Wanted(A, 0), granted_for_ever(A, 0), released(A, 0)]),
         (&owner, &[Wanted(A, 0), held(A, 1)]),
     ];
-    let no_work =
-        |prefix, cycle: &[_]| accepts(Property::WorkDone, prefix, cycle, Activity::Active);
+    let no_work = |prefix, cycle: &[_]| accepts(Property::WorkDone, prefix, cycle, AT_MARK);
     for (prefix, cycle) in cases {
         assert!(no_work(prefix, cycle), "{cycle:?}");
         assert!(

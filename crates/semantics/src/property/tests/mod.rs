@@ -17,6 +17,7 @@ use fencepost_language::resolve::declaration::{
 
 use super::*;
 use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::{Agent, Signal};
 use crate::interpreter::{ClearedBy, Values};
 
 /// Clients, and their only threads.
@@ -68,10 +69,26 @@ impl Harness {
     }
 
     fn watch(&mut self, history: &[Observation]) -> Vec<MonitorOutput> {
-        history
-            .iter()
-            .map(|seen| self.monitors.observe(&mut self.memory, seen))
-            .collect()
+        history.iter().map(|seen| self.observe(seen)).collect()
+    }
+
+    /// An observation with the signal that follows it in a client with one thread.
+    fn observe(&mut self, seen: &Observation) -> MonitorOutput {
+        let mut output = self.monitors.observe(&mut self.memory, seen);
+        let signal = match *seen {
+            Observation::Wanted(client, lock) => Signal::Wants(Agent::Thread(client), lock),
+            Observation::Held { client, lock, .. } => {
+                Signal::TakesGrant(Agent::Thread(client), lock)
+            }
+            Observation::Dropped(client, lock) => Signal::Drops(Agent::Thread(client), lock),
+            Observation::Rests(client) => Signal::GivesUp(client),
+            _ => return output,
+        };
+        output.marks |= self
+            .monitors
+            .observe_signal(&mut self.memory, &signal)
+            .marks;
+        output
     }
 
     fn remembered(&self, name: &str) -> u16 {

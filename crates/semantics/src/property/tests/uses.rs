@@ -28,9 +28,10 @@ fn a_lock_can_be_granted_to_a_client_that_never_calls() {
         let uses = Uses::of(&program);
         assert_eq!([A, B].map(|it| uses.can_be_granted(it, 0)), expected);
         assert_eq!(uses.is_granted(0), expected.contains(&true));
-        assert_eq!(uses.is_granted_to_others(0), expected[1]);
-        assert!(!uses.is_granted(1) && !uses.is_granted_to_others(1) && !uses.can_be_granted(A, 1));
-        assert!(uses.can_want(A, 0) && !uses.can_want(A, 1));
+        assert_eq!(program.is_granted_to_others(0), expected[1]);
+        assert!(
+            !uses.is_granted(1) && !program.is_granted_to_others(1) && !uses.can_be_granted(A, 1)
+        );
     }
 }
 
@@ -45,7 +46,9 @@ fn only_an_assignment_to_a_lock_clears_it() {
 fn an_indexed_field_can_be_any_lock_of_its_table() {
     let path = vec![PathStep::Index(number(2), Domain::Number(2, 6))];
     assert_eq!(
-        Uses::of(&Small::default().program()).locks_of(&Place { path, ..owner() }),
+        Small::default()
+            .program()
+            .locks_of(&Place { path, ..owner() }),
         0..5
     );
 }

@@ -1,0 +1,87 @@
+//! Tracks which threads and handlers have an open attempt for one lock.
+//!
+//! An open attempt decides whether its thread takes a grant. The others matter only to liveness, which is not checked.
+//! If it is asked they are still kept, so that state counts match the checker's.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine};
+use fencepost_semantics::interpreter::observation::Observation;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
+use fencepost_semantics::property::Property;
+
+use super::grants::Grants;
+use super::shared::Context;
+use crate::syntax::{Block, any, clear, set};
+use crate::variables::Variables;
+
+pub(super) struct Attempts {
+    lock: LockId,
+    wants: BTreeMap<Agent, String>,
+}
+
+impl Attempts {
+    pub(super) fn new(
+        cx: &Context<'_>,
+        lock: LockId,
+        grants: &Grants,
+        variables: &mut Variables,
+    ) -> Attempts {
+        let (program, progress) = (
+            cx.program,
+            cx.asks_any(&[Property::StuckLock, Property::WorkDone]),
+        );
+        let clients = cx.clients().filter(|it| progress || grants.can_miss(it.0));
+        let wants = |code| {
+            program.codes[usize::from(code)]
+                .lines
+                .contains(&Instruction::Want(lock))
+        };
+        let agents = clients
+            .flat_map(|it| Agent::all_of(program, it.0))
+            .filter(|it| it.codes(program).into_iter().any(wants));
+        let name = &program.locks[usize::from(lock)].name;
+        let flags = agents.map(|it| {
+            (
+                it,
+                variables.number(&format!("{} wants {name}", it.name(program)), 1),
+            )
+        });
+        Attempts {
+            lock,
+            wants: flags.collect(),
+        }
+    }
+
+    pub(super) fn is_open(&self, agent: Agent) -> String {
+        any(self.wants.get(&agent).cloned())
+    }
+
+    /// Ends all attempts of a client.
+    pub(super) fn end(&self, cx: &Context<'_>, client: ClientId) -> Block {
+        clear(Agent::all_of(cx.program, client).filter_map(|it| self.wants.get(&it)))
+    }
+
+    pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
+        match *seen {
+            Observation::Crashed(Machine::Node(node))
+            | Observation::Restarted(Machine::Node(node)) => cx
+                .program
+                .inhabitants(node)
+                .flat_map(|it| self.end(cx, it))
+                .collect(),
+            _ => Vec::new(),
+        }
+    }
+
+    pub(super) fn signal(&self, signal: &Signal) -> Block {
+        match *signal {
+            Signal::Wants(agent, lock) if lock == self.lock => {
+                Vec::from_iter(self.wants.get(&agent).map(|it| set(it, 1)))
+            }
+            Signal::Drops(agent, lock) if lock == self.lock => clear(self.wants.get(&agent)),
+            Signal::GivesUp(thread) => clear(self.wants.get(&Agent::Thread(thread))),
+            _ => Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! Decides from the code whose grants the monitors must track. The Promela export tracks the same.
+
+use std::collections::BTreeSet;
+
+use fencepost_language::program::{
+    ClientId, CodeId, DataId, Instruction, LockId, Program, ServiceId, ThreadId,
+};
+
+use crate::interpreter::signal::Agent;
+use crate::property::uses::Uses;
+use crate::property::{Property, PropertySet};
+
+/// What the checked properties need to know about the grants of one lock.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GrantTracking {
+    /// By client.
+    pub clients: Vec<TrackedClient>,
+    /// The messages that can write guarded data.
+    pub messages: BTreeSet<ThreadId>,
+    /// The messages that can obtain a grant for a handler, on the connection of the client's first thread.
+    pub handler_messages: BTreeSet<ThreadId>,
+    /// The values whose writes must be in the order of their grants.
+    pub data: Vec<DataId>,
+    /// The services and operations that release the lock.
+    pub releases: BTreeSet<(ServiceId, u8)>,
+    /// Those that can write guarded data, if a checked property depends on the grant of such a write.
+    pub writes: BTreeSet<(ServiceId, u8)>,
+}
+
+/// What is tracked of one client.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct TrackedClient {
+    /// Whether it can be granted the lock.
+    pub is_granted: bool,
+    /// The agents that use their grant, or pass it on to a thread.
+    pub agents: Vec<TrackedAgent>,
+    /// Whether one of those can get a grant other than by its own call, or miss one.
+    pub can_miss_grants: bool,
+    /// Whether those must be told apart from a handler.
+    pub has_handlers: bool,
+}
+
+/// A thread or handler that is under a grant of its own.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct TrackedAgent {
+    /// Which it is.
+    pub agent: Agent,
+    /// Whether it runs after a restart.
+    pub runs_at_first: bool,
+    /// Whether it has a `want` for the lock.
+    pub has_want: bool,
+}
+
+impl GrantTracking {
+    /// `None` if no checked property depends on the order of the lock's grants.
+    #[must_use]
+    pub fn of(
+        program: &Program,
+        uses: &Uses<'_>,
+        lock: LockId,
+        asked: PropertySet,
+    ) -> Option<GrantTracking> {
+        let checks_writes =
+            asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection);
+        let checks_releases =
+            asked.iter().any(Property::reads_ledger) && uses.can_release_newer_grant(lock);
+        if !(checks_writes || checks_releases || asked.contains(Property::TokenOrder)) {
+            return None;
+        }
+        let writes = |code| checks_writes && program.guards_of_writes(code).contains(&lock);
+        let client = |id| {
+            let can_be_late = checks_releases && program.can_miss_grants(id, lock);
+            let needs_grant =
+                |code| writes(code) || can_be_late && program.cleared_by(code).contains(&lock);
+            TrackedClient::of(program, uses, id, lock, &needs_grant)
+        };
+        let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
+        let guarded: Vec<DataId> = (0..)
+            .zip(&program.data)
+            .filter(|it| it.1.guard == Some(lock))
+            .map(|it| it.0)
+            .collect();
+        let links = || program.network.links.iter();
+        let writing = links().filter(|link| {
+            checks_writes && guarded.iter().any(|it| uses.can_touch(link, *it, true))
+        });
+        let of_handlers = links().filter(|link| {
+            let id = program.client_of(link.from.thread);
+            clients[usize::from(id)].has_handlers
+                && link.from.thread == program.siblings(link.from.thread).start
+                && Agent::Handler(id)
+                    .codes(program)
+                    .into_iter()
+                    .any(|it| program.granted_by(it).contains(&lock))
+        });
+        let is_exclusive = program.sharing.permits(lock) == 1;
+        Some(GrantTracking {
+            messages: writing.flat_map(|it| it.letters()).collect(),
+            handler_messages: of_handlers.flat_map(|it| it.letters()).collect(),
+            data: guarded
+                .into_iter()
+                .filter(|_| is_exclusive && asked.contains(Property::StaleOverwrite))
+                .collect(),
+            releases: operations(program, |code| program.is_release(code, lock)),
+            writes: operations(program, |code| is_exclusive && writes(code)),
+            clients,
+        })
+    }
+}
+
+impl TrackedClient {
+    fn of(
+        program: &Program,
+        uses: &Uses<'_>,
+        id: ClientId,
+        lock: LockId,
+        needs_grant: &dyn Fn(CodeId) -> bool,
+    ) -> TrackedClient {
+        let is_needed = program.codes_of(id).any(needs_grant);
+        let track = |agent: Agent| {
+            let codes = agent.codes(program);
+            let lines = || {
+                codes
+                    .iter()
+                    .flat_map(|it| &program.codes[usize::from(*it)].lines)
+            };
+            let starts = lines().any(|it| matches!(it, Instruction::StartThread(_)));
+            (codes.iter().any(|it| needs_grant(*it)) || is_needed && starts).then(|| TrackedAgent {
+                agent,
+                runs_at_first: matches!(agent, Agent::Thread(it)
+                    if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
+                has_want: lines().any(|it| *it == Instruction::Want(lock)),
+            })
+        };
+        TrackedClient {
+            is_granted: uses.can_be_granted(id, lock) || program.sharing.is_implicit(),
+            agents: Agent::all_of(program, id).filter_map(track).collect(),
+            can_miss_grants: is_needed && program.can_miss_grants(id, lock),
+            has_handlers: is_needed && !Agent::Handler(id).codes(program).is_empty(),
+        }
+    }
+}
+
+fn operations(program: &Program, is_kind: impl Fn(CodeId) -> bool) -> BTreeSet<(ServiceId, u8)> {
+    let services = (0..).zip(&program.services);
+    let all = services.flat_map(|(id, it)| {
+        (0..)
+            .zip(&it.operations)
+            .map(move |(number, it)| (id, number, it.code))
+    });
+    all.filter(|it| is_kind(it.2))
+        .map(|it| (it.0, it.1))
+        .collect()
+}
