@@ -89,6 +89,11 @@ impl CheckPlan {
             return strict;
         }
         match assumed.unwrap_or(verdict) {
+            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant))
+                if self.model.has_unclear_request() =>
+            {
+                strict
+            }
             Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => {
                 Status::Note
             }

@@ -9,7 +9,10 @@ use std::sync::Arc;
 use fencepost_language::analysis::missing_annotations::Site;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};
-use fencepost_language::program::{Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Program};
+use fencepost_language::program::{
+    Base, Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Pc, Place,
+    Program,
+};
 
 use super::model::Model;
 
@@ -46,11 +49,12 @@ fn requests(program: &Program, client: ClientId) -> Vec<Site> {
                 .filter(|it| it.1)
                 .filter_map(|it| held(it.0))
                 .collect();
-            let locks = if held_next.is_empty() {
+            let constant = constant_entry(program, call).map(|it| BTreeSet::from([it]));
+            let locks = constant.as_ref().unwrap_or(if held_next.is_empty() {
                 &granted
             } else {
                 &held_next
-            };
+            });
             let (Some(&lock), 1) = (locks.first(), locks.len()) else {
                 continue;
             };
@@ -84,7 +88,80 @@ fn requests(program: &Program, client: ClientId) -> Vec<Site> {
     [before_hold, others].concat()
 }
 
+/// The entry of a table of locks that a call names by a constant argument.
+fn constant_entry(program: &Program, call: &Call) -> Option<LockId> {
+    lines(program, program.callee(call).code)
+        .iter()
+        .find_map(|line| {
+            let Instruction::Grant { place, .. } = line else {
+                return None;
+            };
+            let [
+                PathStep::Index(
+                    Expr::Load(Place {
+                        base: Base::Local(argument),
+                        ..
+                    }),
+                    domain,
+                ),
+            ] = &place.path[..]
+            else {
+                return None;
+            };
+            let offset = match (call.args.get(usize::from(*argument))?, domain) {
+                (Expr::Value(Literal::Number(index)), Domain::Number(low, _)) => {
+                    usize::try_from(index - low).ok()?
+                }
+                (Expr::Value(Literal::Choice(index)), _) => usize::from(*index),
+                _ => return None,
+            };
+            program.locks_of(place).nth(offset)
+        })
+}
+
 impl Model {
+    /// Whether a client without `want` can go on asking in a way that the assumed ones do not cover: by a `send` that
+    /// waits at the server, or by repeating a call whose lock is not clear.
+    #[must_use]
+    pub fn has_unclear_request(&self) -> bool {
+        let program = &self.program;
+        let is_unclear = |code: CodeId, pc: Pc, line: &Instruction| {
+            let Some(operation) = line.request().map(|it| program.callee(it)) else {
+                return false;
+            };
+            let lines = lines(program, code);
+            let repeats =
+                reach_from(lines, successors(lines, pc.into()), &|_| false)[usize::from(pc)];
+            match program.granted_by(operation.code).len() {
+                0 => false,
+                _ if operation.waits && matches!(line, Instruction::Send(_)) => true,
+                locks => {
+                    locks > 1
+                        && (repeats || operation.waits)
+                        && program
+                            .annotations()
+                            .assumed_wants_at(code, pc)
+                            .next()
+                            .is_none()
+                }
+            }
+        };
+        let has_want = |client| {
+            program
+                .codes_of(client)
+                .flat_map(|it| lines(program, it))
+                .any(|it| matches!(it, Instruction::Want(_)))
+        };
+        let mut codes = clients(program)
+            .filter(|it| !has_want(*it))
+            .flat_map(|it| program.codes_of(it));
+        codes.any(|code| {
+            (0..)
+                .zip(lines(program, code))
+                .any(|(pc, line)| is_unclear(code, pc, line))
+        })
+    }
+
     /// The model with the `indefinitely`, `under` and `stop` that its author probably means, if its file is older
     /// than those rules.
     #[must_use]

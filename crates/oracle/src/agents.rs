@@ -26,6 +26,8 @@ pub(super) struct Agents<'a> {
     grants: Timeline<Option<Position>>,
     /// Those that have sent a release since they took their grant.
     released: BTreeSet<(Agent, LockId)>,
+    /// The grant that each has given up by a release and a `want`, and not taken another since.
+    given_up: BTreeMap<(Agent, LockId), Position>,
     /// Where a client gets a lock.
     pub(super) gets: Vec<(Position, ClientId, LockId)>,
 }
@@ -37,6 +39,7 @@ impl<'a> Agents<'a> {
             attempts: Timeline(BTreeMap::new()),
             grants: Timeline(BTreeMap::new()),
             released: BTreeSet::new(),
+            given_up: BTreeMap::new(),
             gets: Vec::new(),
         }
     }
@@ -54,6 +57,7 @@ impl<'a> Agents<'a> {
     fn take(&mut self, agent: Agent, lock: LockId, at: Position, grant: Option<Position>) {
         self.grants.0.insert((agent, lock, at), grant);
         self.released.remove(&(agent, lock));
+        self.given_up.remove(&(agent, lock));
     }
 
     /// Follows the record at a position for one lock. `grants` must include that record.
@@ -124,8 +128,12 @@ impl<'a> Agents<'a> {
         match *signal {
             Signal::Wants(agent, it) if it == lock => {
                 self.attempts.0.insert((agent, lock, at), true);
-                if self.released.contains(&(agent, lock)) {
+                if let Some(grant) = self.grant(agent, lock, at)
+                    && self.released.contains(&(agent, lock))
+                    && !grants.holds(lock, agent.client(program), at)
+                {
                     self.take(agent, lock, at, None);
+                    self.given_up.insert((agent, lock), grant);
                 }
             }
             Signal::Drops(agent, it) if it == lock => {
@@ -142,12 +150,14 @@ impl<'a> Agents<'a> {
             Signal::TakesGrant(agent, it) if it == lock => {
                 let client = agent.client(program);
                 let on_node = program.inhabitants(program.clients[usize::from(client)].node);
-                self.take(
-                    agent,
-                    lock,
-                    at,
-                    newest(client).or(on_node.filter_map(newest).max()),
-                );
+                if newest(client).is_none_or(|it| self.given_up.get(&(agent, lock)) != Some(&it)) {
+                    self.take(
+                        agent,
+                        lock,
+                        at,
+                        newest(client).or(on_node.filter_map(newest).max()),
+                    );
+                }
             }
             Signal::HandlerBegins(client) => {
                 self.take(Agent::Handler(client), lock, at, newest(client))

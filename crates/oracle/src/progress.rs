@@ -149,9 +149,16 @@ impl<'a> Cycle<'a> {
             &self.steps[0].after.threads[usize::from(thread)],
         );
         let own = program.threads[usize::from(thread)].code;
-        let lines = self.steps_of(thread).flat_map(|step| &step.lines);
-        let last = lines.filter(|it| it.0 == own).map(|it| it.1).max();
-        (state.running && !self.is_paused(thread)).then(|| (thread, last.unwrap_or(state.pc)))
+        let lines = self
+            .steps_of(thread)
+            .flat_map(|step| &step.lines)
+            .filter(|it| it.0 == own);
+        let lines: Vec<Pc> = lines.map(|it| it.1).chain([state.pc]).collect();
+        let is_marked = lines
+            .iter()
+            .any(|it| program.annotations().is_marked(own, *it));
+        let last = lines.into_iter().max()?;
+        (state.running && !self.is_paused(thread) && !is_marked).then_some((thread, last))
     }
 
     fn family(&self, lock: LockId) -> impl Iterator<Item = LockId> {

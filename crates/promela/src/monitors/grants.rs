@@ -13,6 +13,7 @@ use fencepost_semantics::next_state::SlotType;
 use fencepost_semantics::property::{GrantTracking, Property, TrackedAgent};
 
 use super::attempts::Attempts;
+
 use super::shared::{Context, follow_message};
 use crate::normalise::{Member, renumber};
 use crate::syntax::{Block, all, any, clear, not, print, set, set_if, set_max, ternary, when};
@@ -203,6 +204,13 @@ impl Grants {
             .collect()
     }
 
+    fn has_given_up(&self, agent: Agent) -> String {
+        all([
+            or_zero(self.released.get(&agent)),
+            not(&self.of(Actor::Agent(agent))),
+        ])
+    }
+
     /// Begins a grant, at the request of `caller`.
     pub(super) fn begin(
         &self,
@@ -240,6 +248,7 @@ impl Grants {
                 all([is_active, any(calls.into_iter().chain(asks))]),
                 follows,
             ]);
+            block.extend(when(&self.has_given_up(agent), self.take(agent, "0")));
             block.extend(when(&takes, self.take(agent, &next)));
         }
         block.extend([set(newest, next), set(last, newest)]);
@@ -319,7 +328,12 @@ impl Grants {
         }
     }
 
-    pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
+    pub(super) fn signal(
+        &self,
+        cx: &Context<'_>,
+        has_quorum: impl Fn(ClientId) -> String,
+        signal: &Signal,
+    ) -> Block {
         let Some(tracking) = &self.tracking else {
             return Vec::new();
         };
@@ -340,7 +354,7 @@ impl Grants {
                             .collect(),
                     ));
                 }
-                block
+                when(&not(&self.has_given_up(agent)), block)
             }
             Signal::Starts(starter, thread) => {
                 self.take(Agent::Thread(thread), &self.of(Actor::Agent(starter)))
@@ -371,10 +385,19 @@ impl Grants {
                     .chain(release.map(|it| set_if(&own, it, 1)))
                     .collect()
             }
-            Signal::Wants(agent, lock) if lock == self.lock => when(
-                &or_zero(self.released.get(&agent)),
-                clear(self.numbers.get(&Actor::Agent(agent))),
-            ),
+            Signal::Wants(agent, lock) if lock == self.lock => {
+                self.released.get(&agent).map_or(Vec::new(), |released| {
+                    let (own, client) = (self.of(Actor::Agent(agent)), agent.client(cx.program));
+                    let gives_up = all([released.clone(), own.clone(), not(&has_quorum(client))]);
+                    when(
+                        &gives_up,
+                        vec![
+                            set(released, format!("({own} == {})", self.number(client))),
+                            set(&own, 0),
+                        ],
+                    )
+                })
+            }
             _ => Vec::new(),
         }
     }

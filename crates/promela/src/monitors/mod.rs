@@ -202,7 +202,11 @@ impl<'a> Monitors<'a> {
                     block.extend(self.get_by_answer(agent.client(cx.program)));
                 }
                 for lock in &self.locks {
-                    block.extend(lock.grants.signal(cx, &lock.leases, signal));
+                    let has_quorum = |client| match cx.program.sharing.is_implicit() {
+                        true => lock.beliefs.holds(client),
+                        false => lock.leases.has_quorum(client),
+                    };
+                    block.extend(lock.grants.signal(cx, has_quorum, signal));
                     block.extend(lock.attempts.signal(signal));
                 }
                 block

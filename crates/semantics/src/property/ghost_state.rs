@@ -129,7 +129,7 @@ impl GhostState {
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.ledger
             .orders()
-            .for_each(|it| it.signal(memory, signal));
+            .for_each(|it| it.signal(&self.ledger, memory, signal));
         self.attempts
             .set_by(signal)
             .for_each(|(slot, value)| set(memory, slot, value));
@@ -139,7 +139,7 @@ impl GhostState {
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
         self.ledger
             .orders()
-            .for_each(|it| it.add_signal_footprint(signal, footprint));
+            .for_each(|it| it.add_signal_footprint(&self.ledger, signal, footprint));
         self.attempts
             .set_by(signal)
             .for_each(|it| footprint.write(it.0));

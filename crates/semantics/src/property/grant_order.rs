@@ -17,6 +17,7 @@ use super::attempts::Attempts;
 use super::context::Input;
 use super::layout::{Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
 
+use super::ledger::Ledger;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -31,7 +32,8 @@ pub(crate) struct GrantOrder {
     clients: Vec<Client>,
     /// For each thread and message: its client, and the thread that it is or that has sent it.
     origins: Vec<(ClientId, ThreadId)>,
-    /// Whether an agent has sent a release since it took its grant. It stays set when `want` then leaves it with none.
+    /// Whether an agent has sent a release since it took its grant. Set while the agent has none, it means that the
+    /// agent has given up its client's newest grant.
     released: BTreeMap<Agent, SlotIndex>,
     /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
     of_handler: BTreeMap<ThreadId, SlotIndex>,
@@ -220,6 +222,10 @@ impl GrantOrder {
             .is_some_and(|it| get(memory, *it) == 1)
     }
 
+    fn has_given_up(&self, memory: &[u16], agent: Agent) -> bool {
+        self.has_released(memory, agent) && self.rank(memory, Principal::Agent(agent)) == 0
+    }
+
     /// Puts an agent under the grant of a principal, or under none.
     fn take(&self, memory: &mut [u16], agent: Agent, from: Option<Principal>) {
         self.ranks.copy(memory, from, Principal::Agent(agent));
@@ -261,6 +267,11 @@ impl GrantOrder {
         };
         let agents = client.agents.iter().map(|it| it.agent);
         let takers: Vec<Agent> = agents.filter(|it| takes(it) || follows(it)).collect();
+        for it in &client.agents {
+            if self.has_given_up(memory, it.agent) {
+                self.take(memory, it.agent, None);
+            }
+        }
         self.ranks.append(memory, newest);
         takers
             .into_iter()
@@ -341,9 +352,11 @@ impl GrantOrder {
         }
     }
 
-    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
+    pub(crate) fn signal(&self, ledger: &Ledger, memory: &mut [u16], signal: &Signal) {
         match *signal {
-            Signal::TakesGrant(agent, lock) if lock == self.lock => {
+            Signal::TakesGrant(agent, lock)
+                if lock == self.lock && !self.has_given_up(memory, agent) =>
+            {
                 let client = self.client_of(agent);
                 let own = Some(Principal::Client(client)).filter(|it| self.rank(memory, *it) > 0);
                 let from = own.or_else(|| self.newest_on_node(memory, client));
@@ -369,8 +382,19 @@ impl GrantOrder {
             {
                 put(memory, self.released.get(&agent), 1);
             }
-            Signal::Wants(agent, lock) if lock == self.lock && self.has_released(memory, agent) => {
-                self.ranks.copy(memory, None, Principal::Agent(agent));
+            Signal::Wants(agent, lock)
+                if lock == self.lock
+                    && self.has_released(memory, agent)
+                    && self.rank(memory, Principal::Agent(agent)) > 0
+                    && !ledger.holds_quorum(memory, lock, self.client_of(agent)) =>
+            {
+                let [own, newest] = [
+                    Principal::Agent(agent),
+                    Principal::Client(self.client_of(agent)),
+                ]
+                .map(|it| self.rank(memory, it));
+                self.take(memory, agent, None);
+                put(memory, self.released.get(&agent), (own == newest).into());
             }
             _ => {}
         }

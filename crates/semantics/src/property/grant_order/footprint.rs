@@ -8,6 +8,7 @@ use crate::interpreter::signal::{Agent, Signal};
 use crate::property::attempts::Attempts;
 use crate::property::context::Input;
 use crate::property::layout::Footprint;
+use crate::property::ledger::Ledger;
 
 impl GrantOrder {
     /// Adds what the queries about a thread or message read.
@@ -138,12 +139,18 @@ impl GrantOrder {
         self.ranks.slot(Principal::Agent(agent)).is_some()
     }
 
-    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
+    pub(crate) fn add_signal_footprint(
+        &self,
+        ledger: &Ledger,
+        signal: &Signal,
+        footprint: &mut Footprint,
+    ) {
         let changed = match *signal {
             Signal::TakesGrant(agent, lock) if lock == self.lock && self.is_tracked(agent) => agent,
             Signal::Wants(agent, lock)
                 if lock == self.lock && self.released.contains_key(&agent) =>
             {
+                ledger.add_quorum_reads(lock, self.client_of(agent), footprint);
                 agent
             }
             Signal::Starts(_, thread) if self.is_tracked(Agent::Thread(thread)) => {
