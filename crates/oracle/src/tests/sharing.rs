@@ -114,12 +114,12 @@ fn a_read_lock_does_not_cover_writes() {
 }
 
 #[test]
-fn two_upgrades_deadlock_but_one_may_wait_for_a_live_reader() {
+fn two_upgrades_deadlock_but_one_may_wait_for_a_healthy_reader() {
     let upgrader = rounds(&[READ, WRITE, LEAVE]);
     let both = system("", READ_WRITE, &[&upgrader, &upgrader]);
     expect(&both, "proved", OVERLAPS);
     expect(&both, "violated", "stuck-lock work-done");
-    let reader = [READ, "wait any\n", LEAVE].concat();
+    let reader = [READ, "wait any indefinitely\n", LEAVE].concat();
     expect(
         &system("", READ_WRITE, &[&upgrader, &reader]),
         "proved",
@@ -133,8 +133,8 @@ fn two_upgrades_deadlock_but_one_may_wait_for_a_live_reader() {
 }
 
 #[test]
-fn holders_that_take_turns_waiting_for_replies_are_live() {
-    let holder = format!("wait any\n{TAKE}loop\n  again: s.ping");
+fn holders_that_take_turns_waiting_for_replies_are_healthy() {
+    let holder = format!("wait any\n{TAKE}loop indefinitely\n  again: s.ping");
     let service = format!("{SEMAPHORE}\noperation ping\n  wait 2");
     let text = format!(
         "name = 'm'\nservice.s.code = '''{service}'''\n[client.c]\ncopies = 3\ncode = '''{holder}'''"
@@ -258,7 +258,7 @@ fn an_invalid_lock_index_is_a_model_error() {
 #[test]
 fn without_a_grant_the_holders_are_those_that_say_so() {
     let flag = "state\n  taken: yes/no\noperation take\n  refuse if taken\n  taken = yes\noperation leave\n  taken = no";
-    let worker = rounds(&[TAKE, "wait any\n", GIVE]);
+    let worker = rounds(&[TAKE, "wait any indefinitely\n", GIVE]);
     let model = system("", flag, &[&worker, &worker]);
     expect(&model, "proved", "belief-overlap stuck-lock");
     expect(

@@ -163,11 +163,17 @@ fn asking(lines: Vec<Instruction>) -> Vec<&'static str> {
         .cloned();
     let calls: Vec<_> = calls.collect();
     small.worker = [lines, calls, rest, vec![Instruction::Stop]].concat();
-    names(&small)
+    let (program, progress) = (small.program(), [Property::StuckLock, Property::WorkDone]);
+    assert!(progress.iter().all(|it| it.not_asked(&program).is_none()));
+    progress
+        .into_iter()
+        .filter(|it| !it.was_asked_in_format_3(&program))
+        .map(Property::name)
+        .collect()
 }
 
 #[test]
-fn liveness_does_not_apply_to_a_bounded_retry_loop() {
+fn format_3_did_not_ask_liveness_of_a_bounded_retry_loop() {
     let tries = place(
         Base::Local(0),
         Type::Number {
@@ -212,7 +218,7 @@ fn liveness_does_not_apply_to_a_bounded_retry_loop() {
 }
 
 #[test]
-fn liveness_applies_to_an_unbounded_wait_after_want() {
+fn format_3_asked_liveness_of_an_unbounded_wait_after_want() {
     let wait = Instruction::WaitUntil(Expr::Value(fencepost_language::program::Literal::YesNo(
         false,
     )));
@@ -247,10 +253,6 @@ fn too_many_clients_for_the_liveness_facts_trip_a_guard() {
     };
     assert!(!lacks_loops(22));
     assert!(lacks_loops(45));
-    assert_eq!(
-        Harness::new(&small(45).program()).monitors.facts_used(),
-        MOST_FACTS
-    );
 }
 
 #[test]

@@ -544,16 +544,12 @@ fn a_write_under_no_grant_or_the_same_grant_is_not_stale() {
     let stale = |history: &[Observation]| violated(history).contains(&"stale-overwrite");
     assert!(!stale(&[granted(B, 9), wrote(B), wrote(A)]));
     assert!(!stale(&[granted(B, 9), wrote(B), wrote(B)]));
-    for end in [Idle(A, 0), Wanted(A, 0)] {
-        assert!(!stale(&[
-            granted(A, 1),
-            Ticked,
-            granted(B, 9),
-            wrote(B),
-            end,
-            wrote(A)
-        ]));
-    }
+    let overtaken = [granted(A, 1), Ticked, granted(B, 9), wrote(B)];
+    assert!(!stale(&[&overtaken[..], &[Idle(A, 0), wrote(A)]].concat()));
+    assert!(
+        stale(&[&overtaken[..], &[Wanted(A, 0), wrote(A)]].concat()),
+        "it has sent no release"
+    );
 }
 
 #[test]

@@ -13,7 +13,7 @@ fn a_lock_can_be_granted_to_a_client_that_never_calls() {
     // The recipient; whether A and B can be granted the lock; whether the grant can clear it.
     for (to, expected, clears) in [
         (Expr::Caller, [true, false], false),
-        (Expr::Value(Literal::Client(B)), [false, true], false),
+        (Expr::Value(Literal::Client(B)), [false, true], true),
         (Expr::Value(Literal::None), [false, false], true),
         (load(Type::Client), [true, true], true),
     ] {
