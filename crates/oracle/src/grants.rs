@@ -396,7 +396,7 @@ impl<'a> Grants<'a> {
             else {
                 continue;
             };
-            let grant = self.latest(lock, client, at);
+            let grant = self.agents.newest(self, client, lock, at);
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
             let hold = (self.action(lock, client, at, grant), token);

@@ -96,7 +96,7 @@ impl<'a> Cycle<'a> {
             .map(Witness::NoWorkDone)
     }
 
-    /// Who waits for a lock and who has it, if some waiter is not excused.
+    /// Who waits for a lock and who has it, unless the waiting is excused.
     fn contention(&self, lock: LockId) -> Option<Contention> {
         let clients = || self.history.clients();
         let waiters: Vec<ClientId> = clients()
@@ -119,9 +119,9 @@ impl<'a> Cycle<'a> {
         let is_in_order = holders
             .iter()
             .all(|it| self.is_healthy(it.client, lock) || is_waiter(it.client));
-        let is_excused = |waiter: &ClientId| {
-            is_in_order && clients().any(|it| it != *waiter && self.is_healthy(it, lock))
-        };
+        let is_excused = is_in_order
+            && self.winners(lock).all(|it| it.1 != lock)
+            && clients().any(|it| self.is_healthy(it, lock));
         let believes = |client: &ClientId| {
             let holds = |lock, at| {
                 self.history.believes(*client, lock, at) && self.grants.holds(lock, *client, at)
@@ -129,9 +129,13 @@ impl<'a> Cycle<'a> {
             self.family(lock)
                 .any(|lock| self.ends.iter().any(|at| holds(lock, *at)))
         };
-        let unmarked = clients()
-            .filter(|it| believes(it) && !self.asks_in_vain(*it) && !self.is_at_mark(*it, lock));
-        (!waiters.iter().all(is_excused)).then(|| Contention {
+        let unmarked = clients().filter(|it| {
+            believes(it)
+                && self.winners(lock).next().is_none()
+                && !self.asks_in_vain(*it)
+                && !self.is_at_mark(*it, lock)
+        });
+        (!waiters.is_empty() && !is_excused).then(|| Contention {
             lock,
             unmarked: unmarked
                 .flat_map(|it| self.threads(it))

@@ -118,6 +118,36 @@ impl Program {
             .chain(kind.other_codes())
     }
 
+    /// Whether a client works in separate rounds: it is alone on its node, and one thread has its `want` and all that
+    /// depends on a grant. After a release, that `want` ends the grant for the whole client.
+    pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
+        let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
+        let wants = |code| lines(code).contains(&Instruction::Want(lock));
+        let uses_grant = |code: &CodeId| {
+            wants(*code)
+                || self.shows_token(*code, lock)
+                || self.guards_of_writes(*code).contains(&lock)
+                || self.cleared_by(*code).contains(&lock)
+        };
+        let known = &self.clients[usize::from(client)];
+        let is_thread = |code| {
+            known
+                .threads
+                .clone()
+                .any(|it| self.threads[usize::from(it)].code == code)
+        };
+        self.inhabitants(known.node).count() == 1
+            && matches!(self.codes_of(client).filter(uses_grant).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
+    }
+
+    /// Whether a routine has a `hold with` for a lock.
+    pub fn shows_token(&self, code: CodeId, lock: LockId) -> bool {
+        let mut lines = self.codes[usize::from(code)].lines.iter();
+        lines.any(
+            |it| matches!(it, Instruction::Hold { lock: held, with: Some(_), .. } if *held == lock),
+        )
+    }
+
     /// Whether one of a client's threads can miss a grant that the client gets. Otherwise the client has one
     /// thread, whose own calls obtain every grant.
     pub fn can_miss_grants(&self, client: ClientId, lock: LockId) -> bool {

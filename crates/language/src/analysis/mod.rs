@@ -10,7 +10,7 @@ pub mod missing_annotations;
 mod protected_values;
 pub mod queries;
 mod reachable;
-mod released_reads;
+mod released;
 pub mod steps;
 mod threads;
 pub mod unassigned;

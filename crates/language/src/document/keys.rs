@@ -16,7 +16,7 @@ pub const fn key(name: &'static str, example: &'static str) -> Key {
 }
 
 /// The file format. Unlike the other top-level keys, it cannot be overridden.
-pub const FORMAT: &[Key] = &[key("format", "3")];
+pub const FORMAT: &[Key] = &[key("format", "4")];
 
 /// Keys outside of any table, in the order in which files have them.
 pub const MODEL: &[Key] = &[

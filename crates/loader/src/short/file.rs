@@ -6,6 +6,7 @@ use fencepost_language::document::node::{Node, Value};
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
 use super::{bounds, client};
+use crate::FileFormat;
 use crate::library::ComponentParameter;
 
 struct Kind<'a> {
@@ -110,6 +111,9 @@ impl File {
     }
 
     fn front_matter(&mut self, root: &Node, bounds: &[String]) {
+        if root.entry("format").and_then(|it| it.node.whole()) == Some(FileFormat::CURRENT.into()) {
+            self.line(&format!("format  = {}", FileFormat::CURRENT));
+        }
         for key in ["name", "summary", "source"] {
             let words = root.entry(key).and_then(|entry| entry.node.text());
             if let Some(words) = words {

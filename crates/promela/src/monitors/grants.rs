@@ -10,7 +10,9 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::next_state::SlotType;
-use fencepost_semantics::property::{GrantTracking, Property, TrackedAgent};
+use fencepost_semantics::property::{
+    DeadGrant, GrantTracking, Property, TrackedAgent, TrackedClient,
+};
 
 use super::attempts::Attempts;
 
@@ -204,11 +206,39 @@ impl Grants {
             .collect()
     }
 
-    fn has_given_up(&self, agent: Agent) -> String {
-        all([
-            or_zero(self.released.get(&agent)),
-            not(&self.of(Actor::Agent(agent))),
-        ])
+    fn tracked(&self, client: ClientId) -> Option<&TrackedClient> {
+        Some(&self.tracking.as_ref()?.clients[usize::from(client)])
+    }
+
+    fn has_rounds(&self, client: ClientId) -> bool {
+        self.tracked(client).is_some_and(|it| it.has_rounds)
+    }
+
+    /// Whether a client that works in separate rounds has sent a release since its newest grant.
+    pub(super) fn has_ended_round(&self, client: ClientId) -> String {
+        let agents = self.agents(client).filter(|_| self.has_rounds(client));
+        any(agents.filter_map(|it| self.released.get(&it.agent).cloned()))
+    }
+
+    /// Whether a grant that the analysis lists as dead can be forgotten.
+    pub(super) fn is_dead(&self, client: ClientId, has_quorum: &str) -> String {
+        match self.tracked(client).map(|it| it.is_dead) {
+            None | Some(DeadGrant::Always) => "1".to_owned(),
+            Some(DeadGrant::WithoutQuorum) => not(has_quorum),
+            Some(DeadGrant::OnceReleased) => all([self.has_ended_round(client), not(has_quorum)]),
+        }
+    }
+
+    /// As [`Grants::take`], when a thread starts or stops. That does not begin a round.
+    fn replace(&self, cx: &Context<'_>, agent: Agent, number: &str) -> Block {
+        match self.has_rounds(agent.client(cx.program)) {
+            true => Vec::from_iter(
+                self.numbers
+                    .get(&Actor::Agent(agent))
+                    .map(|it| set(it, number)),
+            ),
+            false => self.take(agent, number),
+        }
     }
 
     /// Begins a grant, at the request of `caller`.
@@ -228,7 +258,12 @@ impl Grants {
             .get(&client)
             .map(|it| all([self.is_newest(&last), not(it)])));
         let caller = caller.filter(|it| cx.program.client_of(*it) == client);
-        let mut block = Vec::new();
+        let mut block = when(
+            &self.has_ended_round(client),
+            self.agents(client)
+                .flat_map(|it| self.take(it.agent, "0"))
+                .collect(),
+        );
         for &TrackedAgent { agent, .. } in self.agents(client) {
             let calls = caller.map(|id| match agent {
                 Agent::Thread(it) if it == cx.program.sender(id) => not(&self.is_handler(cx, id)),
@@ -248,7 +283,7 @@ impl Grants {
                 all([is_active, any(calls.into_iter().chain(asks))]),
                 follows,
             ]);
-            block.extend(when(&self.has_given_up(agent), self.take(agent, "0")));
+
             block.extend(when(&takes, self.take(agent, &next)));
         }
         block.extend([set(newest, next), set(last, newest)]);
@@ -286,7 +321,7 @@ impl Grants {
                     .get(&client)
                     .map(|it| set(it, format!("({} > 0)", self.number(client)))),
             ),
-            Observation::Stopped(thread) => self.take(Agent::Thread(thread), "0"),
+            Observation::Stopped(thread) => self.replace(cx, Agent::Thread(thread), "0"),
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
                 let is_up = matches!(seen, Observation::Restarted(_));
@@ -302,7 +337,9 @@ impl Grants {
                     }
                 };
                 agents
-                    .flat_map(|(client, it)| self.take(it.agent, &number(client, it.runs_at_first)))
+                    .flat_map(|(client, it)| {
+                        self.replace(cx, it.agent, &number(client, it.runs_at_first))
+                    })
                     .collect()
             }
             Observation::Sent {
@@ -354,10 +391,10 @@ impl Grants {
                             .collect(),
                     ));
                 }
-                when(&not(&self.has_given_up(agent)), block)
+                block
             }
             Signal::Starts(starter, thread) => {
-                self.take(Agent::Thread(thread), &self.of(Actor::Agent(starter)))
+                self.replace(cx, Agent::Thread(thread), &self.of(Actor::Agent(starter)))
             }
             Signal::HandlerBegins(client) => {
                 let flag = self.in_handler.get(&client).map(|it| set(it, 1));
@@ -382,21 +419,15 @@ impl Grants {
                     released.filter(|_| tracking.releases.contains(&(service, operation)));
                 when(&lacks_under, Vec::from_iter(unknown))
                     .into_iter()
-                    .chain(release.map(|it| set_if(&own, it, 1)))
+                    .chain(release.map(|it| set_if(&self.number(agent.client(cx.program)), it, 1)))
                     .collect()
             }
             Signal::Wants(agent, lock) if lock == self.lock => {
-                self.released.get(&agent).map_or(Vec::new(), |released| {
-                    let (own, client) = (self.of(Actor::Agent(agent)), agent.client(cx.program));
-                    let gives_up = all([released.clone(), own.clone(), not(&has_quorum(client))]);
-                    when(
-                        &gives_up,
-                        vec![
-                            set(released, format!("({own} == {})", self.number(client))),
-                            set(&own, 0),
-                        ],
-                    )
-                })
+                let gives_up = all([
+                    or_zero(self.released.get(&agent)),
+                    not(&has_quorum(agent.client(cx.program))),
+                ]);
+                when(&gives_up, clear(self.numbers.get(&Actor::Agent(agent))))
             }
             _ => Vec::new(),
         }

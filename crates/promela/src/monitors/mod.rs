@@ -201,12 +201,8 @@ impl<'a> Monitors<'a> {
                 if let Signal::Answered(agent, true) = *signal {
                     block.extend(self.get_by_answer(agent.client(cx.program)));
                 }
-                for lock in &self.locks {
-                    let has_quorum = |client| match cx.program.sharing.is_implicit() {
-                        true => lock.beliefs.holds(client),
-                        false => lock.leases.has_quorum(client),
-                    };
-                    block.extend(lock.grants.signal(cx, has_quorum, signal));
+                for (id, lock) in (0..).zip(&self.locks) {
+                    block.extend(lock.grants.signal(cx, |it| self.has_quorum(id, it), signal));
                     block.extend(lock.attempts.signal(signal));
                 }
                 block
@@ -240,12 +236,32 @@ impl<'a> Monitors<'a> {
                 client,
                 lock,
                 now: true,
-            } => self.check_belief(lock, client, "1"),
-            Observation::TookNotice(client, _) => self.get_by_answer(client),
-            Observation::Idle(client, lock) if program.may_extend(lock) => {
-                self.end_lapsed_grant(lock, client)
+            } => {
+                let has_quorum = any([
+                    u8::from(program.sharing.is_implicit()).to_string(),
+                    self.has_quorum(lock, client),
+                ]);
+                [
+                    self.check_belief(lock, client, "1"),
+                    when(&has_quorum, self.lock(lock).attempts.end(cx, client)),
+                ]
+                .concat()
             }
-            Observation::Idle(client, lock) => self.end_grant(lock, client),
+            Observation::TookNotice(client, _) => self.get_by_answer(client),
+            Observation::Wanted(client, lock) => {
+                let has_ended = self.lock(lock).grants.has_ended_round(client);
+                when(
+                    &all([has_ended, not(&self.has_quorum(lock, client))]),
+                    self.end_grant(lock, client),
+                )
+            }
+            Observation::Idle(client, lock) => {
+                let is_dead = self
+                    .lock(lock)
+                    .grants
+                    .is_dead(client, &self.has_quorum(lock, client));
+                when(&is_dead, self.end_grant(lock, client))
+            }
             Observation::Wrote { thread, data, .. } | Observation::WriteRefused(thread, data) => {
                 let Some(guard) = program.data[usize::from(data)].guard else {
                     return Vec::new();
@@ -336,10 +352,11 @@ impl<'a> Monitors<'a> {
         [lock.grants.end(client), lock.tokens.end(client)].concat()
     }
 
-    fn end_lapsed_grant(&self, lock: LockId, client: ClientId) -> Block {
-        when(
-            &not(&self.lock(lock).leases.has_quorum(client)),
-            self.end_grant(lock, client),
-        )
+    /// Without a `grant`, a belief stands for a quorum.
+    fn has_quorum(&self, lock: LockId, client: ClientId) -> String {
+        match self.cx.program.sharing.is_implicit() {
+            true => self.lock(lock).beliefs.holds(client),
+            false => self.lock(lock).leases.has_quorum(client),
+        }
     }
 }

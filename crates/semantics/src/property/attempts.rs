@@ -43,6 +43,8 @@ struct Asker {
 pub(crate) enum Acquisition {
     /// A `hold` that leaves it acting as holder.
     Hold(ClientId, LockId),
+    /// The timer of a `hold while` starts again, which counts if the client has a quorum.
+    Timer(ClientId, LockId),
     /// A positive answer or a notice, which counts for the locks that it has no `hold` for.
     Answer(ClientId),
 }
@@ -56,6 +58,11 @@ impl Acquisition {
                 now: true,
                 ..
             } => Some(Acquisition::Hold(client, lock)),
+            Observation::Believes {
+                client,
+                lock,
+                now: true,
+            } => Some(Acquisition::Timer(client, lock)),
             Observation::TookNotice(client, _) => Some(Acquisition::Answer(client)),
             _ => None,
         }
@@ -146,7 +153,9 @@ impl Attempts {
 
     fn affected_by(&self, acquisition: Acquisition) -> impl Iterator<Item = &Asker> {
         self.askers.iter().filter(move |it| match acquisition {
-            Acquisition::Hold(client, lock) => (it.client, it.lock) == (client, lock),
+            Acquisition::Hold(client, lock) | Acquisition::Timer(client, lock) => {
+                (it.client, it.lock) == (client, lock)
+            }
             Acquisition::Answer(client) => it.client == client && !it.has_hold,
         })
     }
@@ -162,12 +171,15 @@ impl Attempts {
         for &Asker {
             client,
             lock,
-            has_hold,
             is_assumed,
+            ..
         } in self.affected_by(acquisition)
         {
             let asks = is_assumed || self.of(client, lock).any(|it| it.is_open(memory));
-            if asks && (has_hold || ledger.holds_quorum(memory, lock, client)) {
+            if asks
+                && (matches!(acquisition, Acquisition::Hold(..))
+                    || ledger.holds_quorum(memory, lock, client))
+            {
                 self.of(client, lock).for_each(|it| set(memory, it.slot, 0));
                 gets(client, lock);
             }
@@ -184,7 +196,7 @@ impl Attempts {
         for asker in self.affected_by(acquisition) {
             self.of(asker.client, asker.lock)
                 .for_each(|it| footprint.change(it.slot));
-            if !asker.has_hold {
+            if !matches!(acquisition, Acquisition::Hold(..)) {
                 ledger.add_quorum_reads(asker.lock, asker.client, footprint);
             }
         }

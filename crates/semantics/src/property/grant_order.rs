@@ -23,7 +23,7 @@ use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
 pub(crate) use ranks::Principal;
 use ranks::Ranks;
-pub use tracking::{GrantTracking, TrackedAgent, TrackedClient};
+pub use tracking::{DeadGrant, GrantTracking, TrackedAgent, TrackedClient};
 
 #[derive(Clone, Debug)]
 pub(crate) struct GrantOrder {
@@ -32,8 +32,7 @@ pub(crate) struct GrantOrder {
     clients: Vec<Client>,
     /// For each thread and message: its client, and the thread that it is or that has sent it.
     origins: Vec<(ClientId, ThreadId)>,
-    /// Whether an agent has sent a release since it took its grant. Set while the agent has none, it means that the
-    /// agent has given up its client's newest grant.
+    /// Whether an agent has sent a release since it took its grant. It stays set when `want` then leaves it with none.
     released: BTreeMap<Agent, SlotIndex>,
     /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
     of_handler: BTreeMap<ThreadId, SlotIndex>,
@@ -46,6 +45,8 @@ pub(crate) struct GrantOrder {
 struct Client {
     node: u8,
     agents: Vec<TrackedAgent>,
+    has_rounds: bool,
+    is_dead: DeadGrant,
     /// Whether it has executed `drop` since its last grant. Absent if its thread obtains every grant itself.
     dropped: Option<SlotIndex>,
     /// Whether a handler is running. Always 0 between transitions.
@@ -87,6 +88,8 @@ impl GrantOrder {
             clients.push(Client {
                 node: known.node,
                 agents: tracked.agents,
+                has_rounds: tracked.has_rounds,
+                is_dead: tracked.is_dead,
                 dropped: tracked
                     .can_miss_grants
                     .then(|| flag(&known.name, "dropped its grant")),
@@ -222,8 +225,45 @@ impl GrantOrder {
             .is_some_and(|it| get(memory, *it) == 1)
     }
 
-    fn has_given_up(&self, memory: &[u16], agent: Agent) -> bool {
-        self.has_released(memory, agent) && self.rank(memory, Principal::Agent(agent)) == 0
+    /// Whether a client that works in separate rounds has sent a release since its newest grant.
+    fn has_ended_round(&self, memory: &[u16], id: ClientId) -> bool {
+        let client = self.client(id);
+        client.has_rounds
+            && client
+                .agents
+                .iter()
+                .any(|it| self.has_released(memory, it.agent))
+    }
+
+    /// Whether an observation ends the grant of a client, which then has none.
+    pub(crate) fn ends_grant(&self, ledger: &Ledger, memory: &[u16], seen: &Observation) -> bool {
+        self.ending(seen).is_some_and(|(client, condition)| {
+            let has_quorum = || ledger.holds_quorum(memory, self.lock, client);
+            match condition {
+                DeadGrant::Always => true,
+                DeadGrant::WithoutQuorum => !has_quorum(),
+                DeadGrant::OnceReleased => self.has_ended_round(memory, client) && !has_quorum(),
+            }
+        })
+    }
+
+    /// The client whose grant an observation can end, and on which condition.
+    pub(crate) fn ending(&self, seen: &Observation) -> Option<(ClientId, DeadGrant)> {
+        match *seen {
+            Observation::Idle(id, lock) if lock == self.lock => Some((id, self.client(id).is_dead)),
+            Observation::Wanted(id, lock) if lock == self.lock && self.client(id).has_rounds => {
+                Some((id, DeadGrant::OnceReleased))
+            }
+            _ => None,
+        }
+    }
+
+    /// As [`GrantOrder::take`], when a thread starts or stops. That does not begin a round.
+    fn replace(&self, memory: &mut [u16], agent: Agent, from: Option<Principal>) {
+        match self.client(self.client_of(agent)).has_rounds {
+            true => self.ranks.copy(memory, from, Principal::Agent(agent)),
+            false => self.take(memory, agent, from),
+        }
     }
 
     /// Puts an agent under the grant of a principal, or under none.
@@ -240,6 +280,12 @@ impl GrantOrder {
         caller: Option<ThreadId>,
     ) {
         let (client, newest) = (self.client(id), Principal::Client(id));
+        if self.has_ended_round(memory, id) {
+            client
+                .agents
+                .iter()
+                .for_each(|it| self.take(memory, it.agent, None));
+        }
         let continues =
             self.is_newest(memory, newest) && client.dropped.is_some_and(|it| get(memory, it) == 0);
         let caller = caller.and_then(|it| match self.principal(memory, it) {
@@ -267,11 +313,6 @@ impl GrantOrder {
         };
         let agents = client.agents.iter().map(|it| it.agent);
         let takers: Vec<Agent> = agents.filter(|it| takes(it) || follows(it)).collect();
-        for it in &client.agents {
-            if self.has_given_up(memory, it.agent) {
-                self.take(memory, it.agent, None);
-            }
-        }
         self.ranks.append(memory, newest);
         takers
             .into_iter()
@@ -294,13 +335,13 @@ impl GrantOrder {
                 let has_grant = self.rank(memory, Principal::Client(id)) > 0;
                 put(memory, self.client(id).dropped.as_ref(), has_grant.into());
             }
-            Observation::Stopped(thread) => self.take(memory, Agent::Thread(thread), None),
+            Observation::Stopped(thread) => self.replace(memory, Agent::Thread(thread), None),
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
                 let is_up = matches!(input.seen, Observation::Restarted(_));
                 for id in self.on_node(node) {
                     for it in &self.client(id).agents {
-                        self.take(
+                        self.replace(
                             memory,
                             it.agent,
                             (is_up && it.runs_at_first).then_some(Principal::Client(id)),
@@ -354,15 +395,13 @@ impl GrantOrder {
 
     pub(crate) fn signal(&self, ledger: &Ledger, memory: &mut [u16], signal: &Signal) {
         match *signal {
-            Signal::TakesGrant(agent, lock)
-                if lock == self.lock && !self.has_given_up(memory, agent) =>
-            {
+            Signal::TakesGrant(agent, lock) if lock == self.lock => {
                 let client = self.client_of(agent);
                 let own = Some(Principal::Client(client)).filter(|it| self.rank(memory, *it) > 0);
                 let from = own.or_else(|| self.newest_on_node(memory, client));
                 self.take(memory, agent, from);
             }
-            Signal::Starts(starter, thread) => self.take(
+            Signal::Starts(starter, thread) => self.replace(
                 memory,
                 Agent::Thread(thread),
                 Some(Principal::Agent(starter)),
@@ -377,24 +416,17 @@ impl GrantOrder {
                 put(memory, self.client(id).in_handler.as_ref(), begins.into());
             }
             Signal::Calls(agent, service, operation)
-                if self.releases.contains(&(service, operation))
-                    && self.rank(memory, Principal::Agent(agent)) > 0 =>
+                if self.releases.contains(&(service, operation)) =>
             {
-                put(memory, self.released.get(&agent), 1);
+                let has_grant = self.rank(memory, Principal::Client(self.client_of(agent))) > 0;
+                put(memory, self.released.get(&agent).filter(|_| has_grant), 1);
             }
             Signal::Wants(agent, lock)
                 if lock == self.lock
                     && self.has_released(memory, agent)
-                    && self.rank(memory, Principal::Agent(agent)) > 0
                     && !ledger.holds_quorum(memory, lock, self.client_of(agent)) =>
             {
-                let [own, newest] = [
-                    Principal::Agent(agent),
-                    Principal::Client(self.client_of(agent)),
-                ]
-                .map(|it| self.rank(memory, it));
-                self.take(memory, agent, None);
-                put(memory, self.released.get(&agent), (own == newest).into());
+                self.ranks.copy(memory, None, Principal::Agent(agent));
             }
             _ => {}
         }

@@ -42,8 +42,6 @@ pub struct Monitors {
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
     liveness: Liveness,
     subjects: Arc<Subjects>,
-    /// The locks whose grants may be renewed after [`Observation::Idle`].
-    extensible: Vec<LockId>,
 
     parts: Vec<TickPart>,
     lists: Vec<Range<SlotIndex>>,
@@ -87,10 +85,9 @@ impl Monitors {
             })
             .collect();
 
-        let locks = || (0..).take(program.locks.len());
         Monitors {
             asked,
-            extensible: locks().filter(|lock| program.may_extend(*lock)).collect(),
+
             slots: layout.finish(),
             liveness: Liveness::new(program, &uses, &ghost, asked),
             subjects: Arc::new(Subjects::new(program, asked)),
@@ -214,22 +211,31 @@ impl Monitors {
         seen: &Observation,
         is_new: bool,
     ) -> MonitorOutput {
-        match self.is_conditional(seen) {
-            Some((client, lock)) if self.ghost.ledger.holds_quorum(memory, lock, client) => {
-                MonitorOutput::default()
-            }
+        if let Some((client, lock)) = self.ending(seen)
+            && self
+                .ghost
+                .ledger
+                .orders()
+                .any(|it| it.ends_grant(&self.ghost.ledger, memory, seen))
+        {
+            self.check(memory, &Observation::Idle(client, lock), false);
+        }
+        match seen {
+            Observation::Idle(..) => MonitorOutput::default(),
             _ => self.check(memory, seen, is_new),
         }
     }
 
-    /// The client and lock whose grant an observation ends, if it does so only once the client has no quorum.
-    fn is_conditional(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
-        match *seen {
-            Observation::Idle(client, lock) if self.extensible.contains(&lock) => {
-                Some((client, lock))
-            }
-            _ => None,
-        }
+    /// The client and lock whose grant an observation can end.
+    fn ending(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
+        let (Observation::Idle(client, lock) | Observation::Wanted(client, lock)) = *seen else {
+            return None;
+        };
+        self.ghost
+            .ledger
+            .order(lock)?
+            .ending(seen)
+            .map(|_| (client, lock))
     }
 
     fn check(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
@@ -258,8 +264,8 @@ impl Monitors {
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
         let mut footprint = self.footprint_of(seen);
-        if let Some((client, lock)) = self.is_conditional(seen) {
-            for at in footprint.writes.clone() {
+        if let Some((client, lock)) = self.ending(seen) {
+            for at in self.footprint_of(&Observation::Idle(client, lock)).writes {
                 footprint.change(at);
                 self.ghost
                     .ledger

@@ -94,6 +94,8 @@ struct Flow<'c> {
     inherited: &'c [BTreeSet<DataId>],
     /// The locks of which the thread can miss a grant.
     missable: BTreeSet<LockId>,
+    /// Those whose grant is dead before `want`.
+    ended_by_want: BTreeSet<LockId>,
 }
 
 pub(super) fn live_sets<'c>(
@@ -115,7 +117,11 @@ pub(super) fn live_sets<'c>(
         restart_entry,
         inherited,
         missable: locks
+            .clone()
             .filter(|lock| client.is_some_and(|it| program.can_miss_grants(it, *lock)))
+            .collect(),
+        ended_by_want: locks
+            .filter(|lock| client.is_some_and(|it| program.grant_dies_at_want(it, *lock)))
             .collect(),
     };
     let mut lines = vec![Live::default(); code.lines.len()];
@@ -207,6 +213,11 @@ impl Flow<'_> {
             if let Operand::Place(place, Access::Overwrite) = operand {
                 live.set(place);
             }
+        }
+        if let Instruction::Want(lock) = line
+            && self.ended_by_want.contains(lock)
+        {
+            live.grants.remove(lock);
         }
     }
 

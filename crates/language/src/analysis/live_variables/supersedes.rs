@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use crate::program::control_flow::successors;
-use crate::program::{Call, Expr, Instruction, Literal, LockId, Place, Program, Type};
+use crate::program::{Call, ClientId, Expr, Instruction, Literal, LockId, Place, Program, Type};
 
 /// What a path through an operation has established about the lock's field.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,6 +15,17 @@ enum Field {
 }
 
 impl Program {
+    /// Whether a client's grant is dead before its `want`, because none of its calls supersedes it. A grant that
+    /// [`DeadVariables::grants`](crate::program::DeadVariables::grants) lists is then dead only once it is released.
+    pub fn grant_dies_at_want(&self, client: ClientId, lock: LockId) -> bool {
+        let mut lines = self
+            .codes_of(client)
+            .flat_map(|it| &self.codes[usize::from(it)].lines);
+        let can_miss = self.can_miss_grants(client, lock);
+        self.has_separate_rounds(client, lock)
+            && !lines.any(|line| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss)))
+    }
+
     /// Whether a grant that [`DeadVariables::grants`](crate::program::DeadVariables::grants) lists may still be renewed. It is
     /// then dead only once its client has no quorum.
     pub fn may_extend(&self, lock: LockId) -> bool {

@@ -170,7 +170,8 @@ impl GrantOrder {
                     released.filter(|_| self.releases.contains(&(service, operation)))
                 {
                     footprint.change(*released);
-                    own.into_iter().for_each(|it| footprint.read(it));
+                    let newest = self.ranks.slot(Principal::Client(self.client_of(agent)));
+                    newest.into_iter().for_each(|it| footprint.read(it));
                 }
                 if self.writes.contains(&(service, operation)) {
                     let neighbours = self.neighbours(self.client_of(agent));

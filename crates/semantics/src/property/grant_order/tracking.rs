@@ -40,6 +40,21 @@ pub struct TrackedClient {
     pub can_miss_grants: bool,
     /// Whether those must be told apart from a handler.
     pub has_handlers: bool,
+    /// See [`Program::has_separate_rounds`].
+    pub has_rounds: bool,
+    /// When a grant that the analysis lists as dead may be forgotten.
+    pub is_dead: DeadGrant,
+}
+
+/// The condition under which [`Observation::Idle`](crate::interpreter::Observation::Idle) ends a client's grant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DeadGrant {
+    /// A new grant precedes its next use.
+    Always,
+    /// A call precedes its next use that renews it if the client still has a quorum.
+    WithoutQuorum,
+    /// A `want` precedes its next use, which ends it if it is released and the client has no quorum.
+    OnceReleased,
 }
 
 /// A thread or handler that is under a grant of its own.
@@ -73,8 +88,13 @@ impl GrantTracking {
         let writes = |code| checks_writes && program.guards_of_writes(code).contains(&lock);
         let client = |id| {
             let can_be_late = checks_releases && program.can_miss_grants(id, lock);
-            let needs_grant =
-                |code| writes(code) || can_be_late && program.cleared_by(code).contains(&lock);
+            let shows_tokens =
+                asked.contains(Property::TokenOrder) && program.has_separate_rounds(id, lock);
+            let needs_grant = |code| {
+                writes(code)
+                    || can_be_late && program.cleared_by(code).contains(&lock)
+                    || shows_tokens && program.shows_token(code, lock)
+            };
             TrackedClient::of(program, uses, id, lock, &needs_grant)
         };
         let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
@@ -138,6 +158,14 @@ impl TrackedClient {
         TrackedClient {
             is_granted: uses.can_be_granted(id, lock) || program.sharing.is_implicit(),
             agents: Agent::all_of(program, id).filter_map(track).collect(),
+            has_rounds: is_needed && program.has_separate_rounds(id, lock),
+            is_dead: if is_needed && program.grant_dies_at_want(id, lock) {
+                DeadGrant::OnceReleased
+            } else if program.may_extend(lock) {
+                DeadGrant::WithoutQuorum
+            } else {
+                DeadGrant::Always
+            },
             can_miss_grants: is_needed && program.can_miss_grants(id, lock),
             has_handlers: is_needed && !Agent::Handler(id).codes(program).is_empty(),
         }

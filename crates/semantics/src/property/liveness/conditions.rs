@@ -186,11 +186,11 @@ impl<'a> Builder<'a> {
                 )?;
             }
             if asked.contains(Property::WorkDone) && !self.program.sharing.is_read_lock(lock) {
-                self.add_unexcused(
-                    &mut all,
-                    lock,
-                    &Condition::new(Property::WorkDone).never(self.writes(lock)),
-                )?;
+                let idle = Condition::new(Property::WorkDone).never(self.writes(lock));
+                let gets = events(Event::Gets, &select(&self.askers, |_, it| it == lock));
+                all.exact.push(idle.again_and_again(gets.clone()));
+                all.relaxed.push(idle.again_and_again(gets.clone()));
+                self.add_unexcused(&mut all, lock, &idle.never(gets))?;
             }
         }
         if self.marked.is_empty() {
@@ -222,7 +222,7 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Adds the ways in which a client keeps asking for a lock without being excused, during a lack of progress.
+    /// Adds the ways in which a client keeps asking for a lock that nobody gets, and is not excused.
     fn add_unexcused(
         &self,
         all: &mut Conditions,
@@ -234,24 +234,16 @@ impl<'a> Builder<'a> {
         let candidates: BTreeSet<ClientId> = marked.iter().map(|it| it.0).collect();
         let waiting = no_progress.again_and_again(asks(&waiters));
 
-        // No other client is healthy. A waiter that never gets the lock is not healthy itself.
-        let is_exempt =
-            |client| no_progress.property == Property::WorkDone && candidates.contains(&client);
-        let exempt = waiters.iter().filter(|it| is_exempt(it.0));
-        let groups = exempt.map(|it| (vec![*it], Some(it.0)));
-        for (group, own) in groups.chain([(select(&waiters, |it, _| !is_exempt(it)), None)]) {
-            let mut conditions = Vec::from_iter(
-                (!group.is_empty()).then(|| no_progress.again_and_again(asks(&group))),
-            );
-            for client in candidates.iter().filter(|it| Some(**it) != own) {
-                conditions = conditions
-                    .iter()
-                    .flat_map(|it| self.unhealthy(it, *client, lock))
-                    .collect();
-                (all.exact.len() + conditions.len() <= MAX_CONDITIONS).then_some(())?;
-            }
-            all.exact.extend(conditions);
+        // No client is healthy. That includes the waiter, since it never gets the lock.
+        let mut conditions = vec![waiting.clone()];
+        for client in &candidates {
+            conditions = conditions
+                .iter()
+                .flat_map(|it| self.unhealthy(it, *client, lock))
+                .collect();
+            (all.exact.len() + conditions.len() <= MAX_CONDITIONS).then_some(())?;
         }
+        all.exact.extend(conditions);
 
         // Another client may be healthy, but one that is not keeps a quorum without asking.
         for (client, held) in self.in_family(&self.grantees, lock) {
