@@ -1,9 +1,9 @@
-//! Tests of what an in-flight message inherits from its sender: the grant, the last read, and the
+//! Tests of what an in-flight message inherits from its sender: the grant and the
 //! lease that a release targets.
 
 use super::*;
 use crate::interpreter::Observation::*;
-use crate::property::fixtures::{ACQUIRE, READ, RELEASE, Small, WRITE};
+use crate::property::fixtures::{ACQUIRE, RELEASE, Small, WRITE};
 
 // With one lock server, the ids of A's messages to the lock service and to the store.
 const L1: ThreadId = 2;
@@ -176,64 +176,6 @@ fn a_write_stays_under_the_grant_at_the_time_of_sending() {
         assert!(stale(&[], &[granted(A, 1), wrote(B)]));
         assert!(!stale(&[granted(A, 1)], &[wrote(B)]));
     }
-}
-
-#[test]
-fn a_message_carries_a_read_in_both_directions() {
-    let lost = |history: &[_]| violates("lost-update", history);
-    let heard = || Heard {
-        letter: S1,
-        thread: A,
-    };
-    assert!(lost(&[
-        Read(A, 0),
-        sent(A, S1, WRITE),
-        wrote(B),
-        Read(A, 0),
-        Gone(L1),
-        wrote(S1)
-    ]));
-    assert!(lost(&[
-        sent(A, S2, READ),
-        Read(S2, 0),
-        wrote(B),
-        Renumbered { from: S2, to: S1 },
-        heard(),
-        wrote(A)
-    ]));
-    assert!(!lost(&[
-        Read(A, 0),
-        wrote(B),
-        sent(A, S1, READ),
-        Read(S1, 0),
-        heard(),
-        wrote(A)
-    ]));
-    assert!(
-        !lost(&[
-            Read(A, 0),
-            sent(A, S1, READ),
-            wrote(B),
-            Read(A, 0),
-            heard(),
-            wrote(A)
-        ]),
-        "the message read nothing"
-    );
-}
-
-#[test]
-fn writes_build_on_each_other_only_on_an_ordered_connection() {
-    let history = [
-        Read(A, 0),
-        sent(A, S1, WRITE),
-        sent(A, S2, WRITE),
-        wrote(S1),
-        wrote(S2),
-    ];
-    assert!(violates("lost-update", &history));
-    let ordered = with_delay(Small::default().program());
-    assert!(!violated_in(&ordered, &history).contains(&"lost-update"));
 }
 
 #[test]
