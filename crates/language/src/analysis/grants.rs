@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use crate::program::control_flow::reach_from;
 use crate::program::{
     Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,
     Type,
@@ -123,12 +124,7 @@ impl Program {
     pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
         let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
         let wants = |code| lines(code).contains(&Instruction::Want(lock));
-        let uses_grant = |code: &CodeId| {
-            wants(*code)
-                || self.shows_token(*code, lock)
-                || self.guards_of_writes(*code).contains(&lock)
-                || self.cleared_by(*code).contains(&lock)
-        };
+        let uses_grant = |code: &CodeId| wants(*code) || self.depends_on_grant(*code, lock);
         let known = &self.clients[usize::from(client)];
         let is_thread = |code| {
             known
@@ -148,12 +144,49 @@ impl Program {
         )
     }
 
-    /// Whether one of a client's threads can miss a grant that the client gets. Otherwise the client has one
-    /// thread, whose own calls obtain every grant.
+    /// Whether one thread of a client obtains all its grants, and no other routine depends on them. If the thread is
+    /// started, it must reach `hold` before it uses the grant of its starter.
+    pub fn has_one_grant_user(&self, client: ClientId, lock: LockId) -> bool {
+        let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
+        let is_involved = |code: &CodeId| {
+            self.granted_by(*code).contains(&lock) || self.depends_on_grant(*code, lock)
+        };
+        let [user] = self
+            .codes_of(client)
+            .filter(is_involved)
+            .collect::<Vec<_>>()[..]
+        else {
+            return false;
+        };
+        let mut threads = self.clients[usize::from(client)].threads.clone();
+        let Some(thread) = threads.find(|it| self.threads[usize::from(*it)].code == user) else {
+            return false;
+        };
+        let start = Instruction::StartThread(self.threads[usize::from(thread)].number);
+        let holds = |at: usize| matches!(lines(user)[at], Instruction::Hold { lock: held, .. } if held == lock);
+        let before_hold = reach_from(lines(user), vec![0], &holds);
+        let mut early_calls = (lines(user).iter().zip(before_hold))
+            .filter_map(|(line, is_early)| line.request().filter(|_| is_early));
+        self.granted_by(user).contains(&lock)
+            && !(self.codes_of(client).any(|it| lines(it).contains(&start))
+                && early_calls.any(|it| self.depends_on_grant(self.callee(it).code, lock)))
+    }
+
+    /// Whether a routine, with its calls, can write guarded data, clear the lock or show a token.
+    fn depends_on_grant(&self, code: CodeId, lock: LockId) -> bool {
+        self.shows_token(code, lock)
+            || self.guards_of_writes(code).contains(&lock)
+            || self.cleared_by(code).contains(&lock)
+    }
+
+    /// Whether one of a client's threads can miss a grant that the client gets, and then use an older one.
     pub fn can_miss_grants(&self, client: ClientId, lock: LockId) -> bool {
         let is_granted = |code| self.granted_by(code).contains(&lock);
-        self.sharing.is_implicit() && self.codes_of(client).count() > 1
+        let has_several = self.codes_of(client).count() > 1;
+        self.sharing.is_implicit() && has_several
             || self.is_granted_to_others(lock)
-            || self.codes_of(client).count() > 1 && self.codes_of(client).any(is_granted)
+            || has_several
+                && self.codes_of(client).any(is_granted)
+                && !self.has_one_grant_user(client, lock)
     }
 }

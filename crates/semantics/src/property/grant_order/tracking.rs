@@ -118,8 +118,12 @@ impl GrantTracking {
         });
         let is_exclusive = program.sharing.permits(lock) == 1;
         Some(GrantTracking {
-            messages: writing.flat_map(|it| it.letters()).collect(),
-            handler_messages: of_handlers.flat_map(|it| it.letters()).collect(),
+            messages: writing
+                .flat_map(fencepost_language::program::Link::letters)
+                .collect(),
+            handler_messages: of_handlers
+                .flat_map(fencepost_language::program::Link::letters)
+                .collect(),
             data: guarded
                 .into_iter()
                 .filter(|_| is_exclusive && asked.contains(Property::StaleOverwrite))
@@ -140,6 +144,7 @@ impl TrackedClient {
         needs_grant: &dyn Fn(CodeId) -> bool,
     ) -> TrackedClient {
         let is_needed = program.codes_of(id).any(needs_grant);
+        let is_inherited = is_needed && !program.has_one_grant_user(id, lock);
         let track = |agent: Agent| {
             let codes = agent.codes(program);
             let lines = || {
@@ -148,7 +153,7 @@ impl TrackedClient {
                     .flat_map(|it| &program.codes[usize::from(*it)].lines)
             };
             let starts = lines().any(|it| matches!(it, Instruction::StartThread(_)));
-            (codes.iter().any(|it| needs_grant(*it)) || is_needed && starts).then(|| TrackedAgent {
+            (codes.iter().any(|it| needs_grant(*it)) || is_inherited && starts).then(|| TrackedAgent {
                 agent,
                 runs_at_first: matches!(agent, Agent::Thread(it)
                     if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
