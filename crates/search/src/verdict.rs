@@ -105,7 +105,7 @@ impl Findings {
                 Property::StaleOverwrite | Property::FalseRejection
             ),
             Cutoff::Jobs => property == Property::DuplicateEffect,
-            Cutoff::ReplicaSnapshot => {
+            Cutoff::ReplicaSnapshot | Cutoff::ReplicaRead => {
                 matches!(property, Property::LostUpdate | Property::StaleRead)
             }
             // A new cutoff affects every property until it is listed above.

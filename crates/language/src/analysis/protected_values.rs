@@ -2,14 +2,45 @@
 
 use std::collections::BTreeMap;
 
-use crate::program::control_flow::successors;
-use crate::program::{DataId, Instruction, Operation, Program, ServiceId, Type};
+use crate::program::control_flow::{reach_from, successors};
+use crate::program::{
+    Basis, CallTarget, DataId, DataPlace, Instruction, Operation, Program, ServiceId, Type,
+};
 
 fn is_snapshot(ty: &Type) -> bool {
     matches!(ty, Type::Copy(_))
 }
 
 impl Program {
+    /// Whether an instant call to several replicas can read at one and write without reading at another. The replicas
+    /// share one record of what the call has read.
+    pub fn reads_at_some_replicas(&self) -> bool {
+        let is_replicated = |place: &DataPlace| {
+            let values = place.values(&self.data);
+            values.into_iter().any(|it| self.replicas(it).len() > 1)
+        };
+        let mut calls = self.reachable_lines().filter_map(Instruction::request);
+        calls.any(|call| {
+            let lines = &self.codes[usize::from(self.callee(call).code)].lines;
+            let writes_unread = |place: &DataPlace| {
+                let is_read = |at: usize| matches!(&lines[at], Instruction::Read(it) if it == place);
+                let values = place.values(&self.data);
+                let mut unread = lines.iter().zip(reach_from(lines, vec![0], &is_read));
+                let mut reads = lines.iter().filter_map(|line| match line {
+                    Instruction::Read(it) => Some(it.values(&self.data)),
+                    _ => None,
+                });
+                reads.any(|read| read.iter().any(|it| values.contains(it)))
+                    && unread.any(|it| it.1 && matches!(it.0, Instruction::Write(to, Basis::LastRead) if to == place))
+            };
+            !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+                && self.network.delay(call.service).is_none()
+                && lines.iter().any(|line| {
+                    matches!(line, Instruction::Write(place, _) if is_replicated(place) && writes_unread(place))
+                })
+        })
+    }
+
     /// The copies of a value on all servers of its service, in their order. A `shared` value has only itself.
     pub fn replicas(&self, data: DataId) -> Vec<DataId> {
         let field = &self.data[usize::from(data)];

@@ -25,6 +25,8 @@ pub enum Cutoff {
     Progress,
     /// An outdated snapshot of one replica became a basis for others.
     ReplicaSnapshot,
+    /// An instant call can read at only some of the replicas that it writes.
+    ReplicaRead,
     /// Code reads a clock that drifts.
     ClockDrift,
     /// A write can miss a snapshot in a deferred `send` or a pending reply.
@@ -43,7 +45,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 16] = [
+    pub const ALL: [Cutoff; 17] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -53,6 +55,7 @@ impl Cutoff {
         Cutoff::Jobs,
         Cutoff::Progress,
         Cutoff::ReplicaSnapshot,
+        Cutoff::ReplicaRead,
         Cutoff::ClockDrift,
         Cutoff::BufferedSnapshot,
         Cutoff::MovedTimer,
@@ -91,6 +94,9 @@ impl Cutoff {
             }
             Cutoff::ReplicaSnapshot => {
                 "a snapshot is used after its replica was written again, and cannot be compared with the other replicas; use `read` and `write` without `from`, or make the data `shared`"
+            }
+            Cutoff::ReplicaRead => {
+                "an operation that is called at several replicas reads before only some of its writes; give the service a `delay`, or split the operation"
             }
             Cutoff::ClockDrift => {
                 "a clock with a `rate` is read with `now`, and drifts without bound; use `offset` instead"
