@@ -9,6 +9,7 @@ mod process;
 #[path = "../common/server.rs"]
 mod server;
 
+mod annotations;
 mod authoring;
 mod check;
 mod compatibility;

@@ -1,0 +1,91 @@
+//! `indefinitely`, `under` and `want` in files of format 4 and in older ones.
+
+use crate::process::{check_text, stderr, stdout};
+
+const LEADER: &str = include_str!("older/healthy-leader.toml");
+
+/// The exit code, and the output with its lines unwrapped.
+fn check(model: &str) -> (i32, String) {
+    let output = check_text(model, &[]);
+    let text = stdout(&output) + &stderr(&output);
+    let words: Vec<&str> = text.split_whitespace().collect();
+    (output.status.code().unwrap(), words.join(" "))
+}
+
+#[test]
+fn a_missing_annotation_names_its_line_and_fails_only_format_4() {
+    let models = [
+        (LEADER, "with `indefinitely`", 1),
+        (
+            include_str!("older/ordered-locks.toml"),
+            "stays at `wait any` (model.toml:",
+            1,
+        ),
+        (
+            include_str!("older/hold-while-in-loop.toml"),
+            "add `want` before `lock.acquire`",
+            3,
+        ),
+    ];
+    for (model, advice, code) in models {
+        let (older, text) = check(model);
+        assert_eq!(older, 0, "{text}");
+        assert!(
+            text.contains("warning: ") && text.contains(advice),
+            "{text}"
+        );
+        let (current, text) = check(&format!("format = 4\n{model}"));
+        assert_eq!(current, code, "{text}");
+        assert!(
+            !text.contains("warning: ") && text.contains(advice),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn a_marked_leader_passes_without_a_warning() {
+    let marked = LEADER.replace("wait any", "wait any indefinitely");
+    let (code, text) = check(&format!("format = 4\n{marked}"));
+    assert_eq!(code, 0, "{text}");
+    assert!(
+        text.contains("stuck-lock proved") && !text.contains("warning"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_holder_that_hangs_in_a_call_fails_an_older_file() {
+    let hangs = LEADER
+        .replace("  read value", "  refuse")
+        .replace("load: store.read", "load: retry store.read");
+    let (code, text) = check(&hangs);
+    assert_eq!(code, 1, "{text}");
+    assert!(text.contains("stuck-lock violated"), "{text}");
+}
+
+#[test]
+fn the_annotations_remain_valid_names() {
+    let variables =
+        "  indefinitely = 2\n  under = 1\n  wait indefinitely\n  wait under\n  wait any";
+    let procedure = LEADER
+        .replace("  wait any", "  wait any\n  under")
+        .replace("acquire: want", "procedure under\n  wait 2\nacquire: want");
+    for model in [LEADER.replace("  wait any", variables), procedure] {
+        let (code, text) = check(&model);
+        assert_eq!(code, 0, "{text}");
+    }
+}
+
+#[test]
+fn a_mark_on_a_statement_that_cannot_wait_is_an_error() {
+    let (code, text) = check(&LEADER.replace(
+        "  wait any",
+        "  wait any\n  x = 1 indefinitely\n  assert x is 1",
+    ));
+    assert_eq!(code, 2, "{text}");
+    assert!(
+        text.contains("a thread cannot stay at this statement"),
+        "{text}"
+    );
+}
