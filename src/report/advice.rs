@@ -24,7 +24,7 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
              the lock in the same store (--fencing owner).",
         ),
         (Property::FalseRejection, Fencing::Cas) => Some(
-            "Comparing versions does not promise that a live holder's write succeeds: somebody else's \
+            "Comparing versions does not promise that the holder's write succeeds: somebody else's \
              write came between its read and its write. The holder has to read again and retry.",
         ),
         (Property::BeliefOverlap, _) => Some(
