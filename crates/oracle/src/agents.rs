@@ -194,7 +194,7 @@ impl<'a> Agents<'a> {
                     .insert((Agent::Thread(thread), lock, at), false);
             }
             Signal::Answered(agent, true) => {
-                self.get_by_answer(grants, agent.client(program), lock, at)
+                self.get_by_answer(grants, agent.client(program), lock, at);
             }
             Signal::TakesGrant(agent, it) if it == lock => {
                 let client = agent.client(program);
@@ -207,7 +207,7 @@ impl<'a> Agents<'a> {
                 );
             }
             Signal::HandlerBegins(client) => {
-                self.take(Agent::Handler(client), lock, at, newest(client))
+                self.take(Agent::Handler(client), lock, at, newest(client));
             }
             Signal::Starts(starter, thread) => self.start(
                 Agent::Thread(thread),

@@ -38,7 +38,7 @@ impl Builder<'_> {
             // A holder that passes the lock on releases it.
             if let Some(caller) = scope.actor.caller().filter(|it| *it != client && !joins) {
                 b.when(b.get(field.offset).is(caller + 1), |b| {
-                    b.release(scope.actor, field, false)
+                    b.release(scope.actor, field, false);
                 });
             }
             b.event(match joins {

@@ -118,7 +118,7 @@ impl<'a> Builder<'a> {
             if self.program.send_is_read(call) {
                 for (server, is_target) in (0..).zip(&request.targets) {
                     self.when(is_target.clone(), |b| {
-                        b.signal(Signal::ReplyArrives(invocation, server))
+                        b.signal(Signal::ReplyArrives(invocation, server));
                     });
                 }
             }
@@ -228,7 +228,7 @@ impl<'a> Builder<'a> {
         let carries = self.program.returns_stored_snapshot(operation);
         for (server, reply) in (0..).zip(replies) {
             self.when(reply.is_answer().and(!self.is_delayed(call)), |b| {
-                b.signal(Signal::ReplyArrives(invocation, server))
+                b.signal(Signal::ReplyArrives(invocation, server));
             });
             let values = operation
                 .answers

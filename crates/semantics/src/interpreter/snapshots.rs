@@ -22,7 +22,7 @@ pub(super) fn snapshots_in<'a>(
                 });
             }
             (Type::Record(fields), Value::Record(all)) => {
-                todo.extend(fields.iter().map(|it| &it.1).zip(all))
+                todo.extend(fields.iter().map(|it| &it.1).zip(all));
             }
             (
                 Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of),

@@ -180,7 +180,7 @@ impl Fact {
                 ghost.beliefs.add_reads(client, lock, footprint);
             }
             Fact::AsksAsHolder => {
-                (0..locks).for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint))
+                (0..locks).for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint));
             }
             Fact::StaysAtMark | Fact::HasQuorum | Fact::BelievesWithoutQuorum => {
                 ghost.beliefs.add_reads(client, lock, footprint);

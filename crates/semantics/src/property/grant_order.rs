@@ -351,7 +351,7 @@ impl GrantOrder {
             }
             Observation::Wrote { thread, data, .. } => {
                 self.ranks
-                    .overtake(memory, self.principal(memory, thread), data)
+                    .overtake(memory, self.principal(memory, thread), data);
             }
             Observation::Sent {
                 letter: to,

@@ -219,13 +219,13 @@ impl Liveness {
         for (event, _) in self.events_of(ghost, signal) {
             match (event, signal) {
                 (Event::BeginsOrAsksAsHolder(client, lock), _) => {
-                    ghost.beliefs.add_reads(client, lock, footprint)
+                    ghost.beliefs.add_reads(client, lock, footprint);
                 }
                 (Event::PassesMark(client, lock), _) => {
-                    Fact::StaysAtMark.add_reads(ghost, self.locks, client, lock, footprint)
+                    Fact::StaysAtMark.add_reads(ghost, self.locks, client, lock, footprint);
                 }
                 (_, Signal::Answered(agent, _)) => {
-                    ghost.attempts.add_agent_reads(*agent, footprint)
+                    ghost.attempts.add_agent_reads(*agent, footprint);
                 }
                 _ => {}
             }

@@ -38,7 +38,7 @@ use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 pub struct Monitors {
     asked: PropertySet,
     slots: Vec<Slot>,
-    ghost: GhostState,
+    pub(super) ghost: GhostState,
     monitors: Vec<(Property, Arc<dyn Monitor>)>,
     liveness: Liveness,
     subjects: Arc<Subjects>,
@@ -175,7 +175,7 @@ impl Monitors {
         ) = (&self.ghost, 0);
         if let Some(acquisition) = acquisition {
             attempts.acquire(ledger, memory, acquisition, |client, lock| {
-                marks |= self.liveness.gets(client, lock)
+                marks |= self.liveness.gets(client, lock);
             });
         }
         marks

@@ -1,12 +1,25 @@
-//! The methods of [`Monitors`] that only earlier releases call. Each is a view of [`Monitors::observe_signal`].
+//! The methods of [`Monitors`] that only earlier releases call.
+
+use fencepost_language::program::{DataId, ThreadId};
 
 use super::Monitors;
+use super::layout::Footprint;
+use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
 impl Monitors {
     /// Records a signal in `memory`.
     pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.observe_signal(memory, signal);
+    }
+
+    /// The slots that a thread's read of a value can read and write.
+    pub fn signal_slots(&self, thread: ThreadId, data: DataId) -> Vec<u16> {
+        let mut footprint = Footprint::default();
+        let read = Observation::Read(thread, data);
+        self.ghost.bases.add_footprint(&read, &mut footprint);
+        footprint.reads.extend(&footprint.writes);
+        footprint.finish().reads
     }
 
     /// The liveness marks of the end of a call.

@@ -245,7 +245,7 @@ impl Flow<'_> {
                 );
             }
             Instruction::Refuse | Instruction::NoAnswer => {
-                live.locals.extend(self.code.written_flag())
+                live.locals.extend(self.code.written_flag());
             }
             // The token is compared with those of earlier grants.
             Instruction::Hold {
