@@ -37,14 +37,26 @@ pub fn text(seed: u64) -> String {
     } else {
         ""
     };
+    let is_polling_fair = rng.once_in(2);
+    let (format, work) = match rng.below(6) {
+        0 => ("", work.to_owned()),
+        1 | 2 => ("format = 4\n", work.to_owned()),
+        3 => (
+            "format = 4\n",
+            format!(
+                "either\n  {}\nor\n  loop indefinitely\n    wait 1",
+                work.replace('\n', "\n  ")
+            ),
+        ),
+        _ => ("format = 4\n", "wait any indefinitely".to_owned()),
+    };
     format!(
-        "name = 'random'\nfair-polling = {}\n\
+        "{format}name = 'random'\nfair-polling = {is_polling_fair}\n\
          [service.lock]\nservers = {servers}\nquorum = 'majority'\ncode = \"\"\"\n{block}\n{}\n\"\"\"\n\
          [client.worker]\ncopies = {copies}\ncode = \"\"\"\n{state}loop\n  wait any\n  {}\n\"\"\"\n{faults}\n",
-        rng.once_in(2),
         service.replace(" LEASE", lease),
         round
-            .replace("WORK", work)
+            .replace("WORK", &work)
             .replace(" ALL", if servers == 1 { "" } else { " from all" })
             .replace('\n', "\n  "),
     )

@@ -1,5 +1,7 @@
 //! Random lock protocols that are nearly correct, so that most properties are close to their boundary.
 
+mod clients;
+
 use fencepost_test_support::rng::Rng;
 
 /// Each is a table and one of its lines.
@@ -36,24 +38,18 @@ pub(crate) struct Protocol {
     pub(super) any_pace: bool,
 }
 
-fn indented(text: &str, by: usize) -> String {
-    text.lines()
-        .map(|line| format!("{:by$}{line}\n", ""))
-        .collect()
-}
-
 impl Protocol {
     pub(crate) fn new(seed: u64) -> Protocol {
         let dice = &mut Rng::new(seed);
         let servers = dice.one(&[1, 1, 1, 1, 2]);
         let far = dice.one(&["", "", "", "network.lock", "network.store"]);
+        let is_older = dice.once_in(8);
+        let (lock, store) = (lock(dice), store(dice));
+        let clients = clients::tables(dice, servers, far, is_older);
         let code = format!(
-            "name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{}\"\"\"\n\
-             [service.store]\ncode = \"\"\"\n{}\"\"\"\n[client.worker]\ncopies = {}\ncode = \"\"\"\n{}\"\"\"\n",
-            lock(dice),
-            store(dice),
-            dice.one(&[1, 2, 2, 2]),
-            client(dice, servers, far),
+            "{}name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{lock}\"\"\"\n\
+             [service.store]\ncode = \"\"\"\n{store}\"\"\"\n{clients}",
+            if is_older { "" } else { "format = 4\n" },
         );
         let mut protocol = Protocol {
             code,
@@ -121,6 +117,9 @@ fn lock(dice: &mut Rng) -> String {
     format!(
         "{kept}\noperation acquire\n  refuse unless {free}\n  owner = caller{lease}\n  raise last\n  return last\n\
          operation draw\n  raise last\n  return last\noperation renew\n  refuse unless owner is caller\n  owner = caller{lease}\n\
+         operation request\n  refuse unless {free}\n  owner = caller{lease}\n  raise last\n  notify caller of granted last\n\
+         operation pass(next: client)\n  refuse unless owner is caller\n  owner = next{lease}\n  raise last\n  notify next of granted last\n\
+         operation watch\n  wait until owner is not caller\n\
          operation release\n  {release}\nfault evict when owner is not nobody\n  notify owner of lost\n  owner = nobody\n"
     )
 }
@@ -144,71 +143,7 @@ fn store(dice: &mut Rng) -> String {
          operation put(x: copy of value)\n  write value from x\n\
          operation write(t: counter)\n  refuse if {fence}\n  write value\n\
          operation stamped(s: instant)\n  refuse if stamp is not none and s < stamp\n  stamp = s\n  write value blind\n\
+         operation take\n  refuse unless door is caller\n\
          operation enter\n  refuse unless door is nobody\n  door = caller\noperation leave\n  if door is caller\n    door = nobody\n"
     )
-}
-
-fn client(dice: &mut Rng, servers: usize, far: &str) -> String {
-    let acquire = dice.one(&[
-        "retry got = TOKEN.acquire ALL\ntoken = got",
-        "retry lock.acquire ALL\ndraw: retry got = TOKEN.draw ALL\ntoken = got",
-        "got = TOKEN.acquire ALL\nif got is none\n  continue\ntoken = got",
-        "got = TOKEN.acquire ALL\nif got is none\n  go to release\ntoken = got",
-    ]);
-    let hold = dice.one(&[
-        "hold lock.owner with token",
-        "hold lock.owner with token",
-        "hold lock.owner",
-        "start valid for 3\nhold lock.owner while valid",
-    ]);
-    let (work, beside) = dice.one(&[
-        ("load: store.read\nsave: store.write(token) WITHIN", ""),
-        ("load: retry store.read\nsave: retry store.write(token) WITHIN", ""),
-        ("load: store.read\nsave: send store.write(token)\nagain: send store.write(token)", ""),
-        ("load: store.read\nshow: serve store.value\ndrop lock.owner\nsave: store.write(token)", ""),
-        ("load: retry x = store.get\nsave: store.put(x)\nshow: serve x", ""),
-        ("load: store.read\nstart flush\nwait until flush is stopped", "thread flush, stopped\n  save: store.write(token)\n"),
-        ("start heart\nload: store.read\nsave: store.write(token)\nstop heart", "thread heart, stopped\n  loop\n    beat: lock.renew ALL\n"),
-        ("loop\n  lead: if not lock.renew ALL\n          break", ""),
-        ("wait any\nload: store.read\nsave: store.write(token)", ""),
-        ("one: retry a = store.look\ntwo: retry b = store.look\nsave: store.write(token)\nif a is not b\n  effect alarm", ""),
-        ("since = now\nsave: store.stamped(since)", ""),
-        ("due = now + 2\nwait until due <= now\nsave: store.write(token)", ""),
-        ("pay: effect pay for token", ""),
-        ("job = fresh id\npay: effect pay for job\nif not store.write(token)\n  go to pay", ""),
-        ("nest: want store.door\nretry store.enter\nhold store.door\nsave: store.write(token)\nout: drop store.door\nstore.leave", ""),
-        ("nest: want store.door\nif not store.enter\n  wait any\n  go to nest\nout: store.leave", ""),
-    ]);
-    let release = dice.one(&[
-        "drop lock.owner\nlock.release ALL",
-        "drop lock.owner\nsend lock.release EACH",
-        "drop lock.owner\nlock.release ALL\nstop",
-        "drop lock.owner",
-        "lock.release ALL\nlate: store.write(token)\ndrop lock.owner",
-        "stop",
-    ]);
-    let handler = dice.one(&["", "on notice lost\n  drop lock.owner\n"]);
-    let timer = if hold.contains("valid") {
-        "  valid: timer\n"
-    } else {
-        ""
-    };
-    let body = format!(
-        "wait any\nacquire: want lock.owner\n{acquire}\n{hold}\nif token is none\n  stop\n{work}\nrelease: {release}"
-    );
-    let within = dice.one(&["", " within 2", " within 3"]);
-    let within = |table| if far == table { within } else { "" };
-    let [token, all, each] = if servers == 1 {
-        ["lock", "", ""]
-    } else {
-        ["highest of lock", " from majority", " to all"]
-    };
-    format!(
-        "state\n  token: counter\n{timer}{handler}thread main\n  loop\n{}{beside}",
-        indented(&body, 4)
-    )
-    .replace("TOKEN", token)
-    .replace(" ALL", &format!("{all}{}", within("network.lock")))
-    .replace(" EACH", each)
-    .replace(" WITHIN", within("network.store"))
 }

@@ -2,9 +2,10 @@
 //!
 //! A model has a service `lock`, a service `store` and clients `worker`. It combines `fragments`, each a variable
 //! with statements that change it and conditions that test it, in random order and nesting. `data_flow` adds
-//! variables with a single read, and `faults` the environment. Consecutive seeds cycle through the fragments and the
-//! data flows, so a short range of seeds has them all.
+//! variables with a single read, `annotations` the marks, and `faults` the environment. Consecutive seeds cycle through
+//! the fragments and the data flows, so a short range of seeds has them all.
 
+mod annotations;
 mod client;
 mod data_flow;
 mod faults;
@@ -125,10 +126,18 @@ impl Generator {
         of_client.extend(on_node.then_some(fragments::NODE));
 
         let (lock, interface) = self.lock(&of_lock);
-        let worker = self.worker(&of_client, &interface);
+        let mut worker = self.worker(&of_client, &interface);
         let store = self.store();
 
         let mut text = format!("name = \"random-{}\"\n", self.seed);
+        // The other files have an older format, without annotations.
+        let mut rng = Rng::new(!self.seed);
+        if !rng.once_in(6) {
+            text += "format = 4\n";
+            for item in &mut worker {
+                *item = annotations::annotated(item, &mut rng);
+            }
+        }
         if self.has_unreachable_code {
             text += "\n[parameter]\ntracing = false\n";
         }

@@ -201,7 +201,7 @@ fn dead_reads_change_no_verdict_of_a_tick_model() {
 
 #[test]
 fn dead_reads_change_no_verdict_of_a_timed_model() {
-    let compared = each_seed(seeds(8, 40), |seed| {
+    let compared = each_seed(seeds(16, 40), |seed| {
         compare_with_dead_reads(&timed(seed), seed, scale(300, 600))
     });
     let count = compared.iter().filter(|it| **it).count();
