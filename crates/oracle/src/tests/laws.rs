@@ -1,10 +1,15 @@
 //! Metamorphic laws: changes to a model whose effect on the verdicts is known without knowing the verdicts.
 
 mod front_end;
+mod refactoring;
 
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
 use fencepost_loader::Model;
-use fencepost_search::{Fast, Findings, Limits, Verdict};
-use fencepost_semantics::property::{Level, Property};
+use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_semantics::property::{Level, Property, PropertySet};
+use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::explore::asked;
@@ -13,16 +18,21 @@ use super::{assert_most_were_compared, check_program, effort, model};
 
 /// The findings for all properties that apply. `None` if the model is too large or has an error.
 fn search(model: &Model, max_states: usize) -> Result<Option<Findings>, String> {
+    let program = &model.program;
+    search_with(&Fast::default(), program, asked(program), max_states)
+}
+
+fn search_with(
+    engine: &dyn Engine,
+    program: &Arc<Program>,
+    asked: PropertySet,
+    max_states: usize,
+) -> Result<Option<Findings>, String> {
     let limits = Limits {
         states: Some(max_states),
         ..Limits::default()
     };
-    match check_program(
-        &Fast::default(),
-        &model.program,
-        asked(&model.program),
-        &limits,
-    ) {
+    match check_program(engine, program, asked, &limits) {
         Ok((findings, _)) => Ok(findings.limit().is_none().then_some(findings)),
         Err(failure) if failure.cause == fencepost_search::Cause::Model => Ok(None),
         Err(failure) => Err(failure.to_string()),
@@ -82,7 +92,7 @@ fn dead_code_renaming_and_split_constants_change_no_verdict() {
         let dead = "operation unused\n  refuse if stamp is not none and stamp + 1 < now\n  door = nobody\noperation leave";
         let text = protocol.text().replace("operation leave", dead).replace(
             "if token is none\n      stop",
-            "if token is none\n      send store.write(token)\n      stop",
+            "if token is none\n      if token is not none\n        send store.write(token)\n      stop",
         );
         text.replace("token", "epoch")
             .replace("store", "archive")
@@ -95,12 +105,70 @@ fn dead_code_renaming_and_split_constants_change_no_verdict() {
 #[test]
 fn moving_drop_changes_no_verdict_about_data() {
     let early = |protocol: Protocol, _: &mut Rng| {
-        protocol.text().replace(
-            "    if token is none\n",
-            "    drop lock.owner\n    if token is none\n",
-        )
+        let mut text = String::new();
+        for line in protocol.text().lines() {
+            text += &format!("{line}\n");
+            if let Some((indent, _)) = line.split_once("hold lock.owner") {
+                text += &format!("{indent}drop lock.owner\n");
+            }
+        }
+        text
     };
     law(early, |property, before, after| {
         property.level() != Level::Effects || before.word() == after.word()
     });
+}
+
+/// Compares the findings for random protocols with those of another search, which may have more states.
+fn same_findings(
+    other: impl Fn(&Arc<Program>, usize) -> Result<Option<Findings>, String>,
+    are_same: impl Fn(&Verdict, &Verdict) -> bool,
+) {
+    assert_most_were_compared(&each_seed(seeds(4, 40), |seed| {
+        let text = Protocol::new(seed).text();
+        let with_text = |why| format!("{why}\n{text}");
+        let (model, max_states) = (model(&text)?, scale(700, 1_500));
+        let Some(reduced) = search(&model, max_states).map_err(with_text)? else {
+            return Ok(false);
+        };
+        let Some(full) = other(&model.program, 5 * max_states).map_err(with_text)? else {
+            return Ok(false);
+        };
+        for property in reduced.asked.iter() {
+            let [reduced, full] = [&reduced, &full].map(|it| it.verdict(property, &[]));
+            if !are_same(&reduced, &full) {
+                return Err(with_text(format!(
+                    "{}: {reduced:?} and {full:?}",
+                    property.name()
+                )));
+            }
+        }
+        Ok(true)
+    }));
+}
+
+/// The reference engine has no symmetry, and so it needs no relaxed liveness conditions.
+#[test]
+fn symmetry_changes_no_verdict_and_no_counterexample() {
+    same_findings(
+        |program, max_states| search_with(&Reference, program, asked(program), max_states),
+        |reduced, full| reduced == full,
+    );
+}
+
+#[test]
+fn resetting_dead_grants_changes_no_verdict() {
+    let keeping_grants = |program: &Arc<Program>, max_states| {
+        let mut keeping = Program::clone(program);
+        for point in keeping.codes.iter_mut().flat_map(|it| &mut it.rests) {
+            point.forget.grants.clear();
+        }
+        search_with(
+            &Fast::default(),
+            &Arc::new(keeping),
+            asked(program),
+            max_states,
+        )
+    };
+    same_findings(keeping_grants, |reset, kept| reset.word() == kept.word());
 }
