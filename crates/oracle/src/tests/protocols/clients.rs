@@ -35,7 +35,7 @@ const ACQUISITIONS: [Part; 8] = [
         "thread asker, stopped\n  WANT\n  retry got = TOKEN.acquire ALL\n  token = got\n",
     ),
     (
-        "token = none\nif asker is stopped\n  start asker\nwait 2\ndraw: if not lock.renew ALL\n        continue\nagain: token = TOKEN.draw ALL",
+        "token = none\nif asker is stopped\n  start asker\nwait 2\ndraw: if not lock.renew ALL\n        continue\nfetch: token = TOKEN.draw ALL",
         "thread asker, stopped\n  WANT\n  send lock.request EACH\n",
     ),
 ];
