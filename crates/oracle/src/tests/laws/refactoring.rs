@@ -116,6 +116,10 @@ fn catalogue_text(seed: u64) -> String {
     let mut parts = text.split("\n[[variant]]");
     let (base, variants) = (parts.next().unwrap(), Vec::from_iter(parts));
     let variant = variants[(seed % entries.len() + seed / entries.len()) % variants.len()];
+    // An expectation for a property that is not asked would make a rewritten model invalid.
+    let tables = variant.split("\n[");
+    let kept = tables.filter(|it| !it.starts_with("variant.expect"));
+    let variant = Vec::from_iter(kept).join("\n[");
     let file = ModelFile::parse(name, &format!("{base}\n[[variant]]{variant}")).unwrap();
     file.expanded(Some(&file.variants[0].name), &[]).unwrap()
 }
