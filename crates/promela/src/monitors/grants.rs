@@ -179,9 +179,11 @@ impl Grants {
         id: ThreadId,
         has_quorum: impl Fn(ClientId) -> String,
     ) -> String {
-        let holders = cx
-            .clients()
-            .map(|(client, _)| all([self.is_newest(&self.number(client)), has_quorum(client)]));
+        let holders = cx.clients().map(|(client, _)| {
+            let own = self.number(client);
+            let is_current = any([format!("({own} == 0)"), self.is_newest(&own)]);
+            all([is_current, has_quorum(client)])
+        });
         all([self.is_newest(&self.under(cx, id)), any(holders)])
     }
 

@@ -31,7 +31,9 @@ impl Monitor for FalseRejection {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
         let is_false = refused(ghost, input).is_some_and(|(lock, order, thread)| {
             let is_holder = |client| {
-                order.is_newest(memory, Principal::Client(client))
+                // A client forgets its grant once no further call can use it.
+                let own = Principal::Client(client);
+                (order.rank(memory, own) == 0 || order.is_newest(memory, own))
                     && ghost.ledger.holds_quorum(memory, lock, client)
             };
             order.is_newest(memory, order.principal(memory, thread))
