@@ -49,7 +49,8 @@ copies = 2
 code = '''
 loop
   wait any
-  acquire: retry lock.acquire
+  acquire: want
+           retry lock.acquire
            hold
   load:    store.read
   save:    if store.write
