@@ -14,7 +14,7 @@ use crate::check::PropertyResult;
 pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
     let (model, program) = (row.model(), &row.model().program);
     let located = match row.search.obstacle(row.id)? {
-        Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().map(|(code, pc, lock)| {
+        Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {
             format!(
                 "the model does not say where a client asks for the lock; add `{}` before {}",
                 annotation("want", program, lock),

@@ -321,9 +321,9 @@ impl<'a> Evaluator<'a> {
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
                 self.kind.marks |= output.marks;
-                if output.lacks_under {
-                    self.findings.cutoffs.note(Cutoff::MissingUnder);
-                }
+                output
+                    .cutoffs()
+                    .for_each(|it| self.findings.cutoffs.note(it));
             }
             _ => {
                 if let Some((observation, is_new)) = event.observation(|it| self.value(it)) {

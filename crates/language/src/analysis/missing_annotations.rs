@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::program::control_flow::reach_from;
-use crate::program::{ClientId, CodeId, Instruction, LockId, Pc, Program};
+use crate::program::{Call, ClientId, CodeId, Instruction, LockId, Pc, Program};
 
 /// An instruction in front of which an annotation for a lock belongs.
 pub type Site = (CodeId, Pc, LockId);
@@ -34,6 +34,55 @@ impl Program {
         };
         let assumed = self.annotations().assumed_wants.first().copied();
         assumed.or_else(|| (0..).take(self.clients.len()).find_map(of_client))
+    }
+
+    /// The requests for a lock that their thread may reach without a `want`. A request is a call that takes the lock if it
+    /// is free, or one that can grant it and leads to `hold` in a thread that has a `want`.
+    pub fn requests_without_want(&self) -> BTreeSet<Site> {
+        let mut sites = BTreeSet::new();
+        for client in (0..).take(self.clients.len()) {
+            for id in self.codes_of(client) {
+                for lock in self.granted_by(id) {
+                    sites.extend(self.unwanted_requests(id, lock).map(|pc| (id, pc, lock)));
+                }
+            }
+        }
+        sites
+    }
+
+    fn unwanted_requests(&self, code: CodeId, lock: LockId) -> impl Iterator<Item = Pc> {
+        let lines = &self.codes[usize::from(code)].lines;
+        let wants = move |at: usize| lines[at] == Instruction::Want(lock);
+        let holds =
+            move |at: usize| matches!(lines[at], Instruction::Hold { lock: it, .. } if it == lock);
+        let gives_up =
+            move |at: usize| [Instruction::Drop(lock), Instruction::WaitAny].contains(&lines[at]);
+        let select = |is_kind: &dyn Fn(usize) -> bool| -> Vec<usize> {
+            (0..lines.len()).filter(|it| is_kind(*it)).collect()
+        };
+        let (has_want, has_hold) = (!select(&wants).is_empty(), !select(&holds).is_empty());
+        let is_idle = reach_from(lines, select(&|at| at == 0 || gives_up(at)), &|at| {
+            wants(at) || holds(at)
+        });
+        let may_have_no_attempt = reach_from(
+            lines,
+            select(&|at| is_idle[at] || holds(at) || !has_hold),
+            &wants,
+        );
+        let is_request = move |at: usize, call: &Call| {
+            let leads_to_hold = || {
+                let later = reach_from(lines, vec![at], &|at| wants(at) || gives_up(at));
+                (0..lines.len()).any(|it| later[it] && holds(it))
+            };
+            self.granted_by(self.callee(call).code).contains(&lock)
+                && match self.takes_free_lock(call, lock) {
+                    true => may_have_no_attempt[at],
+                    false => has_want && is_idle[at] && leads_to_hold(),
+                }
+        };
+        (0..).zip(lines).filter_map(move |(pc, line): (Pc, _)| {
+            is_request(pc.into(), line.request()?).then_some(pc)
+        })
     }
 
     /// The calls that can write guarded data before their thread has taken a grant by `hold` or `under`.

@@ -290,9 +290,7 @@ impl Product {
                 }
                 let output = self.monitors.observe_signal(&mut memory, signal);
                 marks |= output.marks;
-                if output.lacks_under {
-                    self.cutoffs.note(Cutoff::MissingUnder);
-                }
+                output.cutoffs().for_each(|it| self.cutoffs.note(it));
             }
             let Some(observation) = seen.get(at) else {
                 break;

@@ -2,9 +2,9 @@
 //!
 //! `want` opens an attempt. It lasts until the client gets the lock or crashes, or the thread drops it or gives up.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program};
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ServiceId};
 
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
 use super::ledger::Ledger;
@@ -18,6 +18,8 @@ pub(crate) struct Attempts {
     all: Vec<Attempt>,
     /// The clients and locks that have attempts or assumed `want`s.
     askers: Vec<Asker>,
+    /// The locks that an agent asks for by calling an operation, if it may do so without an attempt.
+    requests: BTreeMap<(Agent, ServiceId, u8), Vec<LockId>>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -128,6 +130,34 @@ impl Attempts {
         attempts
     }
 
+    /// Watches for the requests that a client makes outside its attempts.
+    pub(crate) fn watch_requests(&mut self, program: &Program) {
+        let sites = program.requests_without_want();
+        let clients = (0..).take(program.clients.len());
+        for agent in clients.flat_map(|it| Agent::all_of(program, it)) {
+            let codes = agent.codes(program);
+            for &(code, pc, _) in sites.iter().filter(|it| codes.contains(&it.0)) {
+                if let Some(call) =
+                    program.codes[usize::from(code)].lines[usize::from(pc)].request()
+                {
+                    let locks = program.granted_by(program.callee(call).code);
+                    self.requests.insert(
+                        (agent, call.service, call.operation),
+                        locks.into_iter().collect(),
+                    );
+                }
+            }
+        }
+    }
+
+    /// The agent and the locks of a signal that is such a request.
+    pub(crate) fn request(&self, signal: &Signal) -> Option<(Agent, &[LockId])> {
+        let Signal::Calls(agent, service, operation) = *signal else {
+            return None;
+        };
+        Some((agent, self.requests.get(&(agent, service, operation))?))
+    }
+
     /// The clients and the locks that they can ask for.
     pub(crate) fn askers(&self) -> BTreeSet<(ClientId, LockId)> {
         self.askers.iter().map(|it| (it.client, it.lock)).collect()
@@ -161,7 +191,7 @@ impl Attempts {
     }
 
     /// Ends the attempts that an acquisition fulfils, and calls `gets` for each lock that the client gets.
-    pub(crate) fn acquire(
+    pub(crate) fn fulfil(
         &self,
         ledger: &Ledger,
         memory: &mut [u16],
@@ -186,7 +216,7 @@ impl Attempts {
         }
     }
 
-    /// Adds the footprint of [`Attempts::acquire`], and returns whether the client can get a lock.
+    /// Adds the footprint of [`Attempts::fulfil`], and returns whether the client can get a lock.
     pub(crate) fn add_acquisition(
         &self,
         ledger: &Ledger,

@@ -42,12 +42,15 @@ impl GhostState {
         ledger.implicit = program.sharing.is_implicit().then(|| beliefs.clone());
         let checks_progress =
             asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
-        let attempts = Attempts::new(layout, program, uses, |client, lock| {
+        let mut attempts = Attempts::new(layout, program, uses, |client, lock| {
             checks_progress
                 || ledger
                     .order(lock)
                     .is_some_and(|it| it.reads_attempts(client))
         });
+        if checks_progress {
+            attempts.watch_requests(program);
+        }
         GhostState {
             clients: (0..count(program.threads_and_letters()))
                 .map(|thread| program.client_of(thread))
@@ -126,6 +129,17 @@ impl GhostState {
         self.bases.record(memory, input.seen);
     }
 
+    /// Whether a signal is a request for a lock by a client that has neither an open attempt nor a quorum.
+    pub(crate) fn lacks_want(&self, memory: &[u16], signal: &Signal) -> bool {
+        self.attempts.request(signal).is_some_and(|(agent, locks)| {
+            let client = self.client_of(agent);
+            !locks.iter().any(|lock| {
+                self.attempts.of(client, *lock).any(|it| it.is_open(memory))
+                    || self.ledger.holds_quorum(memory, *lock, client)
+            })
+        })
+    }
+
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.ledger
             .orders()
@@ -144,6 +158,13 @@ impl GhostState {
             .set_by(signal)
             .for_each(|it| footprint.write(it.0));
         self.bases.signal(footprint, signal);
+        if let Some((agent, locks)) = self.attempts.request(signal) {
+            let client = self.client_of(agent);
+            for lock in locks {
+                self.attempts.add_reads(client, *lock, footprint);
+                self.ledger.add_quorum_reads(*lock, client, footprint);
+            }
+        }
     }
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].

@@ -27,6 +27,7 @@ use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{Monitor, MonitorResult, Property, PropertySet, ledger};
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
@@ -67,8 +68,17 @@ pub struct MonitorOutput {
 pub struct SignalOutput {
     /// Its liveness marks.
     pub marks: u32,
-    /// Whether it is a write that raises [`Cutoff::MissingUnder`](crate::interpreter::cutoff::Cutoff::MissingUnder).
-    pub lacks_under: bool,
+    /// The cutoff that it raises if it is a call that lacks its `want`.
+    pub missing_want: Option<Cutoff>,
+    /// Likewise, if it lacks its `under`.
+    pub missing_under: Option<Cutoff>,
+}
+
+impl SignalOutput {
+    /// The cutoffs that the signal raises.
+    pub fn cutoffs(self) -> impl Iterator<Item = Cutoff> {
+        self.missing_want.into_iter().chain(self.missing_under)
+    }
 }
 
 impl Monitors {
@@ -135,12 +145,17 @@ impl Monitors {
     pub fn observe_signal(&self, memory: &mut [u16], signal: &Signal) -> SignalOutput {
         let output = SignalOutput {
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
-                | self.acquire(memory, self.acquisition(signal)),
-            lacks_under: self
+                | self.fulfil(memory, self.acquisition(signal)),
+            missing_want: self
+                .ghost
+                .lacks_want(memory, signal)
+                .then_some(Cutoff::MissingWant),
+            missing_under: self
                 .ghost
                 .ledger
                 .orders()
-                .any(|it| it.lacks_under(memory, signal)),
+                .any(|it| it.lacks_under(memory, signal))
+                .then_some(Cutoff::MissingUnder),
         };
         self.ghost.signal(memory, signal);
         output
@@ -166,7 +181,7 @@ impl Monitors {
     }
 
     /// Ends the attempts that an acquisition fulfils, and returns their marks.
-    fn acquire(&self, memory: &mut [u16], acquisition: Option<Acquisition>) -> u32 {
+    fn fulfil(&self, memory: &mut [u16], acquisition: Option<Acquisition>) -> u32 {
         let (
             GhostState {
                 attempts, ledger, ..
@@ -174,7 +189,7 @@ impl Monitors {
             mut marks,
         ) = (&self.ghost, 0);
         if let Some(acquisition) = acquisition {
-            attempts.acquire(ledger, memory, acquisition, |client, lock| {
+            attempts.fulfil(ledger, memory, acquisition, |client, lock| {
                 marks |= self.liveness.gets(client, lock);
             });
         }
@@ -189,7 +204,7 @@ impl Monitors {
         })
     }
 
-    /// Whether a signal raises [`Cutoff::ReplicaSnapshot`](crate::interpreter::cutoff::Cutoff::ReplicaSnapshot).
+    /// Whether a signal raises [`Cutoff::ReplicaSnapshot`].
     pub(crate) fn is_inexact(&self, memory: &[u16], signal: &Signal) -> bool {
         self.ghost.bases.is_inexact(memory, signal)
     }
@@ -255,7 +270,7 @@ impl Monitors {
         }
         self.subjects.record(&self.ghost, memory, &input);
         self.ghost.record(memory, &input);
-        output.marks |= self.acquire(memory, Acquisition::of(seen));
+        output.marks |= self.fulfil(memory, Acquisition::of(seen));
         output
     }
 

@@ -26,6 +26,12 @@ impl Program {
             && !lines.any(|line| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss)))
     }
 
+    /// Whether a call succeeds only by taking a lock that is free.
+    pub(crate) fn takes_free_lock(&self, call: &Call, lock: LockId) -> bool {
+        let lines = &self.codes[usize::from(self.callee(call).code)].lines;
+        always_grants(lines, lock, true)
+    }
+
     /// Whether a grant that [`DeadVariables::grants`](crate::program::DeadVariables::grants) lists may still be renewed. It is
     /// then dead only once its client has no quorum.
     pub fn may_extend(&self, lock: LockId) -> bool {
