@@ -129,13 +129,14 @@ impl GhostState {
         self.bases.record(memory, input.seen);
     }
 
-    /// Whether a signal is a request for a lock by a client that has neither an open attempt nor a quorum.
+    /// Whether a signal is a request for a lock by a client that has no open attempt and is not its holder.
     pub(crate) fn lacks_want(&self, memory: &[u16], signal: &Signal) -> bool {
         self.attempts.request(signal).is_some_and(|(agent, locks)| {
             let client = self.client_of(agent);
             !locks.iter().any(|lock| {
                 self.attempts.of(client, *lock).any(|it| it.is_open(memory))
-                    || self.ledger.holds_quorum(memory, *lock, client)
+                    || self.beliefs.believes(memory, client, *lock)
+                        && self.ledger.holds_quorum(memory, *lock, client)
             })
         })
     }
@@ -162,6 +163,7 @@ impl GhostState {
             let client = self.client_of(agent);
             for lock in locks {
                 self.attempts.add_reads(client, *lock, footprint);
+                self.beliefs.add_reads(client, *lock, footprint);
                 self.ledger.add_quorum_reads(*lock, client, footprint);
             }
         }
