@@ -144,8 +144,13 @@ impl CheckPlan {
         } else {
             3
         };
-        let counts =
-            matches!(verdict, Verdict::Violated(_)) && self.model.format.number >= counts_since;
+        let is_failure = match verdict {
+            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant)) => {
+                self.model.has_unclear_request()
+            }
+            verdict => matches!(verdict, Verdict::Violated(_)),
+        };
+        let counts = is_failure && self.model.format.number >= counts_since;
         is_unrequested
             && !counts
             && !self.model.format_asks(property)

@@ -38,6 +38,11 @@ pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> 
     let program = &model.program;
     let places = fencepost_trace::explanation::unmarked_holders(trace, property)
         .into_iter()
+        // A holder can also pass a mark at moments when it has no quorum. A further mark would not help.
+        .filter(|(thread, pc)| {
+            let code = program.threads[usize::from(*thread)].code;
+            !program.annotations().is_marked(code, *pc)
+        })
         .map(|(thread, pc)| {
             let code = program.threads[usize::from(thread)].code;
             let is_waiting = program.thread_code(thread).lines[usize::from(pc)].can_wait();

@@ -72,7 +72,7 @@ fn unassigned_locals(model: &Model) -> IndexSet<String> {
     reads.collect()
 }
 
-/// The rules that decide `false-rejection` and `lost-update`.
+/// The rules that decide the properties of writes.
 fn of_writes(program: &Program) -> Vec<&'static str> {
     let is_asked = |property: Property| property.not_asked(program).is_none();
     let repeats = program.adversary.losses.iter().any(|rule| {
@@ -84,6 +84,10 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
     });
     let is_replicated = program.data.iter().any(|it| it.server > Some(0));
     applying([
+        (
+            program.can_write_before_hold() && is_asked(Property::StaleOverwrite),
+            "a write under no grant, as after a release and `want`, is an unlocked write but never a stale one",
+        ),
         (
             program.can_answer_without_writing() && is_asked(Property::FalseRejection),
             "a positive answer without a write is no rejection",

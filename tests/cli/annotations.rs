@@ -89,3 +89,18 @@ fn a_mark_on_a_statement_that_cannot_wait_is_an_error() {
         "{text}"
     );
 }
+
+#[test]
+fn a_request_that_waits_at_the_server_leaves_an_older_file_undecided() {
+    let model = include_str!("../soundness/sent-acquisition-waits.toml");
+    let (code, text) = check(model);
+    assert_eq!(code, 3, "{text}");
+}
+
+#[test]
+fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
+    let rule = "is an unlocked write but never a stale one";
+    assert!(!check(LEADER).1.contains(rule));
+    let (_, text) = check(&LEADER.replace("save: store.write", "save: want\n        store.write"));
+    assert!(text.contains(rule), "{text}");
+}
