@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::program::control_flow::reach_from;
+use crate::program::control_flow::{reach_from, successors};
 use crate::program::{Call, ClientId, CodeId, Instruction, LockId, Pc, Program};
 
 /// An instruction in front of which an annotation for a lock belongs.
@@ -37,7 +37,7 @@ impl Program {
     }
 
     /// The requests for a lock that their thread may reach without a `want`. A request is a call that takes the lock if it
-    /// is free, or one that can grant it and leads to `hold` in a thread that has a `want`.
+    /// is free, or one that can grant it and can block or repeat on the way to `hold`, in a thread that has a `want`.
     pub fn requests_without_want(&self) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();
         for client in (0..).take(self.clients.len()) {
@@ -74,10 +74,15 @@ impl Program {
                 let later = reach_from(lines, vec![at], &|at| wants(at) || gives_up(at));
                 (0..lines.len()).any(|it| later[it] && holds(it))
             };
+            let can_stall = || {
+                let after = successors(lines, at);
+                self.callee(call).waits
+                    || reach_from(lines, after, &|at| wants(at) || holds(at))[at]
+            };
             self.granted_by(self.callee(call).code).contains(&lock)
                 && match self.takes_free_lock(call, lock) {
                     true => may_have_no_attempt[at],
-                    false => has_want && is_idle[at] && leads_to_hold(),
+                    false => has_want && is_idle[at] && leads_to_hold() && can_stall(),
                 }
         };
         (0..).zip(lines).filter_map(move |(pc, line): (Pc, _)| {
