@@ -1,6 +1,8 @@
 //! Outcomes that may only ask for an annotation, and what they would be with the annotations that an older file is
 //! assumed to mean. That decides between a warning and a failure, and never changes a verdict.
 
+use std::sync::Arc;
+
 use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Level, PropertyId};
@@ -22,7 +24,38 @@ impl Engine for Local<'_> {
     }
 }
 
+impl Query {
+    /// For the progress of an older timed file, the query that does not spend minutes on confirming a missing mark.
+    pub(super) fn expecting_missing_marks(&self) -> Option<Query> {
+        let model = &self.model;
+        let applies = model.format.predates_annotations()
+            && model.program.timing.is_some()
+            && self
+                .properties
+                .iter()
+                .any(|it| self.carrier(*it).level() == Level::Progress);
+        applies.then(|| {
+            let mut query = self.clone();
+            Arc::make_mut(&mut query.model.program)
+                .properties
+                .annotations
+                .may_lack_marks = true;
+            query
+        })
+    }
+}
+
 impl Search {
+    /// Whether the assumed annotations prove every liveness property whose violation was left unconfirmed.
+    pub(super) fn explains_unconfirmed_loops(&self) -> bool {
+        let is_open = |id: &PropertyId| {
+            self.query.carrier(*id).is_about_loops()
+                && matches!(self.verdict(*id), Verdict::Unknown(Undecided::Unconfirmed))
+        };
+        let mut open = self.properties().filter(is_open);
+        open.all(|id| self.assumed_verdict(id).is_some_and(|it| it.is_proof()))
+    }
+
     /// Searches again for the properties whose outcome the assumed annotations may change, if there are any.
     pub(super) fn with_assumed_annotations(
         &self,
@@ -33,6 +66,9 @@ impl Search {
             return Ok(None);
         };
         let may_change = |id: &PropertyId| match self.verdict(*id) {
+            Verdict::Unknown(Undecided::Unconfirmed) => {
+                self.query.carrier(*id).level() == Level::Progress
+            }
             Verdict::Unknown(why) => why == Undecided::Cutoff(Cutoff::MissingUnder),
             Verdict::Violated(found) if self.query.carrier(*id).level() == Level::Progress => {
                 let events = self
@@ -61,7 +97,7 @@ impl Search {
     }
 
     /// The verdict with the assumed annotations, if the property needed them.
-    pub(super) fn assumed_verdict(&self, id: PropertyId) -> Option<Verdict> {
+    pub(crate) fn assumed_verdict(&self, id: PropertyId) -> Option<Verdict> {
         let assumed = self
             .assumed
             .as_ref()

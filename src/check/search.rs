@@ -64,6 +64,16 @@ impl Query {
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
+        if let Some(query) = self.expecting_missing_marks() {
+            let search = query.search_both_ways(engine, limits)?;
+            if search.explains_unconfirmed_loops() {
+                return Ok(search);
+            }
+        }
+        self.search_both_ways(engine, limits)
+    }
+
+    fn search_both_ways(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let search = self.search_as_written(engine, limits)?;
         Ok(Search {
             assumed: search

@@ -117,6 +117,7 @@ impl CheckPlan {
             && self.strict_status(id, verdict).conclusion() != Conclusion::Holds
             && !self.only_warns(id, verdict)
             && match verdict {
+                Verdict::Unknown(Undecided::Unconfirmed) => is_progress,
                 Verdict::Unknown(why) => matches!(
                     why,
                     Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)

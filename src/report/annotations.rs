@@ -6,6 +6,7 @@ use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
+use indexmap::IndexSet;
 
 use super::coverage::source_line;
 use crate::check::PropertyResult;
@@ -28,6 +29,15 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
                 statement(model, code, pc)
             )
         }),
+        Undecided::Unconfirmed if row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
+            let assumed = &row.search.assumed.as_ref()?.query.model.program;
+            let marks = assumed.annotations().indefinitely.iter();
+            let places: IndexSet<String> = marks.map(|it| statement(model, it.0, it.1)).collect();
+            Some(format!(
+                "a holder seems to keep the lock for ever. If it may, mark where it stays with `indefinitely`: {}",
+                Vec::from_iter(places).join(" or ")
+            ))
+        }
         _ => None,
     };
     located.or_else(|| row.obstacle().map(str::to_owned))

@@ -104,3 +104,22 @@ fn a_write_before_hold_states_the_rule_for_writes_under_no_grant() {
     let (_, text) = check(&LEADER.replace("save: store.write", "save: want\n        store.write"));
     assert!(text.contains(rule), "{text}");
 }
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
+    let current = include_str!("../../models/consul.toml");
+    let older = current
+        .replace("format  = 4", "")
+        .replace("loop indefinitely", "loop");
+    let output = check_text(
+        &older,
+        &["--variant", "defaults", "--property", "stuck-lock"],
+    );
+    let text = stdout(&output) + &stderr(&output);
+    assert_eq!(output.status.code(), Some(0), "{text}");
+    assert!(
+        text.contains("warning: ") && text.contains("`indefinitely`"),
+        "{text}"
+    );
+}

@@ -187,6 +187,7 @@ impl Model {
                 .under
                 .extend(at.into_iter().map(|pc| (code, pc, lock)));
         }
+        annotations.may_lack_marks = false;
         let mut program = Program::clone(&self.program);
         program.properties.annotations = annotations;
         let mut model = self.clone();
