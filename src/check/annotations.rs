@@ -3,6 +3,7 @@
 
 use std::sync::Arc;
 
+use fencepost_loader::Model;
 use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Level, PropertyId};
@@ -28,8 +29,11 @@ impl Query {
     /// For the progress of an older timed file, the query that does not spend minutes on confirming a missing mark.
     pub(super) fn expecting_missing_marks(&self) -> Option<Query> {
         let model = &self.model;
-        let applies = model.format.predates_annotations()
-            && model.program.timing.is_some()
+        let has_marks = |it: Model| {
+            it.program.annotations().indefinitely != model.program.annotations().indefinitely
+        };
+        let applies = model.program.timing.is_some()
+            && model.with_assumed_annotations().is_some_and(has_marks)
             && self
                 .properties
                 .iter()

@@ -16,8 +16,8 @@ pub struct Annotations {
     pub assumed_wants: BTreeSet<(CodeId, Pc, LockId)>,
     /// In an older file, the threads that are assumed to end in `stop`.
     pub assumed_stops: BTreeSet<CodeId>,
-    /// Whether a liveness violation is likely to show only a missing mark. A timed search then leaves a long loop
-    /// unconfirmed, such as that of a leader which takes a thousand steps between renewals.
+    /// Whether a liveness violation is likely to show only a missing mark. A timed search then does not try to
+    /// confirm it.
     pub may_lack_marks: bool,
 }
 

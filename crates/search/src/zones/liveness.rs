@@ -51,7 +51,12 @@ pub(super) fn decide(
                 .map(|it| (acceptance, it)),
         );
     }
-    for (loops, join, rounds) in ATTEMPTS {
+    // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
+    let only_proves = automaton.program().annotations().may_lack_marks;
+    let attempts = ATTEMPTS
+        .into_iter()
+        .filter(|it| !only_proves || it.0 == Loops::WithoutFaults);
+    for (loops, join, rounds) in attempts {
         for (acceptance, part) in std::mem::take(&mut candidates) {
             let parts = acceptance.refine(
                 automaton,
@@ -65,6 +70,9 @@ pub(super) fn decide(
         }
         if candidates.is_empty() {
             return Answer::Impossible;
+        }
+        if only_proves {
+            continue;
         }
         match find_lasso(automaton, &candidates, reachable, loops) {
             Answer::Undecided => {}

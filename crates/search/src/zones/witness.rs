@@ -15,9 +15,6 @@ use crate::Counterexample;
 /// How many rounds of a cycle are unrolled to find one that can repeat.
 const ROUNDS: usize = 4;
 
-/// The most edges of a cycle that is confirmed if the program may lack marks. Solving for its times is quadratic.
-const SHORT_CYCLE: usize = 100;
-
 /// How many periods are tried for a cycle.
 const MAX_PERIODS: usize = 16;
 
@@ -163,10 +160,6 @@ pub(super) fn lasso(
             loop_from,
         });
     }
-    let longest = match automaton.program().annotations().may_lack_marks {
-        true => SHORT_CYCLE,
-        false => usize::MAX,
-    };
     let anchors: Vec<usize> = (0..ROUNDS)
         .map(|it| stem.len() + it * cycle.len())
         .collect();
@@ -183,7 +176,7 @@ pub(super) fn lasso(
             starts.push(path.len());
             starts.windows(2).find_map(|round| {
                 let (stem, cycle) = path[..round[1]].split_at(round[0]);
-                (cycle.len() <= longest && accepts(automaton, cycle)).then(|| {
+                accepts(automaton, cycle).then(|| {
                     [step, 1]
                         .into_iter()
                         .find_map(|shortest| periodic(automaton, stem, cycle, &clocks, shortest))
