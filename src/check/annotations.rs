@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_loader::Model;
 use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, PropertyId};
+use fencepost_semantics::property::{Level, Property, PropertyId};
 
 use super::search::{Query, Search};
 
@@ -74,7 +74,10 @@ impl Search {
                 self.query.carrier(*id).level() == Level::Progress
             }
             Verdict::Unknown(why) => why == Undecided::Cutoff(Cutoff::MissingUnder),
-            Verdict::Violated(found) if self.query.carrier(*id).level() == Level::Progress => {
+            Verdict::Violated(found)
+                if self.query.carrier(*id).level() == Level::Progress
+                    || *id == Property::ForeignRelease.into() =>
+            {
                 let events = self
                     .trace(&found)
                     .steps

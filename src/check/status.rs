@@ -122,7 +122,8 @@ impl CheckPlan {
                     why,
                     Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)
                 ),
-                verdict => is_progress && matches!(verdict, Verdict::Violated(_)),
+                Verdict::Violated(_) => is_progress || id == Property::ForeignRelease.into(),
+                _ => false,
             }
     }
 

@@ -80,8 +80,28 @@ pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> 
 pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
     match row.verdict {
         Verdict::Unknown(_) => obstacle(row),
+        _ if row.id == Property::ForeignRelease.into() => late_release(row),
         _ => missing_mark(row.model(), &row.trace()?, row.marker()),
     }
+}
+
+/// For an older file, the release that is not late with an `under`.
+fn late_release(row: &PropertyResult) -> Option<String> {
+    let (model, program) = (row.model(), &row.model().program);
+    let assumed = &row.search.assumed.as_ref()?.query.model.program;
+    let &(code, pc, lock) = assumed
+        .annotations()
+        .under
+        .iter()
+        .find(|(code, pc, lock)| {
+            let call = program.codes[usize::from(*code)].lines[usize::from(*pc)].request();
+            call.is_some_and(|it| program.cleared_by(program.callee(it).code).contains(lock))
+        })?;
+    Some(format!(
+        "a thread releases a grant that another thread has obtained. If it means to, add `{}` before {}",
+        annotation("under", program, lock),
+        statement(model, code, pc)
+    ))
 }
 
 fn annotation(word: &str, program: &Program, lock: LockId) -> String {

@@ -44,6 +44,27 @@ fn a_missing_annotation_names_its_line_and_fails_only_format_4() {
 }
 
 #[test]
+fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
+    let leader = include_str!("../../models/cases/released-while-the-work-runs.toml");
+    let heartbeat = include_str!("../../models/cases/heartbeat-revives-a-released-lock.toml");
+    for (current, annotation, advice) in [
+        (leader, " indefinitely", "with `indefinitely`"),
+        (
+            heartbeat,
+            " under  ",
+            "add `under` before `table.release(mine)`",
+        ),
+    ] {
+        let (code, text) = check(&current.replace("format  = 4", "").replace(annotation, ""));
+        assert_eq!(code, 0, "{text}");
+        assert!(
+            text.contains("warning: ") && text.contains(advice),
+            "{text}"
+        );
+    }
+}
+
+#[test]
 fn a_marked_leader_passes_without_a_warning() {
     let marked = LEADER.replace("wait any", "wait any indefinitely");
     let (code, text) = check(&format!("format = 4\n{marked}"));

@@ -187,6 +187,7 @@ impl Model {
                 .under
                 .extend(at.into_iter().map(|pc| (code, pc, lock)));
         }
+        annotations.under.extend(shared_releases(&self.program));
         annotations.may_lack_marks = false;
         let mut program = Program::clone(&self.program);
         program.properties.annotations = annotations;
@@ -241,6 +242,11 @@ fn marks(program: &Program, client: ClientId) -> Vec<(CodeId, Pc)> {
                 }
                 _ if !main.contains(&code) => false,
                 Instruction::Jump(to) => *to <= pc && !is_retry(lines, pc, *to),
+                // A loop that ends in an `if` branches back. One that only makes a call is a retry.
+                Instruction::Branch(_, to) if *to <= pc => {
+                    let body = &lines[usize::from(*to)..usize::from(pc)];
+                    body.iter().filter(|it| it.request().is_some()).count() > 1
+                }
                 Instruction::WaitUntil(_) => !line
                     .expressions()
                     .any(|it| matches!(it, Expr::IsStopped(_))),
@@ -281,6 +287,20 @@ fn stops(program: &Program, client: ClientId) -> impl Iterator<Item = CodeId> {
     program
         .codes_of(client)
         .filter(move |it| holds(*it) || !has_hold)
+}
+
+/// The releases that pass on a variable of their client, which the thread that renews the lock can keep up to date.
+fn shared_releases(program: &Program) -> Vec<Site> {
+    let mut sites = Vec::new();
+    for code in clients(program).flat_map(|it| program.codes_of(it)) {
+        for pc in decisions(program, code) {
+            if let Some(call) = lines(program, code)[usize::from(pc)].request() {
+                let locks = program.cleared_by(program.callee(call).code);
+                sites.extend(locks.into_iter().map(|lock| (code, pc, lock)));
+            }
+        }
+    }
+    sites
 }
 
 /// The lines at which a routine reads a variable of its client or node.
