@@ -18,6 +18,11 @@ impl Instruction {
         }
     }
 
+    /// Whether this is a `hold` of the lock.
+    pub fn holds(&self, lock: LockId) -> bool {
+        matches!(self, Instruction::Hold { lock: held, .. } if *held == lock)
+    }
+
     /// The field and the client of an assignment to a `grant`. The client is absent if the field is cleared.
     fn assigned_grant(&self) -> Option<(&Place, Option<&Expr>)> {
         match self {
@@ -163,7 +168,7 @@ impl Program {
             return false;
         };
         let start = Instruction::StartThread(self.threads[usize::from(thread)].number);
-        let holds = |at: usize| matches!(lines(user)[at], Instruction::Hold { lock: held, .. } if held == lock);
+        let holds = |at: usize| lines(user)[at].holds(lock);
         let before_hold = reach_from(lines(user), vec![0], &holds);
         let mut early_calls = (lines(user).iter().zip(before_hold))
             .filter_map(|(line, is_early)| line.request().filter(|_| is_early));

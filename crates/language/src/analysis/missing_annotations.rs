@@ -1,4 +1,4 @@
-//! Finds the lines at which a model lacks `want` or `under`, for the advice that comes with an *unknown*.
+//! Finds the lines at which a model may lack `want` or `under`: for the guards that make a proof *unknown*, and their advice.
 
 use std::collections::BTreeSet;
 
@@ -53,8 +53,7 @@ impl Program {
     fn unwanted_requests(&self, code: CodeId, lock: LockId) -> impl Iterator<Item = Pc> {
         let lines = &self.codes[usize::from(code)].lines;
         let wants = move |at: usize| lines[at] == Instruction::Want(lock);
-        let holds =
-            move |at: usize| matches!(lines[at], Instruction::Hold { lock: it, .. } if it == lock);
+        let holds = move |at: usize| lines[at].holds(lock);
         let gives_up =
             move |at: usize| [Instruction::Drop(lock), Instruction::WaitAny].contains(&lines[at]);
         let select = |is_kind: &dyn Fn(usize) -> bool| -> Vec<usize> {
@@ -109,7 +108,7 @@ impl Program {
             let lines = &self.codes[usize::from(id)].lines;
             for lock in self.guards_of_writes(id) {
                 let takes_grant = |at: usize| {
-                    matches!(lines[at], Instruction::Hold { lock: it, .. } if it == lock)
+                    lines[at].holds(lock)
                         || Pc::try_from(at)
                             .is_ok_and(|pc| self.annotations().under.contains(&(id, pc, lock)))
                 };

@@ -48,7 +48,7 @@ impl ThreadCode {
         let annotations = program.annotations();
         let holds = |code, lock| {
             let mut lines = program.codes[usize::from(code)].lines.iter();
-            lines.any(|it| matches!(it, Instruction::Hold { lock: held, .. } if *held == lock))
+            lines.any(|it| it.holds(lock))
         };
         let can_get = |lock: &LockId| {
             let has_hold = program.codes_of(known.client).any(|it| holds(it, *lock));

@@ -75,8 +75,7 @@ impl<'a> Uses<'a> {
 
     /// Whether a client can ever act as holder of a lock.
     pub fn can_hold(&self, client: ClientId, lock: LockId) -> bool {
-        self.client_lines(client)
-            .any(|line| matches!(line, Instruction::Hold { lock: held, .. } if *held == lock))
+        self.client_lines(client).any(|line| line.holds(lock))
     }
 
     pub(crate) fn is_granted(&self, lock: LockId) -> bool {
