@@ -127,7 +127,7 @@ pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
 }
 
 /// Names and formatted values of a server's own and shared variables.
-fn of_server(
+pub(super) fn of_server(
     trace: &Trace,
     now: &Frame,
     service: ServiceId,
