@@ -89,7 +89,7 @@ pub use fencepost_semantics::property::{Level, Property, PropertyId};
 #[doc(inline)]
 pub use report::TraceFormat;
 #[doc(hidden)]
-pub use resolve::resolve;
+pub use resolve::{LoadError, resolve, resolve_each};
 
 /// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]

@@ -10,22 +10,47 @@ use fencepost_loader::ModelFile;
 
 use super::catalogue;
 
+/// An input that could not be loaded.
+#[derive(Debug)]
+pub struct LoadError {
+    /// Its path, or the argument that names nothing.
+    pub origin: String,
+    /// Its errors, in source order.
+    pub errors: Vec<SpecError>,
+}
+
 /// Loads a model file, a directory's `.toml` files in name order, or a built-in model. Paths take precedence.
 ///
 /// # Errors
 /// If nothing matches, a file is unreadable or the directory has no `.toml` file. If files are invalid,
 /// returns the errors of the first.
 pub fn resolve(argument: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
-    let path = Path::new(argument);
-    match fs::metadata(path) {
-        Ok(metadata) if metadata.is_dir() => directory(path),
-        Ok(_) => Ok(vec![ModelFile::read(path)?]),
-        Err(error) if error.kind() == ErrorKind::NotFound => from_catalogue(argument),
-        Err(error) => Err(vec![unreadable(path, &error)]),
-    }
+    let models = resolve_each(argument).into_iter();
+    models.map(|it| it.map_err(|error| error.errors)).collect()
 }
 
-fn directory(path: &Path) -> Result<Vec<ModelFile>, Vec<SpecError>> {
+/// As [`resolve`], with a result for each file.
+pub fn resolve_each(argument: &str) -> Vec<Result<ModelFile, LoadError>> {
+    let failed = |path: &Path, errors| LoadError {
+        origin: path.display().to_string(),
+        errors,
+    };
+    let read = |path: &Path| ModelFile::read(path).map_err(|errors| failed(path, errors));
+    let path = Path::new(argument);
+    let models = match fs::metadata(path) {
+        Ok(metadata) if metadata.is_dir() => {
+            directory(path).map(|files| files.iter().map(|file| read(file)).collect())
+        }
+        Ok(_) => Ok(vec![read(path)]),
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            from_catalogue(argument).map(|model| vec![Ok(model)])
+        }
+        Err(error) => Err(vec![unreadable(path, &error)]),
+    };
+    models.unwrap_or_else(|errors| vec![Err(failed(path, errors))])
+}
+
+fn directory(path: &Path) -> Result<Vec<PathBuf>, Vec<SpecError>> {
     let files = toml_files(path).map_err(|error| vec![unreadable(path, &error)])?;
     if files.is_empty() {
         return Err(vec![
@@ -36,7 +61,7 @@ fn directory(path: &Path) -> Result<Vec<ModelFile>, Vec<SpecError>> {
                 ),
         ]);
     }
-    files.iter().map(|file| ModelFile::read(file)).collect()
+    Ok(files)
 }
 
 fn toml_files(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
@@ -45,7 +70,7 @@ fn toml_files(directory: &Path) -> std::io::Result<Vec<PathBuf>> {
         let path = entry?.path();
         if path
             .extension()
-            .is_some_and(|extension| extension == "toml")
+            .is_some_and(|extension| extension.eq_ignore_ascii_case("toml"))
             && !path.is_dir()
         {
             files.push(path);
@@ -61,12 +86,12 @@ fn unreadable(path: &Path, error: &std::io::Error) -> SpecError {
         .note(error.to_string())
 }
 
-fn from_catalogue(name: &str) -> Result<Vec<ModelFile>, Vec<SpecError>> {
+fn from_catalogue(name: &str) -> Result<ModelFile, Vec<SpecError>> {
     let entry = catalogue::entries()
         .iter()
         .find(|(known, _)| *known == name);
     match entry {
-        Some((name, text)) => Ok(vec![catalogue::parse(name, text)?]),
+        Some((name, text)) => catalogue::parse(name, text),
         None => Err(vec![not_found(name)]),
     }
 }

@@ -10,7 +10,7 @@ use fencepost::report::formats::text;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
-use super::errors::{plan_error, spec_errors};
+use super::errors::plan_failure;
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
 use super::output::{emit, emit_stderr, painted, wants_color};
@@ -73,7 +73,7 @@ impl Check {
             true => self.outputs.without_stdout()?,
             false => self.outputs.clone(),
         };
-        outputs.check_files(&plans)?;
+        outputs.check_files(files.iter().map(|it| &it.origin))?;
         // Beside variants in ticks, to which the options apply, timed variants use the zone engine.
         if plans.iter().all(|it| it.model.program.timing.is_some()) {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
@@ -123,14 +123,26 @@ impl Check {
         } else {
             &self.models
         };
-        let (mut files, mut plans) = (Vec::new(), Vec::new());
-        for argument in models {
-            for file in fencepost::resolve(argument).map_err(spec_errors)? {
-                let variant = self.model_args.variant.as_deref();
-                let planned = Request::new(&file, &overrides, &self.property).plans(variant);
-                plans.extend(planned.map_err(plan_error)?.into_iter().map(Arc::new));
-                files.push(file);
+        let (mut files, mut failures) = (Vec::new(), Vec::new());
+        for model in models.iter().flat_map(|it| fencepost::resolve_each(it)) {
+            match model {
+                Ok(file) => files.push(file),
+                Err(failure) => failures.push(failure),
             }
+        }
+        let loaded: Vec<_> = files.iter().map(|it| it.origin.as_str()).collect();
+        if !failures.is_empty() {
+            return Err(self.outputs.load_errors(&failures, &loaded));
+        }
+        let mut plans = Vec::new();
+        for file in &files {
+            let variant = self.model_args.variant.as_deref();
+            let planned = Request::new(file, &overrides, &self.property).plans(variant);
+            let planned = planned.map_err(|error| {
+                let failure = plan_failure(file, error);
+                self.outputs.load_errors(&[failure], &loaded)
+            });
+            plans.extend(planned?.into_iter().map(Arc::new));
         }
         Ok((files, plans))
     }

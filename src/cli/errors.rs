@@ -1,9 +1,10 @@
 //! Converts model, planning and search errors into rendered command errors.
 
+use fencepost::LoadError;
 use fencepost::check::{PlanError, rendered};
 use fencepost::report::formats::text;
 use fencepost::report::sanitise::Sanitised;
-use fencepost_loader::{Model, SpecError};
+use fencepost_loader::{Model, ModelFile, SpecError};
 use fencepost_search::{Cause, Failure};
 
 use super::CliError;
@@ -20,6 +21,20 @@ pub(super) fn spec_errors(errors: Vec<SpecError>) -> CliError {
 pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
     let error = error.into();
     diagnostic(|color| error.render(color))
+}
+
+/// A planning error, as the reports of a check show it.
+pub(super) fn plan_failure(file: &ModelFile, error: impl Into<PlanError>) -> LoadError {
+    let errors = match error.into() {
+        PlanError::Spec(errors) => errors,
+        other => vec![SpecError::new(
+            other.to_string().trim_start_matches("error: "),
+        )],
+    };
+    LoadError {
+        origin: file.origin.clone(),
+        errors,
+    }
 }
 
 fn diagnostic(render: impl Fn(bool) -> String) -> CliError {

@@ -150,7 +150,7 @@ fn check_file(out: &Path, model: &Path) -> Result<(), CliError> {
     if place(out) == place(model) {
         return Err(CliError::InvalidInput(format!(
             "error: --out {} would overwrite the model; give it another name",
-            out.display()
+            write::shown(out)
         )));
     }
     write::check_file(out)

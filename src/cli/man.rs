@@ -41,7 +41,8 @@ impl Manual {
     }
 }
 
-fn pages(mut program: Command) -> Vec<(String, Man)> {
+fn pages(program: Command) -> Vec<(String, Man)> {
+    let mut program = program.disable_help_subcommand(true);
     program.build();
     let subcommands: Vec<Command> = program.get_subcommands().cloned().collect();
     std::iter::once(program)

@@ -50,8 +50,7 @@ use result::{CliError, CliResult, INVALID_INPUT};
 
 Exit codes: 0 every deciding property holds, or every expectation is met; 1 a property is \
                   violated or an expectation is not met; 2 invalid arguments or a model error; 3 unknown, because a limit, \
-                  Ctrl-C or the loss of another process stopped the search first.",
-    disable_help_subcommand = true
+                  Ctrl-C or the loss of another process stopped the search first."
 )]
 struct Cli {
     #[command(subcommand)]

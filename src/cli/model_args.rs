@@ -3,6 +3,7 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_loader::{Fencing, ModelFile, Override};
+use fencepost_trace::escape::printable;
 
 use super::CliError;
 use super::errors::{spec_error, spec_errors};
@@ -90,7 +91,8 @@ pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, C
     match <[ModelFile; 1]>::try_from(files) {
         Ok([file]) => Ok(file),
         Err(files) => Err(CliError::InvalidInput(format!(
-            "error: `{subcommand}` takes one model at a time, and {argument} has {}; name one of its files",
+            "error: `{subcommand}` takes one model at a time, and {} has {}; name one of its files",
+            printable(argument),
             files.len()
         ))),
     }

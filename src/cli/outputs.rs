@@ -1,17 +1,18 @@
 //! `--format` and `--out`: pairs each report format with its destination and writes the reports.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
-use fencepost::check::{CheckPlan, CheckResult, Conclusion};
+use fencepost::LoadError;
+use fencepost::check::{CheckResult, Conclusion, rendered};
 use fencepost::report::ReportOptions;
 use fencepost::report::formats::files::place;
 use fencepost::report::formats::{github, json, junit, text};
 use fencepost::report::sanitise::Sanitised;
 
-use super::output::{emit, painted};
+use super::errors::spec_errors;
+use super::output::{emit, emit_stderr, painted};
 use super::{CliError, write};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -162,19 +163,19 @@ impl Outputs {
         self.0.contains(&Output { format, file: None })
     }
 
-    /// Checks, before a long search, that each file is writable and is neither a model nor another report.
-    pub(super) fn check_files(&self, plans: &[Arc<CheckPlan>]) -> Result<(), CliError> {
-        let mut taken: Vec<_> = plans
-            .iter()
-            .map(|plan| place(Path::new(&plan.origin)))
-            .collect();
+    /// Checks, before a long search, that each file is writable and is neither an input nor another report.
+    pub(super) fn check_files(
+        &self,
+        inputs: impl IntoIterator<Item = impl AsRef<Path>>,
+    ) -> Result<(), CliError> {
+        let mut taken: Vec<_> = inputs.into_iter().map(|it| place(it.as_ref())).collect();
         for file in self.0.iter().filter_map(|output| output.file.as_deref()) {
             let place = place(file);
             if taken.contains(&place) {
                 return Err(CliError::InvalidInput(format!(
                     "error: --out {} would overwrite a model that is checked, or another report; give \
                      it another name",
-                    file.display()
+                    write::shown(file)
                 )));
             }
             taken.push(place);
@@ -183,8 +184,8 @@ impl Outputs {
         Ok(())
     }
 
-    /// Writes files first, so that they exist even if standard output is closed. The text report on
-    /// standard output has been streamed already and only needs its summary.
+    /// Writes the reports of a check. The text report on standard output has been streamed already and only
+    /// needs its summary.
     pub(super) fn write(
         &self,
         checks: &[CheckResult],
@@ -192,52 +193,87 @@ impl Outputs {
         options: &ReportOptions,
         verbose: bool,
     ) -> Result<(), CliError> {
-        let plain = ReportOptions::plain(options.invocation.clone());
+        let invocation = &options.invocation;
+        self.write_each(|format, to_file| {
+            Ok(Some(match format {
+                Format::Human if to_file => {
+                    let plain = ReportOptions::plain(invocation.clone());
+                    let models = text::models(checks, &plain, verbose);
+                    Sanitised::plain(&(models + &text::summary(checks, &plain)))
+                }
+                Format::Human => painted(options, |options| text::summary(checks, options)),
+                Format::Json => Sanitised::json(
+                    &json::report(checks, conclusion, invocation).map_err(internal_error)?,
+                ),
+                Format::Junit => {
+                    Sanitised::plain(&junit::report(checks, invocation).map_err(internal_error)?)
+                }
+                Format::Github => {
+                    Sanitised::annotations(&github::report(checks, &base(), invocation))
+                }
+            }))
+        })
+    }
+
+    /// Reports the inputs that could not be loaded, and returns the error that ends the command.
+    ///
+    /// `loaded` are the other inputs, which no report may replace either. JSON has no form for these errors.
+    pub(super) fn load_errors(&self, failures: &[LoadError], loaded: &[&str]) -> CliError {
+        let errors = failures.iter().flat_map(|it| &it.errors);
+        let errors: Vec<_> = errors.cloned().collect();
+        let report = |format, to_file: bool| {
+            Ok(match format {
+                Format::Human => {
+                    to_file.then(|| Sanitised::plain(&(rendered(&errors, false) + "\n")))
+                }
+                Format::Json => None,
+                Format::Junit => Some(Sanitised::plain(
+                    &junit::load_errors(failures).map_err(internal_error)?,
+                )),
+                Format::Github => Some(Sanitised::annotations(&github::load_errors(
+                    failures,
+                    &base(),
+                ))),
+            })
+        };
+        let failed = failures.iter().map(|it| it.origin.as_str());
+        let writable = self.check_files(failed.chain(loaded.iter().copied()));
+        match writable.and_then(|()| self.write_each(report)) {
+            Ok(()) => spec_errors(errors),
+            Err(error) => {
+                emit_stderr(&rendered(&errors, false));
+                error
+            }
+        }
+    }
+
+    /// Writes what `report` returns for each format; its flag says whether that goes to a file. Files come first,
+    /// so that they exist even if standard output is closed.
+    pub(super) fn write_each(
+        &self,
+        report: impl Fn(Format, bool) -> Result<Option<Sanitised>, CliError>,
+    ) -> Result<(), CliError> {
         let mut files = Vec::new();
         for output in &self.0 {
-            if let Some(file) = &output.file {
-                let text = report(output.format, checks, conclusion, &plain, verbose)?;
+            if let Some(file) = &output.file
+                && let Some(text) = report(output.format, true)?
+            {
                 files.push((file.clone(), text.as_str().to_string()));
             }
         }
         write::replace(&files)?;
-        for output in self.0.iter().filter(|output| output.file.is_none()) {
-            match output.format {
-                Format::Human => emit(painted(options, |options| text::summary(checks, options)))?,
-                format => emit(report(format, checks, conclusion, options, verbose)?)?,
-            }
-        }
-        Ok(())
+        let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
+        on_stdout.try_for_each(|output| report(output.format, false)?.map_or(Ok(()), emit))
     }
 }
 
-fn report(
-    format: Format,
-    checks: &[CheckResult],
-    conclusion: Conclusion,
-    options: &ReportOptions,
-    verbose: bool,
-) -> Result<Sanitised, CliError> {
-    let invocation = &options.invocation;
-    let internal_error =
-        |error: &dyn std::fmt::Display| CliError::Internal(format!("error: {error}"));
-    match format {
-        Format::Human => Ok(painted(options, |options| {
-            text::models(checks, options, verbose) + &text::summary(checks, options)
-        })),
-        Format::Json => json::report(checks, conclusion, invocation)
-            .map(|text| Sanitised::json(&text))
-            .map_err(|error| internal_error(&error)),
-        Format::Junit => junit::report(checks, invocation)
-            .map(|text| Sanitised::plain(&text))
-            .map_err(|error| internal_error(&error)),
-        Format::Github => {
-            let home = std::env::current_dir().unwrap_or_default();
-            Ok(Sanitised::annotations(&github::report(
-                checks, &home, invocation,
-            )))
-        }
-    }
+/// The directory from which GitHub resolves the paths of annotations.
+pub(super) fn base() -> PathBuf {
+    std::env::current_dir().unwrap_or_default()
+}
+
+fn internal_error(error: impl std::fmt::Display) -> CliError {
+    CliError::Internal(format!("error: {error}"))
 }
 
 pub(super) fn name(value: impl ValueEnum) -> String {
@@ -253,7 +289,7 @@ fn no_format(file: &Path) -> clap::Error {
     conflict(format!(
         "`--out {}` has no --format before it\n  put the format first, as in --format junit --out \
          {0}",
-        file.display()
+        write::shown(file)
     ))
 }
 
@@ -262,8 +298,8 @@ fn two_files(output: &Output, first: &Path) -> clap::Error {
     conflict(format!(
         "`--format {}` has two files, {} and {}\n  repeat --format before the second --out",
         name(output.format),
-        first.display(),
-        second.display()
+        write::shown(first),
+        write::shown(second)
     ))
 }
 
@@ -277,7 +313,7 @@ fn stdout_conflict(format: Format) -> clap::Error {
 
 fn duplicate_output(output: &Output) -> clap::Error {
     match &output.file {
-        Some(file) => conflict(format!("two reports would go to {}", file.display())),
+        Some(file) => conflict(format!("two reports would go to {}", write::shown(file))),
         None => conflict(format!(
             "`--format {}` was given twice; give one of them a file with --out",
             name(output.format)

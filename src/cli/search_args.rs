@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use fencepost::check::CheckPlan;
 use fencepost::search::Engine;
-use fencepost_language::document::read;
+use fencepost_language::document::{duration, read};
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
 use fencepost_search::{Limits, Reference, SharedUsage, StaterightBfs};
@@ -45,9 +45,9 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "MIB", value_parser = at_least_one)]
     max_memory: Option<u64>,
 
-    /// Time limit for the whole command, in seconds; its searches share it
-    #[arg(long, value_name = "SECONDS", value_parser = at_least_one)]
-    timeout: Option<u64>,
+    /// Time limit for the whole command, in seconds or with a unit (90, 5m, 1h30m); its searches share it
+    #[arg(long, value_name = "DURATION", value_parser = time_limit)]
+    timeout: Option<Duration>,
 
     /// Search on a cluster: a file with one host:port per line, identical for all processes (see docs/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process")]
@@ -206,7 +206,7 @@ impl SearchArgs {
         Limits {
             states: max(self.max_states),
             memory: max(self.max_memory).map(|mib| mib.saturating_mul(1 << 20)),
-            time: self.timeout.map(Duration::from_secs),
+            time: self.timeout,
             interrupt: Some(Arc::clone(interrupt)),
             watch: Some(Arc::default()),
             spent: SharedUsage::default(),
@@ -241,6 +241,17 @@ impl SearchArgs {
     fn threads(&self) -> usize {
         let cores = || std::thread::available_parallelism().map_or(1, NonZero::get);
         self.threads.map_or_else(cores, usize::from)
+    }
+}
+
+/// A positive duration. A bare integer counts seconds.
+pub(super) fn time_limit(text: &str) -> Result<Duration, String> {
+    if text.parse::<u64>().is_ok() {
+        return at_least_one(text).map(Duration::from_secs);
+    }
+    match duration::parse(text)? {
+        0 => Err("it has to be positive; leave it out for no limit".to_string()),
+        nanos => Ok(Duration::from_nanos(nanos.unsigned_abs())),
     }
 }
 

@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use fencepost::report::formats::files::{File, REPORT};
+use fencepost_trace::escape::printable;
 use tempfile::NamedTempFile;
 
 use super::CliError;
@@ -18,7 +19,7 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
     if !directory.is_dir() {
         return Err(write_error(
             file,
-            &format!("there is no directory {}", directory.display()),
+            &format!("there is no directory {}", shown(directory)),
         ));
     }
     probe(file).map_err(|error| write_error(file, &error.to_string()))
@@ -80,10 +81,11 @@ pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Cli
 }
 
 /// Stages all files before replacing any.
-pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), CliError> {
+pub(super) fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), CliError> {
     let mut staged = Vec::new();
     for (path, content) in files {
-        let stage = stage(path, content).map_err(|error| write_error(path, &error.to_string()))?;
+        let stage =
+            stage(path, content.as_ref()).map_err(|error| write_error(path, &error.to_string()))?;
         staged.extend(stage);
     }
     for (file, path) in staged {
@@ -94,7 +96,7 @@ pub(super) fn replace(files: &[(PathBuf, String)]) -> Result<(), CliError> {
 }
 
 /// Returns the temporary file and its destination. Pipes and devices are written directly.
-fn stage(path: &Path, content: &str) -> io::Result<Option<(NamedTempFile, PathBuf)>> {
+fn stage(path: &Path, content: &[u8]) -> io::Result<Option<(NamedTempFile, PathBuf)>> {
     // Replace a symlink's target, not the link.
     let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
     if fs::metadata(&path).is_ok_and(|metadata| !metadata.is_file()) {
@@ -102,7 +104,7 @@ fn stage(path: &Path, content: &str) -> io::Result<Option<(NamedTempFile, PathBu
         return Ok(None);
     }
     let mut file = temp_file_builder().tempfile_in(directory_of(&path))?;
-    file.write_all(content.as_bytes())?;
+    file.write_all(content)?;
     Ok(Some((file, path)))
 }
 
@@ -125,6 +127,11 @@ fn directory_of(file: &Path) -> &Path {
     }
 }
 
+/// A path for a message, on one line.
+pub(super) fn shown(path: &Path) -> String {
+    printable(&path.display().to_string())
+}
+
 fn write_error(path: &Path, why: &str) -> CliError {
-    CliError::InvalidInput(format!("error: cannot write {}: {why}", path.display()))
+    CliError::InvalidInput(format!("error: cannot write {}: {why}", shown(path)))
 }

@@ -3,6 +3,7 @@
 use fencepost_language::program::{CodeId, Pc};
 use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
+use fencepost_trace::escape::printable;
 
 use crate::check::CheckResult;
 
@@ -41,7 +42,10 @@ pub(super) fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, Strin
         .and_then(|rest| rest.lines().next())
         .unwrap_or_default();
     let text = text.split('#').next().unwrap_or_default().trim();
-    (format!("{}:{line}", source.origin()), text.to_string())
+    (
+        format!("{}:{line}", printable(source.origin())),
+        text.to_string(),
+    )
 }
 
 fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {

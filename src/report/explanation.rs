@@ -3,13 +3,14 @@
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
+use fencepost_trace::escape::printable;
 
 use super::annotations::missing_mark;
 
 pub(crate) fn explain(model: &Model, trace: &Trace, property: Property) -> String {
     let text = fencepost_trace::explanation::explain(trace, property);
     match condition(model, trace) {
-        Some((file, line, _)) => format!("{text} The condition is at {file}:{line}."),
+        Some((file, line, _)) => format!("{text} The condition is at {}:{line}.", printable(file)),
         None => match missing_mark(model, trace, property) {
             Some(advice) => format!("{text} {advice}."),
             None => text,

@@ -12,6 +12,7 @@ mod server;
 mod annotations;
 mod authoring;
 mod check;
+mod ci_output;
 mod compatibility;
 mod coverage;
 mod empty_checks;

@@ -1,116 +1,144 @@
-//! The JUnit XML report: one suite per model, one test case per configuration and property.
+//! The JUnit XML report of a check: one suite per model, one test case per configuration and property.
 
+use std::path::Path;
 use std::time::Duration;
 
+use fencepost_loader::path_of;
 use fencepost_trace::escape::printable;
-use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
+use quick_junit::SerializeError;
 
-use crate::check::{CheckPlan, CheckResult, PropertyResult, RuntimeError, Status};
+use super::test_suite::{Case, Outcome, Problem, Suite, xml};
+use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
 use crate::report::verdict::sentence;
 use crate::report::{Invocation, finding, wrapped};
+use crate::resolve::LoadError;
 
 /// Renders the report, with a trailing newline.
 ///
 /// # Errors
 /// If XML serialisation fails.
 pub fn report(checks: &[CheckResult], invocation: &Invocation) -> Result<String, SerializeError> {
-    let mut report = Report::new("fencepost");
-    report.set_time(checks.iter().map(|it| it.statistics().time).sum());
-    for checks in checks.chunk_by(|one, next| one.plan.origin == next.plan.origin) {
-        report.add_test_suite(suite(checks, invocation));
+    let models = checks.chunk_by(|one, next| one.plan.origin == next.plan.origin);
+    let suites = models.map(|model| suite(suite_name(&model[0].plan, checks), model, invocation));
+    xml(&suites.collect::<Vec<_>>())
+}
+
+/// A report with one case for each input that could not be loaded.
+///
+/// # Errors
+/// If XML serialisation fails.
+pub fn load_errors(failures: &[LoadError]) -> Result<String, SerializeError> {
+    let suite = |failure: &LoadError| {
+        let first = failure.errors.first();
+        let case = Case {
+            class: without_extension(&failure.origin),
+            name: "load".to_string(),
+            time: None,
+            outcome: Outcome::Error(Problem {
+                kind: "invalid input".to_string(),
+                message: first.map_or("", |it| it.title()).to_string(),
+                details: Some(rendered(&failure.errors, false)),
+            }),
+        };
+        Suite {
+            name: failure.origin.clone(),
+            time: Duration::ZERO,
+            cases: vec![case],
+        }
+    };
+    xml(&failures.iter().map(suite).collect::<Vec<_>>())
+}
+
+/// The model's name, and its path if another file has the same name.
+fn suite_name(plan: &CheckPlan, all: &[CheckResult]) -> String {
+    let mut plans = all.iter().map(|it| &it.plan);
+    match plans.any(|other| other.name == plan.name && other.origin != plan.origin) {
+        true => format!("{} ({})", plan.name, without_extension(&plan.origin)),
+        false => plan.name.clone(),
     }
-    Ok(without_skipped(&report.to_string()?))
 }
 
-/// The JUnit schema allows `skipped` only on `<testsuite>`. The first match is on the root element.
-fn without_skipped(xml: &str) -> String {
-    xml.replacen(" skipped=\"0\"", "", 1)
+/// CI systems would split a class name at the dot.
+fn without_extension(origin: &str) -> String {
+    let path = Path::new(path_of(origin));
+    let path = path.strip_prefix(".").unwrap_or(path);
+    path.with_extension("").display().to_string()
 }
 
-fn suite(checks: &[CheckResult], invocation: &Invocation) -> TestSuite {
-    let name = checks.first().map_or("", |check| &check.plan.name);
-    let mut suite = TestSuite::new(clean(name));
-    suite.set_time(checks.iter().map(|it| it.statistics().time).sum());
+fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite {
+    let of_model = |check: &CheckResult, outcome| Case {
+        class: class(&name, &check.plan),
+        name: "model".to_string(),
+        time: None,
+        outcome,
+    };
+    let mut cases = Vec::new();
     for check in checks {
-        let cases = check.rows().map(|row| case(row, invocation));
-        suite.add_test_cases(cases);
-        suite.add_test_cases(
-            check
-                .error
-                .as_ref()
-                .map(|runtime_error| model_error(check, runtime_error)),
-        );
+        cases.extend(check.rows().map(|row| case(&name, row, invocation)));
+        cases.extend(model_error(check).map(|it| of_model(check, it)));
     }
-    suite.add_test_cases(checks.iter().filter_map(empty_check));
-    suite
+    for check in checks {
+        cases.extend(empty_check(check).map(|it| of_model(check, it)));
+    }
+    Suite {
+        name,
+        time: checks.iter().map(|it| it.statistics().time).sum(),
+        cases,
+    }
 }
 
-fn empty_check(check: &CheckResult) -> Option<TestCase> {
-    let mut status = TestCaseStatus::non_success(NonSuccessKind::Failure);
-    status.set_type("empty check");
-    status.set_message(check.empty_check()?);
-    let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&configuration_name(&check.plan)));
-    Some(case)
+fn empty_check(check: &CheckResult) -> Option<Outcome> {
+    Some(Outcome::Failure(Problem {
+        kind: "empty check".to_string(),
+        message: check.empty_check()?.to_string(),
+        details: None,
+    }))
 }
 
-fn model_error(check: &CheckResult, runtime_error: &RuntimeError) -> TestCase {
-    let mut status = TestCaseStatus::non_success(NonSuccessKind::Error);
-    status.set_type("mistake");
-    status.set_message(clean(runtime_error.error.title()));
-    status.set_description(clean(&runtime_error.render(false)));
-    let mut case = TestCase::new("model", status);
-    case.set_classname(clean(&configuration_name(&check.plan)));
-    case
+fn model_error(check: &CheckResult) -> Option<Outcome> {
+    let error = check.error.as_ref()?;
+    Some(Outcome::Error(Problem {
+        kind: "mistake".to_string(),
+        message: error.error.title().to_string(),
+        details: Some(error.render(false)),
+    }))
 }
 
 /// The time of a search is split evenly among its properties.
-fn case(row: &PropertyResult, invocation: &Invocation) -> TestCase {
-    let mut case = TestCase::new(row.name(), status(row, invocation));
-    case.set_classname(clean(&configuration_name(&row.plan)));
-    let share = u32::try_from(row.search.properties().count())
-        .unwrap_or(u32::MAX)
-        .max(1);
-    case.set_time(
-        row.search
-            .findings
-            .statistics
-            .time
-            .checked_div(share)
-            .unwrap_or(Duration::ZERO),
-    );
-    if let TestCaseStatus::Success { .. } = case.status {
-        case.set_system_out(clean(&format!("{}\n", sentence(row))));
+fn case(suite: &str, row: &PropertyResult, invocation: &Invocation) -> Case {
+    let share = u32::try_from(row.search.properties().count()).unwrap_or(u32::MAX);
+    Case {
+        class: class(suite, &row.plan),
+        name: row.name().to_string(),
+        time: Some(row.search.findings.statistics.time / share.max(1)),
+        outcome: outcome(row, invocation),
     }
-    case
 }
 
-/// "study-guide.fenced", followed by overrides. CI systems group by the dots.
-fn configuration_name(plan: &CheckPlan) -> String {
+/// "study-guide.fenced", followed by overrides.
+fn class(suite: &str, plan: &CheckPlan) -> String {
     let variant = plan.variant.as_ref().map(|name| format!(".{name}"));
     let set: String = plan
         .overrides
         .iter()
         .map(|set| format!(" {}", set.argument()))
         .collect();
-    format!(
-        "{}{}{set}",
-        plan.name,
-        variant.as_deref().unwrap_or_default()
-    )
+    format!("{suite}{}{set}", variant.unwrap_or_default())
 }
 
-fn status(row: &PropertyResult, invocation: &Invocation) -> TestCaseStatus {
-    let kind = match row.status {
-        Status::Good | Status::Finding | Status::Note => return TestCaseStatus::success(),
-        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => NonSuccessKind::Failure,
-        Status::Unknown => NonSuccessKind::Error,
+fn outcome(row: &PropertyResult, invocation: &Invocation) -> Outcome {
+    let problem = || Problem {
+        kind: row.word().to_string(),
+        message: sentence(row),
+        details: Some(details(row, invocation)),
     };
-    let mut status = TestCaseStatus::non_success(kind);
-    status.set_type(row.word());
-    status.set_message(clean(&sentence(row)));
-    status.set_description(clean(&details(row, invocation)));
-    status
+    match row.status {
+        Status::Good | Status::Finding | Status::Note => Outcome::Passed(sentence(row) + "\n"),
+        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => {
+            Outcome::Failure(problem())
+        }
+        Status::Unknown => Outcome::Error(problem()),
+    }
 }
 
 fn details(row: &PropertyResult, invocation: &Invocation) -> String {
@@ -122,17 +150,10 @@ fn details(row: &PropertyResult, invocation: &Invocation) -> String {
     let narrative = finding::narrative(row).map(|narrative| format!("\n{narrative}"));
     format!(
         "{}{line}: {}\n{}\n{}\nShow it again:  {}\n",
-        row.plan.origin,
+        printable(&row.plan.origin),
         sentence(row),
         wrapped(&row.plan.model.line(), "", ""),
         narrative.unwrap_or_default(),
         invocation.recheck(&row.plan, row.id)
     )
-}
-
-/// Replaces control characters other than newlines, and characters that XML forbids.
-fn clean(text: &str) -> String {
-    let no_character = |c: char| matches!(c, '\u{fffe}' | '\u{ffff}');
-    let lines: Vec<_> = text.split('\n').map(printable).collect();
-    lines.join("\n").replace(no_character, "\u{fffd}")
 }

@@ -1,9 +1,11 @@
 //! The report formats of a check. The HTML report is in [`html`](super::html).
 
+pub mod annotation;
 pub mod files;
 pub mod github;
 pub mod json;
 pub mod junit;
 pub mod links;
 mod summary;
+pub mod test_suite;
 pub mod text;

@@ -1,0 +1,116 @@
+//! Writes test suites as JUnit XML, for any command. All texts are escaped here.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use fencepost_trace::escape::printable;
+use quick_junit::{NonSuccessKind, Report, SerializeError, TestCase, TestCaseStatus, TestSuite};
+
+/// The test cases of one input, such as a model file.
+#[derive(Clone, Debug)]
+pub struct Suite {
+    /// Its name.
+    pub name: String,
+    /// How long it ran.
+    pub time: Duration,
+    /// Its cases, in order.
+    pub cases: Vec<Case>,
+}
+
+/// One test case. CI systems identify it by its class and name.
+#[derive(Clone, Debug)]
+pub struct Case {
+    /// The group that it belongs to. Dots separate levels.
+    pub class: String,
+    /// Its name within the class.
+    pub name: String,
+    /// How long it ran, if it did.
+    pub time: Option<Duration>,
+    /// Its result.
+    pub outcome: Outcome,
+}
+
+/// The result of a test case.
+#[derive(Clone, Debug)]
+pub enum Outcome {
+    /// It passed, with this output.
+    Passed(String),
+    /// It found a defect.
+    Failure(Problem),
+    /// It could not decide.
+    Error(Problem),
+}
+
+/// Why a case did not pass.
+#[derive(Clone, Debug)]
+pub struct Problem {
+    /// A word or two, such as `violated`.
+    pub kind: String,
+    /// One line.
+    pub message: String,
+    /// The full text, if there is more to say.
+    pub details: Option<String>,
+}
+
+/// The XML document, with a trailing newline.
+///
+/// A case with the class and name of an earlier one gets a number, because GitLab would show only the first.
+///
+/// # Errors
+/// If XML serialisation fails.
+pub fn xml(suites: &[Suite]) -> Result<String, SerializeError> {
+    let mut report = Report::new("fencepost");
+    report.set_time(suites.iter().map(|it| it.time).sum());
+    let mut counts: HashMap<_, usize> = HashMap::new();
+    for suite in suites {
+        let mut written = TestSuite::new(clean(&suite.name));
+        written.set_time(suite.time);
+        for case in &suite.cases {
+            let identity = (clean(&case.class), clean(&case.name));
+            let count = counts.entry(identity).or_default();
+            *count += 1;
+            written.add_test_case(match *count {
+                1 => test_case(case, &case.name),
+                count => test_case(case, &format!("{} ({count})", case.name)),
+            });
+        }
+        report.add_test_suite(written);
+    }
+    // The JUnit schema allows `skipped` only on `<testsuite>`. The first match is on the root element.
+    Ok(report.to_string()?.replacen(" skipped=\"0\"", "", 1))
+}
+
+fn test_case(case: &Case, name: &str) -> TestCase {
+    let status = match &case.outcome {
+        Outcome::Passed(_) => TestCaseStatus::success(),
+        Outcome::Failure(problem) => status(NonSuccessKind::Failure, problem),
+        Outcome::Error(problem) => status(NonSuccessKind::Error, problem),
+    };
+    let mut written = TestCase::new(clean(name), status);
+    written.set_classname(clean(&case.class));
+    written.time = case.time;
+    if let Outcome::Passed(output) = &case.outcome {
+        written.set_system_out(clean_lines(output));
+    }
+    written
+}
+
+fn status(kind: NonSuccessKind, problem: &Problem) -> TestCaseStatus {
+    let mut status = TestCaseStatus::non_success(kind);
+    status.set_type(clean(&problem.kind));
+    status.set_message(clean(&problem.message));
+    if let Some(details) = &problem.details {
+        status.set_description(clean_lines(details));
+    }
+    status
+}
+
+/// Replaces control characters, and characters that XML forbids.
+fn clean(text: &str) -> String {
+    printable(text).replace(['\u{fffe}', '\u{ffff}'], "\u{fffd}")
+}
+
+fn clean_lines(text: &str) -> String {
+    let lines: Vec<_> = text.split('\n').map(clean).collect();
+    lines.join("\n")
+}

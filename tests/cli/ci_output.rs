@@ -1,0 +1,162 @@
+//! What CI systems get for models that do not load or share a name, and file names in reports.
+
+use std::collections::HashSet;
+use std::fs;
+use std::process::Output;
+
+use tempfile::TempDir;
+
+use crate::process::{command, stderr, stdout};
+
+const MODEL: &str = r#"name = "same"
+
+[service.lock]
+use = "library/lock"
+ttl = 2
+
+[client.worker]
+code = """
+acquire: retry lock.acquire
+         hold
+"""
+"#;
+
+const FOR_CI: &str = "--format human --format github --format junit --out junit.xml";
+
+fn directory(files: &[(&str, &str)]) -> TempDir {
+    let directory = tempfile::tempdir().unwrap();
+    fs::create_dir(directory.path().join("locks")).unwrap();
+    for (name, text) in files {
+        fs::write(directory.path().join(name), text).unwrap();
+    }
+    directory
+}
+
+fn run(directory: &TempDir, line: &str) -> Output {
+    let arguments: Vec<_> = line.split(' ').collect();
+    command(&arguments).current_dir(directory).output().unwrap()
+}
+
+/// The class, name and error message of each case.
+fn cases(directory: &TempDir) -> Vec<[String; 3]> {
+    let xml = fs::read_to_string(directory.path().join("junit.xml")).unwrap();
+    let document = roxmltree::Document::parse(&xml).unwrap();
+    let all = document.descendants();
+    let case = |case: roxmltree::Node<'_, '_>| {
+        let error = case.children().find(|it| it.has_tag_name("error"));
+        let message = error.and_then(|it| it.attribute("message"));
+        [case.attribute("classname"), case.attribute("name"), message]
+            .map(|it| it.unwrap_or_default().to_string())
+    };
+    all.filter(|it| it.has_tag_name("testcase"))
+        .map(case)
+        .collect()
+}
+
+fn annotated_places(output: &Output) -> Vec<String> {
+    let place = |line: &str| line.split(",title=").next().unwrap().to_string();
+    stdout(output).lines().map(place).collect()
+}
+
+#[test]
+fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
+    let directory = directory(&[
+        ("locks/a.toml", &MODEL.replace("ttl = 2", "tll = 2")),
+        ("locks/b.toml", MODEL),
+        ("locks/c.TOML", "name = \n"),
+    ]);
+    let output = run(&directory, &format!("check locks gone.toml {FOR_CI}"));
+    assert_eq!(output.status.code(), Some(2));
+    assert_eq!(
+        annotated_places(&output),
+        [
+            "::error file=locks/a.toml,line=5,col=1",
+            "::error file=locks/c.TOML,line=1,col=8",
+            "::error file=gone.toml,line=1,col=1",
+        ]
+    );
+    let expected = [
+        ["locks/a", "load", "unknown key `tll` in `service.lock`"],
+        ["locks/c", "load", "this is not TOML"],
+        ["gone", "load", "there is no model `gone.toml`"],
+    ];
+    assert_eq!(cases(&directory), expected);
+    for [.., message] in expected {
+        assert_eq!(stderr(&output).matches(message).count(), 1, "{message}");
+    }
+}
+
+#[test]
+fn an_option_that_does_not_fit_is_reported_at_the_model() {
+    let directory = directory(&[("a.toml", MODEL)]);
+    for option in ["--set lock.tll=3", "--variant x", "--property lost-update"] {
+        let output = run(&directory, &format!("check a.toml {option} {FOR_CI}"));
+        assert_eq!(output.status.code(), Some(2));
+        assert_eq!(
+            annotated_places(&output),
+            ["::error file=a.toml,line=1,col=1"]
+        );
+        let [[.., message]] = &cases(&directory)[..] else {
+            panic!("{option}: not one case");
+        };
+        assert!(stderr(&output).starts_with(&format!("error: {message}\n")));
+    }
+}
+
+#[test]
+fn the_report_of_a_load_error_replaces_no_model() {
+    let files = [("good.toml", MODEL), ("bad.toml", "name = ")];
+    let directory = directory(&files);
+    for (name, text) in files {
+        let line = format!("check good.toml bad.toml --format junit --out {name}");
+        let errors = stderr(&run(&directory, &line));
+        assert!(errors.contains("this is not TOML"), "{errors}");
+        assert!(errors.contains("would overwrite a model"), "{errors}");
+        let kept = fs::read_to_string(directory.path().join(name));
+        assert_eq!(kept.unwrap(), text);
+    }
+}
+
+#[test]
+fn models_with_one_name_have_distinct_cases() {
+    let directory = directory(&[("locks/a.toml", MODEL), ("locks/b.toml", MODEL)]);
+    run(&directory, &format!("check locks/a.toml {FOR_CI}"));
+    let alone = cases(&directory);
+    assert_eq!(alone[0][0], "same");
+    run(&directory, &format!("check locks locks/a.toml {FOR_CI}"));
+    let all = cases(&directory);
+    assert_eq!(all.iter().collect::<HashSet<_>>().len(), 3 * alone.len());
+    assert_eq!(all[0][0], "same (locks/a)");
+    assert_eq!(all[alone.len()][0], "same (locks/b)");
+}
+
+#[test]
+fn a_timeout_takes_seconds_or_a_unit() {
+    let directory = directory(&[("a.toml", MODEL)]);
+    let with = |limit| run(&directory, &format!("check a.toml --timeout={limit}"));
+    for limit in ["5m", "1h30m", "90000ms", "2.5m"] {
+        assert_eq!(with(limit).status, with("300").status, "{limit}");
+        assert_eq!(stderr(&with(limit)), "", "{limit}");
+    }
+    for (limit, cause) in [
+        ("0s", "has to be positive"),
+        ("1.5", "needs a unit"),
+        ("5x", "unknown unit `x`"),
+        ("-1", "cannot be negative"),
+    ] {
+        let errors = stderr(&with(limit));
+        assert!(errors.contains(cause), "{limit}: {errors}");
+    }
+    let stopped = run(&directory, "check --fencing on --timeout 1ns");
+    assert_eq!(stopped.status.code(), Some(3));
+}
+
+#[test]
+fn help_is_also_a_command() {
+    let directory = directory(&[]);
+    for (command, option) in [("help check", "check --help"), ("help", "--help")] {
+        let output = run(&directory, command);
+        assert!(output.status.success());
+        assert_eq!(stdout(&output), stdout(&run(&directory, option)));
+    }
+}
