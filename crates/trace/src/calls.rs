@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{
-    Instruction, Link, Operation, Program, ServerId, ServiceId, ThreadId,
+    Instruction, Link, Operation, Program, ServerId, ServiceId, ThreadId, Variable,
 };
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{
@@ -34,7 +34,7 @@ pub(crate) struct Call {
     pub operation: u8,
     /// Whether the request is new, rather than a later stage of a known one.
     pub is_new: bool,
-    /// Empty unless the request is new.
+    /// Empty unless the request is new or arrives.
     pub arguments: Vec<Value>,
     pub results: Vec<Value>,
 }
@@ -42,6 +42,15 @@ pub(crate) struct Call {
 impl Call {
     pub(crate) fn callee<'a>(&self, program: &'a Program) -> &'a Operation {
         &program.services[usize::from(self.service)].operations[usize::from(self.operation)]
+    }
+
+    /// Each argument with its parameter.
+    pub(crate) fn bindings<'a>(
+        &'a self,
+        program: &'a Program,
+    ) -> impl Iterator<Item = (&'a Variable, &'a Value)> {
+        let code = &program.codes[usize::from(self.callee(program).code)];
+        code.locals.iter().zip(&self.arguments)
     }
 
     pub(crate) fn has_callee_of(&self, other: &Call) -> bool {
@@ -94,7 +103,7 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
         let is_new = request.is_some();
         let known = resumed.as_ref().or(calls.last());
         let (service, operation, arguments) = request
-            .or_else(|| known.map(|it| (it.service, it.operation, Vec::new())))
+            .or_else(|| known.map(|it| (it.service, it.operation, it.arguments.clone())))
             .expect("a stage starts a request or continues one");
         calls.push(Call {
             stage,
@@ -121,7 +130,7 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
         trace.before(position),
         &trace.steps[position],
     );
-    let mut stage = Stage::Executed(Response::Later);
+    let (mut stage, mut arguments) = (Stage::Executed(Response::Later), Vec::new());
     let (thread, service, server, operation) = match step.event {
         Event::Deliver {
             letter: message_id, ..
@@ -132,6 +141,11 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
                     DeliveryStage::Lost => Stage::ReplyLost,
                     _ => Stage::ReplyDelivered,
                 };
+            }
+            if let DeliveryStage::Asks { locals, .. } = &old.way {
+                let operations = &program.services[usize::from(link.service)].operations;
+                let count = operations[usize::from(old.operation)].arguments;
+                arguments = locals[..usize::from(count)].to_vec();
             }
             (message_id, link.service, link.server, old.operation)
         }
@@ -149,7 +163,7 @@ fn resumed(trace: &Trace, position: usize) -> Option<Call> {
         server,
         operation,
         is_new: false,
-        arguments: Vec::new(),
+        arguments,
         results: Vec::new(),
     })
 }

@@ -5,14 +5,17 @@
 //! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `calls`, `episodes`, `rule`, `queries`.
+//! - Analysis: `calls`, `changes`, `episodes`, `rule`, `queries`.
+//! - The model's own text and data for each step: [`details`].
 //! - Wording: `narrate` for steps, `time` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
 //! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
 
 mod calls;
+mod changes;
 mod clocks;
 mod contents;
+pub mod details;
 mod episodes;
 pub mod escape;
 pub mod explanation;

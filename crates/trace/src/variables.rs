@@ -4,12 +4,17 @@ use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
     ServiceId, ThreadId, Type, Variable, YieldPoint,
 };
-use fencepost_semantics::interpreter::{ObservedValue, Value};
+use fencepost_semantics::interpreter::{ObservedValue, Value, describe_instant};
 
 use super::phrase::{self, capital, plain};
 use super::{Frame, Trace, time};
 
 const NONE: &str = "none";
+
+/// Whether the author has named the variable. The names of generated ones are not identifiers.
+pub(super) fn is_declared(variable: &Variable) -> bool {
+    !variable.name.is_empty() && !variable.name.contains([' ', '.'])
+}
 
 /// The label of a thread's next step.
 pub(super) fn label(program: &Program, now: &Frame, thread: ThreadId) -> Option<String> {
@@ -80,7 +85,7 @@ pub(super) fn thread_status(program: &Program, now: &Frame, thread: ThreadId) ->
     }
     match line(program, now, thread) {
         None => "is done".to_string(),
-        Some(Instruction::WaitAny) => "has not asked yet".to_string(),
+        Some(Instruction::WaitAny) => "is idle".to_string(),
         Some(Instruction::Wait { .. }) if left > 0 && is_idle(program, now, thread) => {
             format!("arrives in {}", time::duration(program, left))
         }
@@ -217,7 +222,7 @@ pub(super) fn describe(
         (_, Value::Number(index)) if ty.is_duration() => {
             time::short(program, time::signed(program, *index))
         }
-        (_, Value::Instant(offset)) => time::short(program, *offset),
+        (_, Value::Instant(offset)) => describe_instant(ty, *offset),
         (Type::Client, Value::None) => "nobody".to_string(),
         (_, value) => shown(program, value.shown()),
     }
@@ -412,7 +417,7 @@ pub(super) fn entries(
 }
 
 /// A value, or each entry of a table, with its name and type.
-fn leaves<'a>(
+pub(super) fn leaves<'a>(
     program: &Program,
     name: String,
     ty: &'a Type,

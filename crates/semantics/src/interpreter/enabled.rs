@@ -431,6 +431,15 @@ impl Event {
 
 impl Run<'_> {
     pub(super) fn dispatch(&mut self, event: &Event) -> Fallible<()> {
+        self.perform(event)?;
+        self.follow_timers()?;
+        self.count_down()?;
+        self.settle();
+        Ok(())
+    }
+
+    /// Executes an event without updating the beliefs and deadlines that follow from the state.
+    pub(super) fn perform(&mut self, event: &Event) -> Fallible<()> {
         match event {
             Event::Resume(of) => self.resume(*of),
             Event::Act { thread, .. } => self.act(*thread)?,
@@ -494,9 +503,6 @@ impl Run<'_> {
             },
             Event::Tick => self.tick()?,
         }
-        self.follow_timers()?;
-        self.count_down()?;
-        self.settle();
         Ok(())
     }
 }

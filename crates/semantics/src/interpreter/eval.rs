@@ -7,6 +7,7 @@ use fencepost_language::program::{
 use fencepost_language::resolve::{can_be_none, type_name};
 
 use super::cutoff::Cutoff;
+use super::journal::Entry;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::state::{Value, from_value, unset};
 
@@ -171,12 +172,13 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn is_stopped(&self, executor: Executor, number: u8) -> bool {
+    fn is_stopped(&mut self, executor: Executor, number: u8) -> bool {
         let Executor::Thread(thread) = executor else {
             return true;
         };
         let client = self.program().threads[usize::from(thread)].client;
         let first = self.program().clients[usize::from(client)].threads.start;
+        self.record(|_| Entry::Status(first + number));
         !self.state.threads[usize::from(first + number)].running
     }
 
@@ -254,6 +256,7 @@ impl<'a> Run<'a> {
 
     pub(super) fn load(&mut self, frame: &mut Frame, place: &Place) -> Fallible<Value> {
         let path = self.path(frame, place)?;
+        self.record(|run| Entry::Load(run.location(frame, place.base, &path)));
         let mut stored = &self.base(frame, place.base)[..][0];
         for step in &path {
             stored = match stored {
@@ -272,6 +275,7 @@ impl<'a> Run<'a> {
             self.program(),
             self.declared(frame, place.base).map(|it| &it.ty),
         );
+        let is_recorded = self.journal.is_some();
         let mut stored = self.base_mut(frame, place.base);
         for step in &path {
             // A record that matched nothing gets its initial fields.
@@ -288,7 +292,16 @@ impl<'a> Run<'a> {
                 _ => return Ok(()),
             };
         }
-        *stored = value;
+        let new = is_recorded.then(|| value.clone());
+        let old = std::mem::replace(stored, value);
+        if let Some(new) = new {
+            self.record(|run| Entry::Store {
+                location: run.location(frame, place.base, &path),
+                old,
+                new,
+                at: run.at,
+            });
+        }
         Ok(())
     }
 

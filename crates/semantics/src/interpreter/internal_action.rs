@@ -80,6 +80,7 @@ impl Run<'_> {
             act: instance.number,
         });
         let mut frame = self.frame(instance, act.code, &act.binders);
+        self.record_guard(&mut frame, &act.condition);
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
@@ -96,6 +97,9 @@ impl Run<'_> {
             fault: instance.number,
         });
         let mut frame = self.frame(instance, fault.code, &fault.binders);
+        if let Some(guard) = &fault.condition {
+            self.record_guard(&mut frame, guard);
+        }
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 

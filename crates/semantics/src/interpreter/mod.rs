@@ -25,6 +25,7 @@ mod evidence;
 mod initial_state;
 mod instance;
 mod internal_action;
+pub mod journal;
 mod message;
 mod normalise;
 pub mod observation;
@@ -52,6 +53,7 @@ pub use event::{Choices, Event};
 pub use evidence::Evidence;
 pub use observation::{ClearedBy, Observation, ObservedValue, Provenance, Response, Values};
 pub use product::{ObservedStep, Product, ProductState};
+pub use readings::describe_instant;
 pub use run::{ExecutedCode, ModelError};
 pub use state::{
     BlockedOperation, CallState, ClientState, DeliveryStage, Message, Partition, PausedState,

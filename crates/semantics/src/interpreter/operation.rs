@@ -7,6 +7,7 @@ use fencepost_language::program::{
 };
 
 use super::Observation;
+use super::journal::Entry;
 use super::run::{Executor, Fallible, Frame, Run};
 use super::signal::Signal;
 use super::state::{BlockedOperation, Value};
@@ -168,7 +169,8 @@ impl Run<'_> {
                     let servers = self.targets(frame, call)?;
                     progress.sends.push((pc, call.clone(), args, servers));
                 }
-                Instruction::Wait { .. } | Instruction::WaitUntil(_) if was_suspended => {}
+                Instruction::Wait { .. } if was_suspended => {}
+                Instruction::WaitUntil(guard) if was_suspended => self.record_guard(frame, guard),
                 Instruction::Wait {
                     least: min,
                     most: max,
@@ -215,6 +217,9 @@ impl Run<'_> {
     ) -> Fallible<Pc> {
         let is_true = self.is_true(frame, condition)?;
         self.taken.branches.push((frame.code, pc, is_true));
+        if let Some((service, server)) = frame.executor.server() {
+            self.record(|_| Entry::Branch(service, server, frame.code));
+        }
         if !is_true && self.program().checks_assertion(frame.code, pc) {
             let values = self.readings(frame, condition);
             self.signal(Signal::AssertionFailed(frame.code, pc, values));

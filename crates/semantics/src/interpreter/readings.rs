@@ -95,6 +95,23 @@ impl Run<'_> {
     }
 }
 
+/// An instant, by its distance from the true time: "now + 3".
+#[must_use]
+pub fn describe_instant(ty: &Type, offset: i32) -> String {
+    let text = match offset {
+        0 => "now".to_owned(),
+        1.. => format!("now + {offset}"),
+        _ => format!("now - {}", -offset),
+    };
+    match ty {
+        // Beyond the horizon, the distance to now has been shortened.
+        Type::Instant { ahead, .. } if offset < 0 && -offset >= i32::from(*ahead) => {
+            text + " or earlier"
+        }
+        _ => text,
+    }
+}
+
 fn text(program: &Program, ty: &Type, value: &Value) -> String {
     match (value, ty) {
         (Value::None, Type::Client) | (Value::Grant { to: None, .. }, _) => "nobody".to_owned(),
@@ -124,11 +141,7 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             Some(client) => format!("id {number} of {}", client.name),
             None => format!("id {number}"),
         },
-        // Beyond the horizon, the distance to now has been shortened.
-        (Value::Instant(offset), Type::Instant { ahead, .. }) if -offset >= i32::from(*ahead) => {
-            format!("now{offset:+} or earlier")
-        }
-        (Value::Instant(offset), _) => format!("now{offset:+}"),
+        (Value::Instant(offset), _) => describe_instant(ty, *offset),
         (Value::Snapshot { current, .. }, _) => {
             if *current { "current" } else { "outdated" }.to_owned()
         }

@@ -5,6 +5,7 @@ use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId
 use fencepost_language::syntax::ast::Span;
 
 use super::cutoff::Cutoff;
+use super::journal::Entry;
 use super::signal::{Agent, Signal};
 use super::state::Value;
 use super::{Choices, Interpreter, Observation, State};
@@ -114,6 +115,8 @@ pub(super) struct Run<'a> {
     pub(super) written: Vec<fencepost_language::program::DataId>,
     /// Signals, each with the number of observations before it.
     pub(super) signals: Vec<(usize, Signal)>,
+    /// `None` unless accesses are recorded.
+    pub(super) journal: Option<Vec<Entry>>,
 }
 
 /// An activation record.
@@ -183,6 +186,7 @@ impl<'a> Run<'a> {
             cutoff: None,
             written: Vec::new(),
             signals: Vec::new(),
+            journal: None,
             at: None,
         }
     }

@@ -91,10 +91,11 @@ impl Run<'_> {
                 Next::Line(self.branch(frame, pc, condition, *otherwise)?)
             }
             Instruction::Either(targets) => Next::Line(targets[self.choose(targets.len())?]),
-            Instruction::Wait { .. }
-            | Instruction::WaitUntil(_)
-            | Instruction::WaitAny
-            | Instruction::NextTick
+            Instruction::WaitUntil(guard) if is_leaving => {
+                self.record_guard(frame, guard);
+                Next::Line(pc + 1)
+            }
+            Instruction::Wait { .. } | Instruction::WaitAny | Instruction::NextTick
                 if is_leaving =>
             {
                 Next::Line(pc + 1)

@@ -5,7 +5,7 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, Expr, Instruction, Literal, ServiceId};
-use fencepost_semantics::interpreter::{DeliveryStage, ObservedValue, Response};
+use fencepost_semantics::interpreter::{ObservedValue, Response};
 
 use crate::calls::{self, Call, Stage};
 use crate::phrase::plain;
@@ -30,7 +30,7 @@ fn find(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
     let mut calls = calls::of_step(trace, position);
     calls.retain(|it| it.service == service && matches!(it.stage, Stage::Executed(_)));
     let is_refused = |it: &&Call| it.stage == Stage::Executed(Response::No);
-    let mut call = calls.first().filter(is_refused)?.clone();
+    let call = calls.first().filter(is_refused)?.clone();
     if calls
         .iter()
         .filter(is_refused)
@@ -39,14 +39,6 @@ fn find(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
         return None;
     }
     let callee = call.callee(program);
-    if !call.is_new {
-        let DeliveryStage::Asks { locals, .. } =
-            &calls::message(program, before, call.thread)?.1.way
-        else {
-            return None;
-        };
-        call.arguments = locals[..usize::from(callee.arguments)].to_vec();
-    }
     let code = &program.codes[usize::from(callee.code)].lines;
     let executed = trace.steps[position]
         .lines

@@ -292,9 +292,8 @@ impl Narrator<'_> {
             ),
             _ => return None,
         };
-        // Generated variables have names that are not identifiers.
         variables
             .get(usize::from(index))
-            .filter(|it| !it.name.is_empty() && !it.name.contains(' '))
+            .filter(|it| variables::is_declared(it))
     }
 }

@@ -2,6 +2,7 @@
 
 mod accuracy;
 mod clocks;
+mod details;
 mod explanations;
 mod json;
 

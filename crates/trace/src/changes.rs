@@ -1,0 +1,116 @@
+//! The variables that a step changes, under the model's names.
+
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Program, ServiceId, Type, Variable};
+use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
+use fencepost_semantics::interpreter::{Event, Value};
+
+use crate::phrase::plain;
+use crate::{Trace, variables};
+
+/// The new value of a variable or table entry of a service.
+pub(crate) struct ServiceChange {
+    pub owner: VariableOwner,
+    /// "lease[A]".
+    pub name: String,
+    pub value: String,
+}
+
+/// An assignment that changes a local, or a variable of a client or node.
+pub(crate) struct Store {
+    pub location: Location,
+    pub name: String,
+    pub value: String,
+}
+
+impl Trace {
+    pub(crate) fn journal(&self, position: usize) -> Vec<Entry> {
+        let (node, event) = (&self.before(position).node, &self.steps[position].event);
+        let journal = self.model.journal(node, event);
+        journal.expect("the step has been replayed before")
+    }
+}
+
+/// The changes at a service, server by server, without its protected values. Time only changes what it ends.
+pub(crate) fn of_service(trace: &Trace, position: usize, service: ServiceId) -> Vec<ServiceChange> {
+    let (program, step) = (trace.program(), &trace.steps[position]);
+    let is_time = matches!(step.event, Event::Tick | Event::Jump { .. });
+    let servers = 0..program.services[usize::from(service)].servers;
+    let owners = servers.map(|it| VariableOwner::Server(service, it));
+    let mut changes = Vec::new();
+    for owner in owners.chain([VariableOwner::Service(service)]) {
+        for (index, variable) in program.variables_of(owner).iter().enumerate() {
+            let [old, new] = [trace.before(position), &step.after].map(|now| {
+                let value = &now.node.state.of(owner)[index];
+                variables::leaves(program, plain(&variable.name), &variable.ty, value)
+            });
+            for ((_, _, old), (name, ty, new)) in old.into_iter().zip(new) {
+                let has_ended = matches!(new, Value::Timer(0) | Value::Grant { to: None, .. });
+                if matches!(ty, Type::Data(_)) || is_time && !has_ended {
+                    continue;
+                }
+                let value = variables::describe(trace, &step.after, ty, new, 0);
+                if value != variables::describe(trace, trace.before(position), ty, old, 0) {
+                    changes.push(ServiceChange { owner, name, value });
+                }
+            }
+        }
+    }
+    changes
+}
+
+/// The changes outside the services' state, with the last value of each location. They are read from the journal,
+/// because the state after the step has lost the values that are dead.
+pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
+    let program = trace.program();
+    let mut stores: Vec<Store> = Vec::new();
+    for entry in trace.journal(position) {
+        let Entry::Store {
+            location,
+            old,
+            new,
+            at: Some(_),
+        } = entry
+        else {
+            continue;
+        };
+        let is_of_service = matches!(
+            location.scope,
+            Scope::State(VariableOwner::Service(_) | VariableOwner::Server(..))
+        );
+        let variable = declaration(program, &location);
+        if is_of_service || old == new || !variables::is_declared(variable) {
+            continue;
+        }
+        let (name, ty) = part(program, variable, &location.path);
+        stores.retain(|it| it.location != location);
+        stores.push(Store {
+            location,
+            name,
+            value: variables::describe(trace, trace.before(position), ty, &new, 0),
+        });
+    }
+    stores
+}
+
+fn declaration<'a>(program: &'a Program, location: &Location) -> &'a Variable {
+    let variables = match location.scope {
+        Scope::State(owner) => program.variables_of(owner),
+        Scope::Thread(thread) => &program.thread_code(thread).locals,
+        Scope::Routine(code) => &program.codes[usize::from(code)].locals,
+    };
+    &variables[usize::from(location.variable)]
+}
+
+/// The name and type of a table entry or record field.
+fn part<'a>(program: &Program, variable: &'a Variable, path: &[usize]) -> (String, &'a Type) {
+    let whole = (plain(&variable.name), &variable.ty);
+    path.iter().fold(whole, |(name, ty), &at| match ty {
+        Type::Table(domain, of) => {
+            let index = variables::describe_index(program, domain, at);
+            (format!("{name}[{index}]"), &**of)
+        }
+        Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),
+        _ => (name, ty),
+    })
+}
