@@ -46,6 +46,12 @@ impl FileFormat {
         self.number < 4
     }
 
+    /// Whether the format is older than `require`, and than the rule for passing that came with it.
+    #[must_use]
+    pub fn predates_require(self) -> bool {
+        self.number < 4
+    }
+
     /// The valid numbers. The long form was introduced with format 2.
     pub(super) fn range(is_long: bool) -> RangeInclusive<u16> {
         (if is_long { 2 } else { 1 })..=FileFormat::CURRENT

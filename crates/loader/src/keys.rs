@@ -32,6 +32,7 @@ pub(super) const TOP: &[Key] = &[
     key("summary", r#""a one-line description""#),
     key("source", r#""where this comes from""#),
     key("bounds", r#"["at most 2 rounds for each client"]"#),
+    key("require", r#"["stale-overwrite", "lost-update"]"#),
     key("fair-polling", "true"),
 ];
 

@@ -25,6 +25,7 @@ mod older_files;
 pub mod origin;
 mod overrides;
 mod properties;
+mod required;
 pub mod schema;
 mod settings;
 mod short;

@@ -13,6 +13,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 use super::code::{ParseCache, Source, with_notes};
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
+use super::required::Required;
 use super::short::{self, Arrival, Short};
 use super::{long, overrides};
 
@@ -27,6 +28,7 @@ pub struct Model {
     pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
     bounds: Vec<String>,
     fencing: Option<Fencing>,
+    pub(super) required: Required,
     line: String,
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
@@ -126,29 +128,26 @@ impl ModelBuilder {
     }
 
     fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
-        if short::is_long(root) {
-            return self.long(root, self.directory.as_deref(), as_written);
-        }
+        let model = match short::is_long(root) {
+            true => self.long(root, self.directory.as_deref(), as_written)?,
+            false => self.short(root)?,
+        };
+        model.with_requirements(root).map_err(|error| vec![error])
+    }
+
+    fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
         let short = short::read(root)?;
-        let text = short::expanded(root, &short);
+        let text = short::expanded(root, &short, &[]);
         let text = SourceText::file(format!("{} (in full)", self.origin), text);
         let long = toml::parse(&text).map_err(|error| vec![error])?;
         let model = self.long(&long, None, true)?;
         Ok(Model {
             fencing: Some(short.fencing),
+            required: Required::Default(Some(short.fencing)),
             line: short::line(&short),
             short: Some(Arc::new(short)),
             ..model
         })
-    }
-
-    /// The long-form text of a short form; `None` for a long form.
-    pub(super) fn expanded(root: &Node) -> Result<Option<String>, Vec<SpecError>> {
-        if short::is_long(root) {
-            return Ok(None);
-        }
-        let short = short::read(root)?;
-        Ok(Some(short::expanded(root, &short)))
     }
 
     fn long(
@@ -184,6 +183,10 @@ impl ModelBuilder {
                 sources: read.sources.into(),
                 parameters: read.decl.parameters,
                 fencing: read.fencing,
+                required: Required::Default(match self.format.predates_require() {
+                    true => read.fencing,
+                    false => read.library_rule,
+                }),
                 line: read.line,
                 short: None,
                 set: overrides::numbers(root),

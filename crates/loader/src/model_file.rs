@@ -133,20 +133,14 @@ impl ModelFile {
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Result<Model, Vec<SpecError>> {
+        if let (Some(name), []) = (variant, overrides)
+            && let Some(model) = &self.variant(name).map_err(|error| vec![error])?.model
+        {
+            return Ok(model.clone());
+        }
         let document = self.changed(variant, overrides);
         let model = self.builder.model(&document.map_err(|error| vec![error])?);
-        let mut model =
-            model.map_err(|errors| self.attribute_errors(errors, variant, overrides))?;
-        if let (Some(name), []) = (variant, overrides) {
-            let variant = self.variant(name).map_err(|error| vec![error])?;
-            model.expected = variant.expect.keys().copied().collect();
-            let unknown = variant
-                .expectations
-                .iter()
-                .filter(|(_, it)| it.expected.is_none());
-            model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
-        }
-        Ok(model)
+        model.map_err(|errors| self.attribute_errors(errors, variant, overrides))
     }
 
     /// What is set in a variant with these overrides.
@@ -212,11 +206,12 @@ impl ModelFile {
         let document = self
             .changed(variant, overrides)
             .map_err(|error| vec![error])?;
-        self.builder.model(&document)?;
-        match ModelBuilder::expanded(&document)? {
-            Some(text) => Ok(Formatted::of_text(&self.origin, text)?.after),
-            None => Ok(self.document.place.text().content.clone()),
-        }
+        let model = self.builder.model(&document)?;
+        let Some(short) = &model.short else {
+            return Ok(self.document.place.text().content.clone());
+        };
+        let text = short::expanded(&document, short, &model.requirements_when_expanded());
+        Ok(Formatted::of_text(&self.origin, text)?.after)
     }
 
     /// Whether the file is in the short form: a shorthand for a longer text.

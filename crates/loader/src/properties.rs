@@ -1,4 +1,4 @@
-//! Which properties apply to a model, and which violations fail a check under each fencing rule.
+//! Which properties apply to a model.
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
@@ -52,37 +52,6 @@ impl Model {
             self.program.properties.named.iter().map(|it| &*it.name),
             error,
         )
-    }
-
-    /// Whether a violation is only informational in this model.
-    ///
-    /// Overlapping beliefs are informational under every fencing rule: leases with pauses cannot
-    /// avoid them, and their consequences are checked at the resource.
-    #[must_use]
-    pub fn notes(&self, property: Property) -> bool {
-        let is_unavoidable = property == Property::BeliefOverlap && self.fencing().is_some();
-        property.is_note() || is_unavoidable
-    }
-
-    /// Whether a violation fails a check in which no property was selected explicitly.
-    ///
-    /// A model must keep the guarantees of its lock and its fencing rule. `on` and `strict` do not
-    /// guarantee against lost updates. `cas` guarantees neither grant order nor that a live
-    /// holder's write succeeds. With any other rule, or none, every property counts except
-    /// [notes](Model::notes).
-    #[must_use]
-    pub fn decides(&self, property: Property) -> bool {
-        if self.notes(property) {
-            return false;
-        }
-        let Some(fencing) = self.fencing() else {
-            return true;
-        };
-        match property {
-            Property::StaleOverwrite | Property::FalseRejection => fencing != Fencing::Cas,
-            Property::LostUpdate => !matches!(fencing, Fencing::On | Fencing::Strict),
-            _ => true,
-        }
     }
 }
 

@@ -37,7 +37,8 @@ impl Settings {
     pub(super) fn of(root: &Node) -> Settings {
         let mut settings = Settings::default();
         let entries = root.table().into_iter().flat_map(|table| &table.entries);
-        for entry in entries {
+        // `require` changes no verdict.
+        for entry in entries.filter(|entry| entry.key != "require") {
             settings.collect(vec![&entry.key], &entry.node);
         }
         settings

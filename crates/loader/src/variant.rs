@@ -33,6 +33,8 @@ pub struct Variant {
     /// The column of its first character in that line, from 1.
     pub column: usize,
     settings: Vec<Entry>,
+    /// The model that was built to validate it; absent if it has errors.
+    pub(super) model: Option<Model>,
 }
 
 impl Variant {
@@ -99,6 +101,7 @@ fn read<'a>(
         line,
         column,
         settings: Vec::new(),
+        model: None,
     };
     if let Some(summary) = fields.optional("summary") {
         variant.summary = errors.take(summary.text()).map(ToString::to_string);
@@ -112,9 +115,9 @@ fn read<'a>(
     let mut changed = root.clone();
     let is_applied = errors.take(variant.apply(&mut changed)).is_some() && is_known;
     let found = model(&changed).map_err(|failures| errors.extend(failures));
+    // Expectations cannot be validated if the overrides failed to apply.
+    let mut found = found.ok().filter(|_| is_applied);
     if let Some(expect) = fields.optional("expect") {
-        // Expectations cannot be validated if the overrides failed to apply.
-        let found = found.ok().filter(|_| is_applied);
         let known = found.as_ref().map_or_else(Vec::new, Model::bounds);
         let bounds = Bounds {
             known: &known,
@@ -128,6 +131,15 @@ fn read<'a>(
             .filter_map(|(id, it)| id.built_in().zip(it.expected))
             .collect();
     }
+    if let Some(model) = &mut found {
+        model.expected = variant.expect.keys().copied().collect();
+        let unknown = variant
+            .expectations
+            .iter()
+            .filter(|(_, it)| it.expected.is_none());
+        model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
+    }
+    variant.model = found;
     Some((variant, field.node))
 }
 

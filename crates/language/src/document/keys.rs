@@ -23,6 +23,7 @@ pub const MODEL: &[Key] = &[
     key("name", r#""my-lock""#),
     key("summary", r#""a one-line description""#),
     key("source", r#""where this comes from""#),
+    key("require", r#"["stale-overwrite", "lost-update"]"#),
     key("seeded-fault", r#""quorum-of-one""#),
 ];
 

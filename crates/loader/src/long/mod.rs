@@ -44,6 +44,8 @@ pub(super) struct LongForm {
     /// A one-line summary of the settings that affect verdicts.
     pub line: String,
     pub fencing: Option<Fencing>,
+    /// The fencing rule of the only library component that has one.
+    pub library_rule: Option<Fencing>,
     pub fair_polling: bool,
     pub broken: Broken,
 }
@@ -109,6 +111,7 @@ pub(super) fn read(
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
     LongForm {
         fencing: reader.fencing(),
+        library_rule: reader.library_rule(),
         line: summary::line(&reader.decl, &reader.times),
         fair_polling,
 

@@ -143,10 +143,14 @@ impl Reader<'_> {
         let named = |parameter: &&Parameter| parameter.name == "fencing";
         match self.decl.parameters.iter().find(named) {
             Some(parameter) => rule(parameter),
-            None => match self.rules[..] {
-                [rule] => Some(rule),
-                _ => None,
-            },
+            None => self.library_rule(),
+        }
+    }
+
+    pub(super) fn library_rule(&self) -> Option<Fencing> {
+        match self.rules[..] {
+            [rule] => Some(rule),
+            _ => None,
         }
     }
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::parts::{
     bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
-    one_of, or_duration, table, time, words,
+    one_of, or_duration, required, table, time, words,
 };
 use crate::keys;
 use crate::library::{COMPONENTS, Component, ComponentParameter};
@@ -25,6 +25,7 @@ fn of_model(key: &str) -> Value {
             json!({ "type": "array", "items": words() }),
             "The bounds that qualify every proof, one phrase each.",
         ),
+        "require" => required(),
         "fair-polling" => described(
             json!({ "type": "boolean" }),
             "For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.",

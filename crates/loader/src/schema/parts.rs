@@ -51,6 +51,13 @@ pub(super) fn file_format(is_long: bool) -> Value {
     )
 }
 
+pub(super) fn required() -> Value {
+    described(
+        json!({ "type": "array", "items": words(), "minItems": 1 }),
+        "The properties whose violation fails a check. All others are notes. Needs `format = 4`.",
+    )
+}
+
 pub(super) fn described(mut schema: Value, description: &str) -> Value {
     schema["description"] = json!(description);
     schema

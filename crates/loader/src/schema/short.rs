@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::parts::{
     bound, client_name, described, expectations, file_format, kebab_case, list, number, one_of,
-    or_duration, step, table, time, words,
+    or_duration, required, step, table, time, words,
 };
 use crate::fencing::Fencing;
 use crate::short::read::{lock, program};
@@ -24,6 +24,7 @@ fn of_model(key: &str) -> Value {
         "name" => described(kebab_case(), "The name of the model."),
         "summary" => described(words(), "What it models, in one line."),
         "source" => described(words(), "Where the system is described."),
+        "require" => required(),
         "seeded-fault" => described(
             one_of(SeededFault::ALL.map(|fault| fault.name)),
             "A deliberate defect, to confirm that the properties detect it.",

@@ -2,6 +2,7 @@
 
 use fencepost_language::document::duration;
 use fencepost_language::document::node::{Node, Value};
+use fencepost_semantics::property::PropertyId;
 
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
@@ -15,12 +16,16 @@ struct Kind<'a> {
     code: String,
 }
 
-pub(crate) fn expanded(root: &Node, short: &Short) -> String {
+pub(crate) fn expanded(root: &Node, short: &Short, required: &[PropertyId]) -> String {
     let kinds = kinds(short);
     let services = service::of(short);
     let codes: Vec<String> = kinds.iter().map(|kind| kind.code.clone()).collect();
     let mut file = File(String::new());
     file.front_matter(root, &bounds::of(short));
+    if !required.is_empty() {
+        let names: Vec<String> = required.iter().map(|id| string(id.name())).collect();
+        file.line(&format!("require = [{}]", names.join(", ")));
+    }
     if let Some(timing) = &short.times.timing {
         file.table("time");
         file.line(&format!(

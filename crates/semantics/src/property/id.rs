@@ -161,7 +161,8 @@ impl PropertyId {
     }
 }
 
-/// The promise and the violation of a built-in property. With a shared grant, two holders need not be too many.
+/// The promise and the violation of a built-in property. With a shared grant, two holders need not be too many, and
+/// holders of different locks never conflict.
 fn sentences(property: Property, program: &Program) -> (&'static str, &'static str) {
     let has_shared = (0..)
         .take(program.locks.len())
@@ -178,6 +179,18 @@ fn sentences(property: Property, program: &Program) -> (&'static str, &'static s
         Property::BeliefOverlap if has_shared => (
             "clients act as holders together only as their locks allow",
             "more clients act as holders at once than their locks allow",
+        ),
+        Property::GrantOverlap if program.locks.len() > 1 => (
+            "no two leases of one lock on one server ever overlap",
+            "two leases of one lock on one server overlap",
+        ),
+        Property::DoubleGrant if program.locks.len() > 1 => (
+            "no two clients ever hold a live quorum of one lock at the same instant",
+            "two clients hold a live quorum of one lock at the same instant",
+        ),
+        Property::BeliefOverlap if program.locks.len() > 1 => (
+            "no two clients ever act as holders of one lock at the same instant",
+            "two clients act as holders of one lock at the same instant",
         ),
         _ => (property.promise(), property.violation()),
     }

@@ -1,0 +1,154 @@
+//! The rule for passing: which properties a model requires, by its `require` key or by default.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::Node;
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
+
+use crate::{Fencing, Model};
+
+/// Where the requirements of a model come from.
+#[derive(Clone, Debug)]
+pub(super) enum Required {
+    /// The `require` key.
+    Listed(Vec<PropertyId>),
+    /// Every property, except notes and what this fencing rule does not guarantee.
+    Default(Option<Fencing>),
+}
+
+impl Model {
+    /// The properties that show whether data or effects come to harm.
+    pub const HARM: [Property; 4] = [
+        Property::StaleOverwrite,
+        Property::LostUpdate,
+        Property::StaleRead,
+        Property::DuplicateEffect,
+    ];
+
+    /// Whether a violation, or an unreachable goal, fails a check in which no property is selected by name.
+    ///
+    /// Without `require`, that is so for all but [notes](Model::is_note) and what a built-in fencing rule does not
+    /// guarantee: `on` and `strict` allow lost updates, and `cas` allows stale overwrites and false rejections.
+    #[must_use]
+    pub fn requires(&self, id: PropertyId) -> bool {
+        let is_beyond_rule = matches!(
+            (&self.required, id.built_in()),
+            (
+                Required::Default(Some(Fencing::On | Fencing::Strict)),
+                Some(Property::LostUpdate)
+            ) | (
+                Required::Default(Some(Fencing::Cas)),
+                Some(Property::StaleOverwrite | Property::FalseRejection)
+            )
+        );
+        !self.is_note(id) && !is_beyond_rule
+    }
+
+    /// Whether a violation is only informational in this model.
+    ///
+    /// With `require`, that is so for every property that it leaves out. Otherwise it is so for `unlocked-write`, and
+    /// for `belief-overlap` where its harm is checked. Before format 4, `belief-overlap` needed a fencing rule.
+    #[must_use]
+    pub fn is_note(&self, id: PropertyId) -> bool {
+        match (&self.required, id.built_in()) {
+            (Required::Listed(listed), _) => !listed.contains(&id),
+            (Required::Default(rule), Some(Property::BeliefOverlap)) => {
+                match self.format.predates_require() {
+                    true => rule.is_some(),
+                    false => self.checks_harm(),
+                }
+            }
+            (_, property) => property.is_some_and(Property::is_note),
+        }
+    }
+
+    /// Whether the property is required only because the file is older than format 4.
+    #[must_use]
+    pub fn requires_by_older_format(&self, id: PropertyId) -> bool {
+        id == Property::BeliefOverlap.into()
+            && self.format.predates_require()
+            && self.requires(id)
+            && self.checks_harm()
+    }
+
+    /// The properties that `require` lists; empty without the key.
+    #[must_use]
+    pub fn listed_requirements(&self) -> &[PropertyId] {
+        match &self.required {
+            Required::Listed(listed) => listed,
+            Required::Default(_) => &[],
+        }
+    }
+
+    /// [`Model::is_note`] for a built-in property, or the carrier of a selected one.
+    #[must_use]
+    pub fn notes(&self, property: Property) -> bool {
+        self.is_note(PropertyInfo::of(&self.program, property).id)
+    }
+
+    /// [`Model::requires`] for a built-in property, or the carrier of a selected one.
+    #[must_use]
+    pub fn decides(&self, property: Property) -> bool {
+        self.requires(PropertyInfo::of(&self.program, property).id)
+    }
+
+    fn checks_harm(&self) -> bool {
+        Model::HARM.iter().any(|it| self.not_asked(*it).is_none())
+    }
+
+    /// The `require` list that keeps the meaning of a short form when it is expanded; empty if none is needed.
+    pub(super) fn requirements_when_expanded(&self) -> Vec<PropertyId> {
+        let built_in = Property::ALL.map(PropertyId::from).into_iter();
+        let asked =
+            built_in.filter(|id| self.why_inapplicable(*id).is_none() && !self.is_note(*id));
+        let (required, tolerated): (Vec<_>, Vec<_>) = asked.partition(|id| self.requires(*id));
+        match tolerated.is_empty() || self.format.predates_require() {
+            true => self.listed_requirements().to_vec(),
+            false => required,
+        }
+    }
+
+    /// Applies the `require` key of the document, if it has one.
+    pub(super) fn with_requirements(mut self, root: &Node) -> Result<Model, SpecError> {
+        let Some(entry) = root.entry("require") else {
+            return Ok(self);
+        };
+        if self.format.predates_require() {
+            let label = format!("this file has format {}", self.format.number);
+            let error = SpecError::at(&entry.key_place, "`require` needs format 4", label);
+            return Err(error.help(["put `format = 4` at the top of the file"]));
+        }
+        let nodes = field(&entry.node).list("properties such as `\"lost-update\"`")?;
+        let listed = nodes.iter().map(|node| self.requirement(node));
+        let listed: Vec<_> = listed.collect::<Result<_, _>>()?;
+        // A variant can share the list although some of it does not apply there.
+        let reason = |id: &PropertyId| Some(format!("`{id}`: {}", self.why_inapplicable(*id)?));
+        if let Some(reasons) = listed.iter().map(reason).collect::<Option<Vec<_>>>() {
+            let title = "no required property applies to this model";
+            let error = SpecError::at(&entry.node.place, title, "every check would pass");
+            let error = reasons.into_iter().fold(error, SpecError::note);
+            return Err(error.help(["list a property that applies, or leave out `require`"]));
+        }
+        self.required = Required::Listed(listed);
+        Ok(self)
+    }
+
+    fn requirement(&self, node: &Node) -> Result<PropertyId, SpecError> {
+        let id = PropertyId::from_name(field(node).text()?);
+        self.check_name(id, |title| {
+            SpecError::at(&node.place, title, "unknown property")
+        })?;
+        if id.built_in().is_some_and(Property::is_note) {
+            let error = SpecError::at(&node.place, format!("`{id}` cannot be required"), "a note");
+            return Err(error.help([format!("expect `{id} = \"proved\"` in a variant instead")]));
+        }
+        Ok(id)
+    }
+}
+
+fn field(node: &Node) -> Field<'_> {
+    Field {
+        path: "require".into(),
+        node,
+    }
+}
