@@ -12,7 +12,7 @@ use crate::{Counterexample, Error, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///
-/// The `assert_` methods panic with that report, counterexamples included. None of them accepts an unknown verdict
+/// The `assert_` methods panic with its verbose form, which has every counterexample. None of them accepts an unknown verdict
 /// or a property that was not checked. A property is given as a [`Property`](crate::Property) or by its name.
 #[derive(Debug)]
 #[must_use = "a violation is not an error; assert on the report"]
@@ -58,14 +58,15 @@ impl Report {
     pub fn assert_passed(&self) {
         assert!(
             self.passed(),
-            "the check failed or has an unknown verdict\n\n{self}"
+            "the check failed or has an unknown verdict\n\n{}",
+            self.in_full()
         );
     }
 
     /// Whether `fencepost check` would exit with 0, and no verdict is unknown, not even an expected one.
     ///
-    /// A check can pass with violations: notes, those that the variant expects, and those outside the guarantees
-    /// of the fencing rule. Use [`assert_holds`](Report::assert_holds) to require a particular property.
+    /// A check can pass with violations: notes, those that the variant expects, and those that the model does not
+    /// require. Use [`assert_holds`](Report::assert_holds) to require a particular property.
     #[must_use]
     pub fn passed(&self) -> bool {
         self.check.conclusion() == Conclusion::Holds
@@ -161,14 +162,23 @@ impl Report {
         std::slice::from_ref(&self.check)
     }
 
+    /// The report of `--verbose`, which has every counterexample.
+    fn in_full(&self) -> String {
+        let options = ReportOptions::plain(self.invocation.clone());
+        Sanitised::plain(&text::models(self.checks(), &options, true))
+            .as_str()
+            .to_owned()
+    }
+
     #[track_caller]
     fn expect(&self, property: PropertyId, expected: &str, accepts: fn(&Verdict) -> bool) {
         let verdict = self.verdict(property);
         assert!(
             accepts(&verdict),
-            "expected {} to {expected}, but it is {}\n\n{self}",
+            "expected {} to {expected}, but it is {}\n\n{}",
             property.name(),
-            Sanitised::plain(&verdict.to_string()).as_str()
+            Sanitised::plain(&verdict.to_string()).as_str(),
+            self.in_full()
         );
     }
 }

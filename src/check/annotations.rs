@@ -25,6 +25,25 @@ impl Engine for Local<'_> {
     }
 }
 
+/// Whether the property is about getting the lock or getting work done.
+pub(crate) fn is_progress(id: PropertyId) -> bool {
+    id == PropertyId::Starvation
+        || id
+            .built_in()
+            .is_some_and(|it| it.level() == Level::Progress)
+}
+
+/// Whether the verdict may be due to an annotation that the format of the model's file did not need.
+pub(super) fn may_lack_annotation(model: &Model, id: PropertyId, verdict: &Verdict) -> bool {
+    model.format.predates_annotations()
+        && match verdict {
+            Verdict::Unknown(Undecided::Unconfirmed) => is_progress(id),
+            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => true,
+            Verdict::Violated(_) => is_progress(id) || id == Property::ForeignRelease.into(),
+            _ => false,
+        }
+}
+
 impl Query {
     /// For the progress of an older timed file, the query that does not spend minutes on confirming a missing mark.
     pub(super) fn expecting_missing_marks(&self) -> Option<Query> {
@@ -34,10 +53,7 @@ impl Query {
         };
         let applies = model.program.timing.is_some()
             && model.with_assumed_annotations().is_some_and(has_marks)
-            && self
-                .properties
-                .iter()
-                .any(|it| self.carrier(*it).level() == Level::Progress);
+            && self.properties.iter().copied().any(is_progress);
         applies.then(|| {
             let mut query = self.clone();
             Arc::make_mut(&mut query.model.program)
@@ -69,32 +85,29 @@ impl Search {
         let Some(model) = self.query.model.with_assumed_annotations() else {
             return Ok(None);
         };
-        let may_change = |id: &PropertyId| match self.verdict(*id) {
-            Verdict::Unknown(Undecided::Unconfirmed) => {
-                self.query.carrier(*id).level() == Level::Progress
-            }
-            Verdict::Unknown(why) => why == Undecided::Cutoff(Cutoff::MissingUnder),
-            Verdict::Violated(found)
-                if self.query.carrier(*id).level() == Level::Progress
-                    || *id == Property::ForeignRelease.into() =>
-            {
-                let events = self
-                    .trace(&found)
-                    .steps
-                    .into_iter()
-                    .map(|it| it.event)
-                    .collect();
+        let stands = |id, verdict: &Verdict| match verdict {
+            Verdict::Violated(found) => {
+                let events = self.trace(found).steps.into_iter().map(|it| it.event);
+                let property = self.query.carrier(id);
                 fencepost_oracle::witness(
                     &model.program,
-                    self.query.carrier(*id),
-                    events,
+                    property,
+                    events.collect(),
                     found.loop_from,
                 )
-                .is_err()
+                .is_ok()
             }
-            _ => false,
+            // The first search has assumed every `want` already.
+            _ => matches!(
+                verdict,
+                Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant))
+            ),
         };
-        let properties: Vec<PropertyId> = self.properties().filter(may_change).collect();
+        let is_open = |id: &PropertyId| {
+            let verdict = self.verdict(*id);
+            may_lack_annotation(&model, *id, &verdict) && !stands(*id, &verdict)
+        };
+        let properties: Vec<PropertyId> = self.properties().filter(is_open).collect();
         if properties.is_empty() {
             return Ok(None);
         }

@@ -65,10 +65,7 @@ impl Budget {
 
     /// Reserves time for the searches of these plans, which one or more calls of [`Budget::run`] will run.
     pub fn reserve_for(&mut self, plans: &[Arc<CheckPlan>]) {
-        self.reserve(plans.iter().map(|it| it.search_count()).sum());
-    }
-
-    fn reserve(&mut self, searches: usize) {
+        let searches: usize = plans.iter().map(|it| it.search_count()).sum();
         self.waiting = u32::try_from(searches).unwrap_or(u32::MAX);
         self.reserve = self.time_left() / 2 / self.waiting.max(1);
     }
@@ -85,21 +82,6 @@ impl Budget {
         let checks = self.answer(plans.iter().map(|it| it.queries()), search)?;
         let results = plans.iter().zip(checks);
         Ok(results.map(|(plan, slots)| result(plan, slots)).collect())
-    }
-
-    /// Answers queries that belong to no plan, with all the time that is left.
-    pub(crate) fn run_queries<E>(
-        &mut self,
-        queries: Vec<Query>,
-        mut search: impl FnMut(&Query, &Limits) -> Result<Search, E>,
-    ) -> Result<Vec<Search>, E> {
-        self.reserve(queries.len());
-        let slots = self.answer([queries], |query, limits| search(query, limits).map(Ok))?;
-        Ok(slots
-            .into_iter()
-            .flatten()
-            .filter_map(|it| it.answer?.0.ok())
-            .collect())
     }
 
     /// Answers the queries of each check, up to its first model error.

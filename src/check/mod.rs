@@ -17,6 +17,7 @@ mod runtime_error;
 mod search;
 mod status;
 
+pub(crate) use annotations::is_progress;
 pub use budget::{Answer, Budget};
 pub use plan::CheckPlan;
 pub(crate) use plan::Criterion;
@@ -24,6 +25,7 @@ pub use plan_error::{PlanError, RequestError, rendered};
 pub use released::*;
 pub(crate) use remedy::{Fix, Verdicts};
 pub use request::Request;
+pub(crate) use result::harm_first;
 pub use result::{CheckResult, PropertyResult};
 pub use runtime_error::RuntimeError;
 pub use search::{Query, Search};

@@ -22,6 +22,7 @@ pub struct CheckPlan {
     pub argument: String,
     /// The variant, if one was chosen.
     pub variant: Option<String>,
+    pub(crate) variant_summary: Option<String>,
     /// The 1-based line of the variant in the model file, or 1 without a variant.
     pub line: usize,
     /// The 1-based column in that line.
@@ -48,7 +49,7 @@ pub struct CheckPlan {
 pub(crate) enum Criterion {
     /// Every verdict matches the model file's expectation.
     Expectations(BTreeMap<PropertyId, Expected>),
-    /// None of these is violated: the properties selected by name, otherwise the fencing rule's guarantees.
+    /// None of these is violated: the properties selected by name, otherwise those that the model requires.
     Deciding(BTreeSet<PropertyId>),
 }
 
@@ -68,6 +69,14 @@ impl CheckPlan {
 
     pub(crate) fn checks_expectations(&self) -> bool {
         matches!(self.criterion, Criterion::Expectations(_))
+    }
+
+    /// Whether the check fails if the property is violated.
+    pub(crate) fn requires(&self, id: PropertyId) -> bool {
+        match &self.criterion {
+            Criterion::Deciding(deciding) => deciding.contains(&id),
+            Criterion::Expectations(_) => false,
+        }
     }
 
     /// The verdict that a property must have, if expectations are checked and there is one.

@@ -18,7 +18,7 @@ pub struct Request<'a> {
 }
 
 impl<'a> Request<'a> {
-    /// Without `by_name`, every applicable property is checked, but `starvation` only where it is expected.
+    /// Without `by_name`, every applicable property is checked, but `starvation` only where it is expected or required.
     #[must_use]
     pub fn new(
         file: &'a ModelFile,
@@ -75,7 +75,7 @@ impl<'a> Request<'a> {
         Ok(plans)
     }
 
-    /// Plans a single configuration, which passes if no deciding property is violated.
+    /// Plans a single configuration, which passes if no required property is violated.
     ///
     /// # Errors
     /// As [`Request::plans`]. Every named property must apply.
@@ -109,7 +109,11 @@ impl<'a> Request<'a> {
         let is_expected =
             |id: &PropertyId| variant.is_some_and(|it| it.expectations.contains_key(id));
         let is_wanted = |id: &PropertyId| match self.by_name {
-            [] => *id != PropertyId::Starvation || is_expected(id),
+            [] => {
+                *id != PropertyId::Starvation
+                    || is_expected(id)
+                    || model.listed_requirements().contains(id)
+            }
             named => named.contains(id),
         };
         let mut all: Vec<_> = match self.by_name {
@@ -131,9 +135,9 @@ impl<'a> Request<'a> {
     fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
         let (properties, asked_by_name) =
             (self.properties(variant, &model), !self.by_name.is_empty());
-        let decides = |id: &PropertyId| {
-            id.built_in()
-                .is_none_or(|it| !it.is_note() && (asked_by_name || model.decides(it)))
+        let decides = |id: &PropertyId| match asked_by_name {
+            true => !id.built_in().is_some_and(Property::is_note),
+            false => model.requires(*id),
         };
         let expecting = |has_verdict: bool| -> BTreeSet<PropertyId> {
             let unchanged = variant.filter(|_| self.overrides.is_empty());
@@ -148,6 +152,7 @@ impl<'a> Request<'a> {
             origin: self.file.origin.clone(),
             argument: self.file.argument().to_string(),
             variant: variant.map(|it| it.name.clone()),
+            variant_summary: variant.and_then(|it| it.summary.clone()),
             line,
             column,
             overrides: self.overrides.to_vec(),

@@ -35,6 +35,11 @@ pub struct PropertyResult {
     pub(crate) search: Arc<Search>,
 }
 
+/// A sort key that puts damaged data and repeated effects before the violations that lead to them.
+pub(crate) fn harm_first(id: PropertyId) -> impl Ord {
+    !id.built_in().is_some_and(|it| Model::HARM.contains(&it))
+}
+
 impl CheckResult {
     pub(super) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> CheckResult {
         let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
@@ -89,10 +94,17 @@ impl CheckResult {
         self.properties.values()
     }
 
-    /// The results of each search, with its notes last.
+    /// Failures first and notes last, each group in the order of [`harm_first`].
     pub(crate) fn rows_by_weight(&self) -> impl Iterator<Item = &PropertyResult> {
         let mut rows: Vec<_> = self.rows().collect();
-        rows.sort_by_key(|it| (it.id.built_in().is_none(), it.status == Status::Note));
+        rows.sort_by_key(|it| {
+            let status = it.status;
+            (
+                !status.is_failure(),
+                status == Status::Note,
+                harm_first(it.id),
+            )
+        });
         rows.into_iter()
     }
 
@@ -202,7 +214,7 @@ impl PropertyResult {
 
     /// Whether it would fail the check, but only asks for an annotation that the format of its file did not need.
     pub(crate) fn only_lacks_annotation(&self) -> bool {
-        self.status == Status::Note && self.plan.may_lack_annotation(self.id, &self.verdict)
+        self.status == Status::Note && self.plan.fails_without_annotation(self.id, &self.verdict)
     }
 
     /// Why it is a vacuous proof, if it is one.

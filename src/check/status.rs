@@ -3,8 +3,9 @@
 use fencepost_loader::{Expected, ExpectedVerdict};
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property, PropertyId};
+use fencepost_semantics::property::{Property, PropertyId};
 
+use super::annotations::may_lack_annotation;
 use super::plan::{CheckPlan, Criterion};
 
 /// How a verdict affects the result of the check.
@@ -12,7 +13,7 @@ use super::plan::{CheckPlan, Criterion};
 pub enum Status {
     /// The property holds, or the verdict is the expected one.
     Good,
-    /// A deciding property is violated, or a goal is unreachable.
+    /// A required property is violated, or a required goal is unreachable.
     Violated,
     /// A violation outside the fencing rule's guarantees: reported, but not a failure.
     Finding,
@@ -29,11 +30,11 @@ pub enum Status {
 /// The overall result of a check, ordered by severity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Conclusion {
-    /// Every deciding property holds, or every expectation is met.
+    /// Every required property holds, or every expectation is met.
     Holds,
     /// A limit stopped a search before a verdict.
     Unknown,
-    /// A deciding property is violated, an expectation is not met, or nothing was checked.
+    /// A required property is violated, an expectation is not met, or nothing was checked.
     Fails,
     /// A model has a runtime error.
     Mistaken,
@@ -76,16 +77,17 @@ impl CheckPlan {
     ) -> Status {
         let is_accepted = self.checks_expectations() && self.expected_unknown.contains(&id);
         match verdict {
-            // A variant can accept a cutoff, but not a limit.
+            // A cutoff can be accepted, but not a limit.
             Verdict::Unknown(Undecided::Limit(_) | Undecided::NotRebuilt) => {}
             Verdict::Unknown(_) if is_accepted => return Status::Good,
+            Verdict::Unknown(_) if self.ignores_cutoff(id) => return Status::Note,
             _ => {}
         }
         if self.only_warns(id, verdict) {
             return Status::Note;
         }
         let strict = self.strict_status(id, verdict);
-        if !self.may_lack_annotation(id, verdict) {
+        if !self.fails_without_annotation(id, verdict) {
             return strict;
         }
         match assumed.unwrap_or(verdict) {
@@ -108,23 +110,19 @@ impl CheckPlan {
         }
     }
 
-    /// Whether a verdict that does not pass may be due to an annotation that the format of the file did not need.
-    pub(super) fn may_lack_annotation(&self, id: PropertyId, verdict: &Verdict) -> bool {
-        let is_progress = id.built_in().map_or(id == PropertyId::Starvation, |it| {
-            it.level() == Level::Progress
-        });
-        self.model.format.predates_annotations()
+    /// Whether the property is a note, and so needs no verdict. Older files need one for every property.
+    fn ignores_cutoff(&self, id: PropertyId) -> bool {
+        !self.checks_expectations()
+            && !self.asked_by_name
+            && !self.model.format.predates_require()
+            && self.model.is_note(id)
+    }
+
+    /// Whether the verdict does not pass, perhaps for lack of an annotation that the format of the file did not need.
+    pub(super) fn fails_without_annotation(&self, id: PropertyId, verdict: &Verdict) -> bool {
+        may_lack_annotation(&self.model, id, verdict)
             && self.strict_status(id, verdict).conclusion() != Conclusion::Holds
             && !self.only_warns(id, verdict)
-            && match verdict {
-                Verdict::Unknown(Undecided::Unconfirmed) => is_progress,
-                Verdict::Unknown(why) => matches!(
-                    why,
-                    Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)
-                ),
-                Verdict::Violated(_) => is_progress || id == Property::ForeignRelease.into(),
-                _ => false,
-            }
     }
 
     /// Whether the verdict would fail the check, but its property is newer than the format of the model file.
@@ -181,15 +179,17 @@ impl CheckPlan {
             _ if id == PropertyId::Starvation && !self.expected_unknown.contains(&id) => true,
             _ => return Status::NoExpectation,
         };
-        let is_note = id.built_in().is_some_and(|it| self.model.notes(it));
+        let violated = match decides {
+            true => Status::Violated,
+            false if self.model.is_note(id) => Status::Note,
+            false => Status::Finding,
+        };
         match verdict {
-            Verdict::Proved | Verdict::ProvedWithin(_) if is_goal => Status::Violated,
+            Verdict::Proved | Verdict::ProvedWithin(_) if is_goal => violated,
             Verdict::Reached(_) if is_goal => Status::Good,
             Verdict::Proved | Verdict::ProvedWithin(_) => Status::Good,
             Verdict::Reached(_) => Status::Note,
-            Verdict::Violated(_) if decides => Status::Violated,
-            Verdict::Violated(_) if is_note => Status::Note,
-            Verdict::Violated(_) => Status::Finding,
+            Verdict::Violated(_) => violated,
             Verdict::Unknown(_) => Status::Unknown,
         }
     }

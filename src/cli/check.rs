@@ -23,8 +23,8 @@ use super::{CliError, CliResult};
 /// Check a model's properties over all schedules
 ///
 /// By default, checks every variant against the verdicts that its file expects. With --fencing, --set or
-/// --variant, checks that one configuration and exits with 1 if a deciding property is violated: one
-/// that the model states or its fencing rule guarantees, or one selected with --property.
+/// --variant, checks that one configuration and exits with 1 if a required property is violated: one
+/// selected with --property, else one that the model's `require` lists, else any but a note.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
@@ -45,11 +45,11 @@ pub(super) struct Check {
     #[command(flatten)]
     model_args: ModelArgs,
 
-    /// Check only this property, predefined or declared by the model, and require it under any fencing rule (repeatable)
+    /// Check only this property, predefined or declared by the model, and require it (repeatable)
     #[arg(long, value_name = "NAME", value_parser = PropertyName)]
     property: Vec<PropertyId>,
 
-    /// Also show why properties are not asked, the code that never runs, and details of every variant
+    /// Show every counterexample, the model's settings, why properties are not asked, and the code that never runs
     #[arg(long, short)]
     verbose: bool,
 

@@ -18,7 +18,7 @@ use super::{CliError, CliResult};
 ///
 /// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
 /// the upper bound of a pause, a delay or a partition, the result covers every value. For other keys,
-/// it covers the values that were checked.
+/// it covers the values that were checked. The configuration as it stands is checked too.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost margin pause-against-lease pause
@@ -34,7 +34,7 @@ pub(super) struct Margin {
     key: String,
     #[command(flatten)]
     model_args: ModelArgs,
-    /// Require this property (repeatable) [default: the deciding properties, except progress and goals]
+    /// Require this property (repeatable) [default: those that the model requires]
     #[arg(long, value_name = "NAME", value_parser = PropertyName)]
     property: Vec<PropertyId>,
     /// Precision of the result [default: 1ms for a duration, otherwise 1]

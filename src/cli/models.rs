@@ -15,11 +15,12 @@ use super::{CliError, CliResult};
 
 /// List the built-in models, or show one of them
 ///
-/// Without NAME, lists the models with their variants and expected verdicts. With NAME, prints that
-/// model's source, which you can copy as a starting point.
+/// Without NAME, lists the models, one on each line. With NAME, prints that model's source, which you
+/// can copy as a starting point.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
+  fencepost models redlock --verbose          its variants and expected verdicts
   fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
   fencepost models --format json
@@ -36,6 +37,10 @@ pub(super) struct Models {
     /// Show the compiled state slots and each transition group's read and write sets
     #[arg(long, requires = "name", conflicts_with = "format")]
     slots: bool,
+
+    /// List the variants and their expected verdicts
+    #[arg(long, short, conflicts_with_all = ["expanded", "slots"])]
+    verbose: bool,
 
     #[command(flatten)]
     model_args: ModelArgs,
@@ -60,7 +65,11 @@ impl Models {
         if let Some(name) = self.name.as_deref().filter(|_| self.expanded || self.slots) {
             return emit(&self.expanded_or_slots(name)?).map(|()| 0);
         }
-        let text = match (self.name.as_deref(), self.format) {
+        let format = self.format.or(self.verbose.then_some(Format::Human));
+        let text = match (self.name.as_deref(), format) {
+            (None, None | Some(Format::Human)) if !self.verbose => {
+                Sanitised::plain(&report::list(&catalogue::models()))
+            }
             (Some(name), None) => Sanitised::plain(catalogue::text(name).map_err(spec_error)?),
             (None, format) => render(&catalogue::models(), format.unwrap_or(Format::Human))?,
             (Some(name), Some(format)) => {

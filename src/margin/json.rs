@@ -3,7 +3,8 @@
 use fencepost_loader::Override;
 use serde_json::{Value, json};
 
-use super::Margin;
+use super::{Margin, Verdict};
+use crate::check::CheckResult;
 use crate::report::{self, Invocation};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
@@ -22,12 +23,18 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
     let points = margin.points.iter().map(|(&value, verdict)| {
         json!({ "value": value, "verdict": verdict.word(), "vacuous": margin.is_vacuous(value) })
     });
+    let view = |check: &CheckResult| {
+        let checks = std::slice::from_ref(check);
+        let text = report::formats::json::report(checks, check.conclusion(), invocation)?;
+        serde_json::from_str::<Value>(&text)
+    };
     let edge = match margin.shown() {
-        Some((value, checks @ [check])) => {
-            let check = report::formats::json::report(checks, check.conclusion(), invocation)?;
-            json!({ "value": value, "check": serde_json::from_str::<Value>(&check)? })
-        }
+        Some((value, [check])) => json!({ "value": value, "check": view(check)? }),
         _ => Value::Null,
+    };
+    let as_configured = match margin.configured_check() {
+        Some(check) => json!({ "verdict": Verdict::of(check).word(), "check": view(check)? }),
+        None => Value::Null,
     };
     let report = json!({
         "format": FORMAT,
@@ -49,6 +56,8 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         "intervals": Value::from_iter(intervals),
         "points": Value::from_iter(points),
         "edge": edge,
+        "as_configured": as_configured,
+        "warnings": Value::from_iter(margin.warnings()),
     });
     serde_json::to_string_pretty(&report).map(|text| text + "\n")
 }

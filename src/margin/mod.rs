@@ -12,6 +12,7 @@ use fencepost_search::Limit;
 use indexmap::IndexSet;
 
 use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
+use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
 pub use json::json;
@@ -26,6 +27,9 @@ pub struct Margin<'a> {
     points: BTreeMap<i64, Verdict>,
     /// The check at each valid point at which some property applies.
     checks: BTreeMap<i64, CheckResult>,
+    /// The check of the configuration as it stands, if that is none of the points: its value can be absent, unbounded
+    /// or out of range.
+    as_configured: Option<CheckResult>,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -69,8 +73,16 @@ impl<'a> Plan<'a> {
         if let Err(Some(error)) = bisection.run() {
             return Err(error);
         }
+        let points = bisection.points;
+        let is_point = self
+            .tunable
+            .configured
+            .is_some_and(|it| points.contains_key(&it));
+        let plan = self.check_as_configured().ok().flatten();
+        let plan = plan.filter(|_| !is_point && !is_stopped);
         Ok(Margin {
-            points: bisection.points,
+            as_configured: plan.map(search).transpose()?.flatten(),
+            points,
             plan: self,
             range,
             checks,
@@ -83,7 +95,7 @@ impl Verdict {
         let mut statuses = check.rows().map(|row| row.status);
         if statuses.clone().any(Status::is_failure) {
             Verdict::Violated
-        } else if statuses.all(|it| it == Status::Good) && check.error.is_none() {
+        } else if statuses.all(|it| it != Status::Unknown) && check.error.is_none() {
             Verdict::Safe
         } else {
             Verdict::Unknown
@@ -104,17 +116,48 @@ impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        if self.checks.values().any(|it| it.error.is_some()) {
+        if self.all_checks().any(|it| it.error.is_some()) {
             Conclusion::Mistaken
-        } else if self.cut_off().is_some() || self.values(Verdict::Unknown).next().is_some() {
+        } else if self.cut_off().is_some()
+            || self
+                .all_checks()
+                .any(|it| Verdict::of(it) == Verdict::Unknown)
+        {
             Conclusion::Unknown
         } else {
             Conclusion::Holds
         }
     }
 
+    fn all_checks(&self) -> impl Iterator<Item = &CheckResult> {
+        self.checks.values().chain(&self.as_configured)
+    }
+
+    /// The check of the configuration as it stands, unless the search ended early or no property applies.
+    fn configured_check(&self) -> Option<&CheckResult> {
+        let at_point = || self.checks.get(&self.plan.tunable.configured?);
+        self.as_configured.as_ref().or_else(at_point)
+    }
+
+    /// The check of the configuration, if it is none of the points and has a worse result than all of them.
+    fn unexplained_check(&self) -> Option<&CheckResult> {
+        let check = self.as_configured.as_ref()?;
+        let severity = |it: &CheckResult| {
+            (
+                it.error.is_some(),
+                Verdict::of(it) == Verdict::Violated,
+                Verdict::of(it) == Verdict::Unknown,
+            )
+        };
+        let is_worst = self
+            .checks
+            .values()
+            .all(|it| severity(it) < severity(check));
+        is_worst.then_some(check)
+    }
+
     fn cut_off(&self) -> Option<Limit> {
-        self.checks.values().find_map(CheckResult::cut_off)
+        self.all_checks().find_map(CheckResult::cut_off)
     }
 
     fn values(&self, verdict: Verdict) -> impl Iterator<Item = i64> {
@@ -154,9 +197,15 @@ impl Margin<'_> {
     }
 
     fn properties(&self) -> Vec<&'static str> {
-        let rows = self.checks.values().flat_map(CheckResult::rows);
+        let rows = self.all_checks().flat_map(CheckResult::rows);
         let names: IndexSet<_> = rows.map(PropertyResult::name).collect();
         names.into_iter().collect()
+    }
+
+    /// The warnings about the format of the file, from all checks.
+    fn warnings(&self) -> IndexSet<String> {
+        let rows = self.all_checks().flat_map(CheckResult::rows);
+        rows.filter_map(warning::of_row).collect()
     }
 
     /// Whether a value is safe only because nothing happens that the properties are about.
@@ -188,10 +237,12 @@ impl Margin<'_> {
         let configured = key
             .configured
             .map(|it| format!("configured {}", key.describe(it)));
-        let phrases: Vec<_> = self
-            .intervals()
-            .into_iter()
-            .map(phrase)
+        let as_configured = self
+            .as_configured
+            .iter()
+            .map(|it| format!("{} as configured", Verdict::of(it).word()));
+        let phrases: Vec<_> = as_configured
+            .chain(self.intervals().into_iter().map(phrase))
             .chain(configured)
             .chain(
                 key.overridden_by

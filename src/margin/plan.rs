@@ -2,10 +2,10 @@
 
 use fencepost_language::document::duration;
 use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
-use fencepost_semantics::property::{Level, Property, PropertyId, PropertyInfo};
+use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
-use crate::check::{CheckPlan, Criterion, Request, RequestError};
+use crate::check::{CheckPlan, Request, RequestError, is_progress};
 
 const MILLISECOND: i64 = 1_000_000;
 
@@ -22,7 +22,7 @@ pub struct Plan<'a> {
 }
 
 impl<'a> Plan<'a> {
-    /// Without `by_name`, the deciding properties are required, except progress and goals.
+    /// Without `by_name`, the model's required properties are checked; before format 4, except progress and goals.
     ///
     /// # Errors
     /// If the configuration, the key or a property is invalid.
@@ -44,18 +44,21 @@ impl<'a> Plan<'a> {
             }
         }
         let tunable = Tunable::new(file, variant, overrides, key)?;
-        // More executions can repair a goal.
-        let has_goal = by_name
-            .iter()
-            .any(|id| PropertyInfo::new(&model.program, *id).is_goal());
-        Ok(Plan {
+        let mut plan = Plan {
             file,
             variant,
             overrides,
-            is_monotone: tunable.is_upper_bound() && !has_goal,
+            is_monotone: tunable.is_upper_bound(),
             tunable,
             by_name,
-        })
+        };
+        // More executions can repair a goal.
+        let mut checked = plan
+            .check_as_configured()?
+            .into_iter()
+            .flat_map(|it| it.properties);
+        plan.is_monotone &= !checked.any(|id| id.is_goal(&model.program));
+        Ok(plan)
     }
 
     /// Parses `--from`, `--to` and `--resolution`.
@@ -128,7 +131,7 @@ impl<'a> Plan<'a> {
             let overrides = self.tunable.overrides(value);
             Request::new(self.file, &overrides, self.by_name).plan(self.variant)?;
             if self.check_at(value)?.is_none() {
-                let error = SpecError::new("the model has no deciding safety property");
+                let error = SpecError::new("the model has no required property to check");
                 return Err(error.help(["name one with --property"]).into());
             }
             Ok(())
@@ -139,36 +142,33 @@ impl<'a> Plan<'a> {
 
     /// The check of one value, if any property is left: one that nothing could violate at this value is left out.
     pub(super) fn check_at(&self, value: i64) -> Result<Option<CheckPlan>, RequestError> {
-        let overrides = self.tunable.overrides(value);
-        let plan = |ids: &[PropertyId]| Request::new(self.file, &overrides, ids).plan(self.variant);
-        let ids: Vec<_> = match self.by_name {
-            [] => required_by_default(&plan(&[])?),
-            named => {
-                let model = self.file.model(self.variant, &overrides)?;
-                named
-                    .iter()
-                    .copied()
-                    .filter(|id| model.why_inapplicable(*id).is_none())
-                    .collect()
-            }
-        };
+        self.check_with(&self.tunable.overrides(value))
+    }
+
+    /// The same, with the key left as it is.
+    pub(super) fn check_as_configured(&self) -> Result<Option<CheckPlan>, RequestError> {
+        self.check_with(self.overrides)
+    }
+
+    fn check_with(&self, overrides: &[Override]) -> Result<Option<CheckPlan>, RequestError> {
+        let plan = |ids: &[PropertyId]| Request::new(self.file, overrides, ids).plan(self.variant);
+        let mut whole = plan(&[])?;
+        if self.by_name.is_empty() {
+            whole.properties = required_by_default(&whole);
+            return Ok((!whole.properties.is_empty()).then_some(whole));
+        }
+        let mut ids = self.by_name.to_vec();
+        ids.retain(|id| whole.model.why_inapplicable(*id).is_none());
         (!ids.is_empty()).then(|| plan(&ids)).transpose()
     }
 }
 
 fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {
-    let program = &plan.model.program;
-    let is_required = |id: &PropertyId| {
-        let decides = matches!(&plan.criterion, Criterion::Deciding(all) if all.contains(id));
-        let is_progress = match id.built_in() {
-            Some(property) => property.level() == Level::Progress,
-            None => *id == PropertyId::Starvation,
-        };
-        decides && !is_progress && !id.is_goal(program)
+    let model = &plan.model;
+    let is_left_out = |id: PropertyId| {
+        model.format.predates_require() && (is_progress(id) || id.is_goal(&model.program))
     };
-    plan.properties
-        .iter()
-        .copied()
-        .filter(is_required)
+    let all = plan.properties.iter().copied();
+    all.filter(|id| plan.requires(*id) && !is_left_out(*id))
         .collect()
 }

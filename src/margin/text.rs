@@ -4,8 +4,9 @@ use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 
 use super::{Margin, Verdict};
+use crate::check::CheckResult;
 use crate::report::formats::text::models;
-use crate::report::{Paint, ReportOptions, ruled, wrapped};
+use crate::report::{Paint, ReportOptions, ruled, warning, wrapped};
 
 /// Renders the result, how far it can be trusted, and the check at the edge.
 #[must_use]
@@ -34,8 +35,21 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
             .iter()
             .map(|note| wrapped(note, "", "  ") + "\n"),
     );
-    if let Some((value, checks)) = margin.shown() {
-        let heading = ruled(&format!("The check at {}", plan.tunable.describe(value)));
+    let shown = match margin.unexplained_check() {
+        Some(check) => Some(("as configured".to_owned(), std::slice::from_ref(check))),
+        None => margin
+            .shown()
+            .map(|(value, checks)| (format!("at {}", plan.tunable.describe(value)), checks)),
+    };
+    // The check that is shown prints its own warnings.
+    let rows = shown.iter().flat_map(|it| it.1).flat_map(CheckResult::rows);
+    let repeated: Vec<_> = rows.filter_map(warning::of_row).collect();
+    for message in margin.warnings().iter().filter(|it| !repeated.contains(it)) {
+        let message = printable(&format!("warning: at some values, {message}"));
+        text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
+    }
+    if let Some((place, checks)) = shown {
+        let heading = ruled(&format!("The check {place}"));
         text += &format!("\n{heading}\n\n{}", models(checks, options, false));
     }
     text
@@ -75,6 +89,11 @@ fn notes(margin: &Margin) -> Vec<String> {
             ),
         },
     ];
+    if margin.as_configured.is_some() {
+        let note =
+            "The configuration as it stands is none of these values, and was checked separately.";
+        notes.push(note.to_owned());
+    }
     if !vacuous.is_empty() {
         notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
     }

@@ -5,9 +5,22 @@ use fencepost_semantics::property::Property;
 
 use crate::check::{PropertyResult, Status};
 
+const OVERLAPPING_BELIEFS: &str = "This is a note, not a failure: it is unavoidable when leases expire and clients pause. \
+     The other properties show whether it harms the resource.";
+
 pub(super) fn of_finding(row: &PropertyResult) -> Option<&'static str> {
     let is_finding = matches!(row.status, Status::Finding | Status::Note);
-    advice(row.id.built_in()?, row.plan.model.fencing()?).filter(|_| is_finding)
+    let model = &row.plan.model;
+    if !is_finding || row.is_warning() {
+        return None;
+    }
+    match (row.id.built_in(), model.fencing()) {
+        _ if !model.listed_requirements().is_empty() => {
+            Some("This is a note, not a failure: `require` does not list the property.")
+        }
+        (Some(Property::BeliefOverlap), _) => Some(OVERLAPPING_BELIEFS),
+        (property, fencing) => advice(property?, fencing?),
+    }
 }
 
 pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static str> {
@@ -27,10 +40,7 @@ pub(crate) fn advice(property: Property, fencing: Fencing) -> Option<&'static st
             "Comparing versions does not promise that the holder's write succeeds: somebody else's \
              write came between its read and its write. The holder has to read again and retry.",
         ),
-        (Property::BeliefOverlap, _) => Some(
-            "This is a note, not a failure: it is unavoidable when leases expire and clients pause. \
-             The other properties show whether it harms the resource.",
-        ),
+        (Property::BeliefOverlap, _) => Some(OVERLAPPING_BELIEFS),
         (Property::UnlockedWrite, _) => Some(
             "This is a note, not a failure: the other properties show whether it does harm. \
              Only a resource that checks the lock in the same step as the write rules it out (--fencing \

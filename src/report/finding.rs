@@ -1,7 +1,5 @@
 //! The counterexample section of the text report: timeline, explanation and commands to reproduce it.
 
-use std::sync::Arc;
-
 use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
 use fencepost_trace::{Trace, timeline};
@@ -10,7 +8,7 @@ use super::advice;
 use super::case::Replayed;
 use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
-use crate::check::{PropertyResult, Status};
+use crate::check::{CheckResult, PropertyResult, Status};
 use crate::explore;
 use crate::report::explanation::explain;
 
@@ -26,12 +24,70 @@ pub(super) fn explanation(row: &PropertyResult) -> Option<String> {
     Some(explain(row.model(), &row.trace()?, row.marker()))
 }
 
-/// Notes and goals get a timeline only if they were selected by name.
-pub(super) fn finding(case: &Replayed, options: &ReportOptions) -> String {
-    match is_drawn(case.row) {
-        true => counterexample(case, options),
-        false => note(case, options),
+/// The counterexamples and examples of the selected rows, the weightiest first.
+///
+/// One is shown in full, or all that were selected by name, and each other one is a command. With `verbose`, only
+/// notes and goals go without a timeline.
+pub(super) fn findings(
+    check: &CheckResult,
+    is_selected: impl Fn(&PropertyResult) -> bool,
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
+    let rows = check.rows_by_weight();
+    let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
+    let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
+    if !verbose && !check.plan.asked_by_name && drawn.len() > 1 {
+        others.splice(0..0, drawn.split_off(1));
     }
+    let replayed = |row| Replayed::of(check, row);
+    let mut text = String::new();
+    let mut commands = Vec::new();
+    for (index, case) in drawn.into_iter().filter_map(replayed).enumerate() {
+        text += &aligned(&commands);
+        text += &counterexample(&case, options, index == 0);
+        commands = ways_to_see(&case, options, verbose);
+    }
+    if verbose {
+        let notes = others.into_iter().filter_map(replayed);
+        return text
+            + &aligned(&commands)
+            + &notes.map(|it| note(&it, options)).collect::<String>();
+    }
+    commands.extend(others.into_iter().map(|row| {
+        let command = options.invocation.recheck(&row.plan, row.id);
+        (format!("Show {}:", row.name()), command)
+    }));
+    text + &aligned(&commands)
+}
+
+/// Labelled commands and links.
+fn ways_to_see(case: &Replayed, options: &ReportOptions, verbose: bool) -> Vec<(String, String)> {
+    let (row, invocation) = (case.row, &options.invocation);
+    let again = invocation.recheck(&row.plan, row.id);
+    let browse = invocation.repeat("explore", &row.plan, &row.search.query.properties);
+    let [timeline, stateright] = explore::links(invocation.explorer, row, case.found);
+    let all = [
+        verbose.then_some(("Show it again:", again)),
+        Some(("Browse it:", browse)),
+        Some(("then open", stateright)),
+        verbose.then_some(("or the timeline", timeline)),
+    ];
+    let shown = all.into_iter().flatten();
+    shown
+        .map(|(label, text)| (label.to_owned(), text))
+        .collect()
+}
+
+/// A paragraph of two columns, or nothing.
+fn aligned(lines: &[(String, String)]) -> String {
+    let Some(width) = lines.iter().map(|(label, _)| label.len()).max() else {
+        return String::new();
+    };
+    let lines = lines
+        .iter()
+        .map(|(label, text)| format!("{label:width$} {text}\n"));
+    format!("\n{}", lines.collect::<String>())
 }
 
 fn is_drawn(row: &PropertyResult) -> bool {
@@ -55,24 +111,17 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
     )
 }
 
-pub(super) fn counterexample(case: &Replayed, options: &ReportOptions) -> String {
-    let (row, invocation) = (case.row, &options.invocation);
+fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool) -> String {
+    let row = case.row;
     let style = timeline::Style {
         width: WIDTH,
         color: options.color,
-        legend: is_first(case),
+        legend,
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = timeline::draw(&case.trace, row.marker(), style);
     let narrative = wrapped(&case.explanation(), "", "");
-    let again = invocation.recheck(&row.plan, row.id);
-    let browse = invocation.repeat("explore", &row.plan, &row.search.query.properties);
-    let [address, stateright] = explore::links(invocation.explorer, row, case.found);
-    format!(
-        "\n{heading}\n\n{drawing}\n{narrative}\n{}\nShow it again:  {again}\nBrowse it:      {browse}\n\
-         then open       {stateright}\nor the timeline {address}\n",
-        advice_on(row)
-    )
+    format!("\n{heading}\n{drawing}\n{narrative}\n{}", advice_on(row))
 }
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
@@ -92,14 +141,6 @@ pub(super) fn title(row: &PropertyResult, trace: &Trace) -> String {
         _ => format!("a counterexample, perhaps not the cheapest, to {name}"),
     };
     format!("{what}: {}", cost(trace))
-}
-
-/// Only the first timeline of a search gets a legend.
-fn is_first(case: &Replayed) -> bool {
-    let rows = case.check.rows_by_weight();
-    let mut rows = rows.filter(|row| Arc::ptr_eq(&row.search, &case.row.search));
-    let first = rows.find(|row| row.verdict.counterexample().is_some() && is_drawn(row));
-    first.is_some_and(|first| first.id == case.row.id)
 }
 
 fn heading(row: &PropertyResult, title: &str, options: &ReportOptions) -> String {

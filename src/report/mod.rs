@@ -14,6 +14,7 @@ mod finding;
 pub mod formats;
 pub mod html;
 mod options;
+mod property_table;
 mod released;
 mod remedies;
 pub mod sanitise;
@@ -22,7 +23,7 @@ mod semantic_rules;
 pub(crate) mod trace_format;
 mod variant_table;
 mod verdict;
-mod warning;
+pub(crate) mod warning;
 
 pub(crate) use advice::advice;
 pub(crate) use case::Replayed;

@@ -6,7 +6,7 @@ use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
 use super::options::wrapped;
-use crate::check::{CheckResult, Fix, Verdicts};
+use crate::check::{CheckResult, Fix, Verdicts, harm_first};
 
 /// Empty unless the configurations are two or more variants of one model.
 pub(super) fn section(configurations: &[&CheckResult]) -> String {
@@ -30,7 +30,9 @@ pub(super) fn section(configurations: &[&CheckResult]) -> String {
         if !by_fixes.is_empty() {
             let variant = check.plan.variant.as_deref().unwrap_or_default();
             fixed.push_str(&format!("  {}\n", printable(variant)));
-            fixed.extend(by_fixes.iter().map(|(fixes, of)| line(of, fixes)));
+            let mut lines = Vec::from_iter(&by_fixes);
+            lines.sort_by_key(|(_, of)| of.iter().map(|id| (harm_first(*id), *id)).min());
+            fixed.extend(lines.into_iter().map(|(fixes, of)| line(of, fixes)));
         }
     }
     if !fixed.is_empty() {
@@ -56,6 +58,8 @@ fn line(properties: &[PropertyId], fixes: &[Fix]) -> String {
 }
 
 fn names(properties: &[PropertyId]) -> String {
+    let mut properties = properties.to_vec();
+    properties.sort_by_key(|id| harm_first(*id));
     let names: Vec<_> = properties.iter().map(|it| it.name()).collect();
     names.join(", ")
 }
@@ -94,7 +98,9 @@ fn unfixed_line(unfixed: &BTreeMap<PropertyId, usize>) -> String {
         1 => property.name().to_string(),
         count => format!("{} (in {count} variants)", property.name()),
     };
-    let names: Vec<_> = unfixed.iter().map(name).collect();
+    let mut unfixed = Vec::from_iter(unfixed);
+    unfixed.sort_by_key(|(id, _)| harm_first(**id));
+    let names: Vec<_> = unfixed.into_iter().map(name).collect();
     let line = format!(
         "Not fixed by any variant with the same faults and one other setting: {}",
         names.join(", ")

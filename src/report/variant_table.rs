@@ -23,7 +23,45 @@ const MAX_NAME_WIDTH: usize = 32;
 
 /// `variants` must not be empty.
 pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
-    table(variants, paint) + &qualifications(variants)
+    table(variants, paint) + &summaries(variants) + &qualifications(variants)
+}
+
+/// What each variant means, for those that say so.
+fn summaries(variants: &[&CheckResult]) -> String {
+    let indent = " ".repeat(margin(variants));
+    let mut text = String::new();
+    for variant in variants {
+        if let Some(summary) = &variant.plan.variant_summary {
+            let summary = wrapped(&printable(summary), &indent, &indent);
+            let _ = writeln!(
+                text,
+                "{}{}",
+                row_heading(variant, indent.len()),
+                summary.trim_start()
+            );
+        }
+    }
+    if !text.is_empty() {
+        text.push('\n');
+    }
+    text
+}
+
+/// The column at which the text beside the names of variants starts.
+fn margin(variants: &[&CheckResult]) -> usize {
+    let widths = variants.iter().map(|it| display_width(&name(it)));
+    4 + widths
+        .filter(|it| *it <= MAX_NAME_WIDTH)
+        .fold(0, usize::max)
+}
+
+/// The name, padded to the margin.
+fn row_heading(variant: &CheckResult, margin: usize) -> String {
+    let name = name(variant);
+    match margin.checked_sub(display_width(&name) + 4) {
+        Some(padding) => format!("  {name}  {:padding$}", ""),
+        None => format!("  {name}\n{:margin$}", ""),
+    }
 }
 
 fn name(variant: &CheckResult) -> String {
@@ -36,10 +74,7 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
     if columns.is_empty() {
         return String::new();
     }
-    let widths = variants.iter().map(|it| display_width(&name(it)));
-    let margin = 4 + widths
-        .filter(|it| *it <= MAX_NAME_WIDTH)
-        .fold(0, usize::max);
+    let margin = margin(variants);
     let mut text = String::new();
     let mut symbols = String::new();
     for block in blocks(columns, WIDTH - margin) {
@@ -47,11 +82,7 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
             let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
         }
         for variant in variants {
-            let mut line = format!("  {}  ", name(variant));
-            if display_width(&line) > margin {
-                let _ = writeln!(text, "{}", std::mem::take(&mut line).trim_end());
-            }
-            line += &" ".repeat(margin - display_width(&line));
+            let mut line = row_heading(variant, margin);
             for id in &block {
                 symbols += &cell(variant, *id, Paint { color: false });
                 line += &cell(variant, *id, paint);
@@ -115,8 +146,10 @@ type Qualification = (Option<&'static str>, String);
 /// States once what all variants share, and then the rest for each group of variants.
 fn qualifications(variants: &[&CheckResult]) -> String {
     let all: Vec<_> = variants.iter().map(|it| qualifications_of(it)).collect();
-    let is_common = |item: &&Qualification| all.iter().all(|items| items.contains(item));
-    let common = format!("Assumptions: {}.", joined(all[0].iter().filter(is_common)));
+    let mut shared: Vec<_> = all[0].iter().collect();
+    shared.retain(|item| all.iter().all(|items| items.contains(item)));
+    let is_common = |item: &&Qualification| shared.contains(item);
+    let common = format!("Assumptions: {}.", joined(shared.iter().copied()));
     let mut text = wrapped(&common, "", "  ") + "\n";
     let mut groups = IndexMap::<String, Vec<String>>::new();
     for (variant, items) in variants.iter().zip(&all) {

@@ -72,7 +72,7 @@ pub(super) fn names_by<L: Into<String>>(
     label: impl Fn(&PropertyResult) -> Option<L>,
 ) -> Vec<String> {
     let mut groups = IndexMap::<String, Vec<&str>>::new();
-    for row in check.rows() {
+    for row in check.rows_by_weight() {
         if let Some(label) = label(row) {
             groups.entry(label.into()).or_default().push(row.name());
         }

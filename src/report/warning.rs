@@ -2,15 +2,16 @@
 
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
 use super::annotations;
 use super::colour::Paint;
 use super::options::{ReportOptions, wrapped};
-use crate::check::{CheckPlan, CheckResult, PropertyResult};
+use crate::check::{CheckPlan, CheckResult, PropertyResult, Status};
 
 /// The warning for one row, without a full stop.
-pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
+pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
     if !row.is_warning() {
         return None;
     }
@@ -49,6 +50,13 @@ pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
     ))
 }
 
+/// For a property that only the rule of older formats requires. Has no full stop.
+pub(crate) fn older_rule(id: PropertyId) -> String {
+    format!(
+        "{id} fails `check` only because the file is older than format 4; with `format = 4` it is a note"
+    )
+}
+
 /// All warnings of a check for the text report, with the expectations in one block to paste.
 pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
     let paragraph = |message: &str| {
@@ -70,6 +78,15 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
             (Some(message), None) => text += &paragraph(&message),
             (None, _) => {}
         }
+    }
+    if let [only] = check
+        .rows()
+        .filter(|it| it.status == Status::Violated)
+        .collect::<Vec<_>>()[..]
+        && !check.plan.asked_by_name
+        && check.plan.model.requires_by_older_format(only.id)
+    {
+        text += &(wrapped(&format!("note: {}", older_rule(only.id)), "    ", "    ") + "\n");
     }
     if !lines.is_empty() {
         text += &paragraph(&format!(

@@ -11,11 +11,11 @@ use std::time::Instant;
 
 use fencepost_loader::Model;
 use fencepost_search::{Failure, Limit, Limits, Verdict};
-use fencepost_semantics::property::PropertyId;
 
-use super::grid::{Cell, CellResult, Grid};
+use super::grid::{Cell, CellResult, CellRow, Grid};
 use super::plan::Plan;
-use crate::check::{Budget, Query};
+use crate::check::{Budget, CheckPlan, PropertyResult, Query, Status};
+use crate::report::warning;
 use crate::search::{Engine, adapted};
 
 /// The engine, limits and progress callback of a sweep.
@@ -87,13 +87,13 @@ impl SweepOptions<'_> {
 /// Applies the state limit in cell order, for determinism. The first cell's own search has applied it already.
 fn count_in_order(cells: &mut [CellResult], limits: &Limits) {
     let mut found = 0_usize;
-    for (cell, selected) in cells {
+    for (cell, rows) in cells {
         let before = found;
         found += cell.states;
         if before > 0
             && let Some(limit) = limits.too_many(found)
         {
-            selected.clear();
+            rows.clear();
             *cell = Cell {
                 cut_off: Some(limit),
                 ..Cell::default()
@@ -117,11 +117,11 @@ impl Pool<'_> {
     fn work(&self) {
         while self.over().is_none() {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
-            let (Some(model), Some(place)) = (self.plan.model(number), self.done.get(number))
+            let (Some(check), Some(place)) = (self.plan.check(number), self.done.get(number))
             else {
                 return;
             };
-            let cell = self.explore(number, &model);
+            let cell = self.explore(number, check);
             let failed = cell.is_err();
             let states = cell.as_ref().map_or(0, |(cell, _)| cell.states);
             self.found.fetch_add(states, Ordering::Relaxed);
@@ -144,40 +144,46 @@ impl Pool<'_> {
         Some(*self.stopped.get_or_init(|| limit))
     }
 
-    fn explore(&self, number: usize, model: &Model) -> Result<CellResult, CellFailure> {
-        let built_in = self.plan.asked.iter().map(PropertyId::from);
-        let properties: Vec<_> = built_in.chain(self.plan.selected.iter().copied()).collect();
+    fn explore(&self, number: usize, plan: CheckPlan) -> Result<CellResult, CellFailure> {
         let engine = adapted(self.options.engine);
         let search = |query: &Query, limits: &Limits| {
             query
                 .search(&*engine, limits)
+                .map(Ok)
                 .map_err(|failure| CellFailure {
                     failure,
                     model: Box::new(query.model.clone()),
                     cell: self.plan.name_of(number),
                 })
         };
-        let searches =
-            Budget::new(&self.limits).run_queries(Query::all(model, &properties), search)?;
-        let (mut cell, mut words) = (Cell::default(), Vec::new());
-        cell.is_bounded = !model.bounds().is_empty();
-        for search in searches {
-            for id in search.properties() {
-                match (id.built_in(), search.verdict(id)) {
-                    (None, verdict) => words.push((id, verdict.word())),
-                    (Some(it), Verdict::Violated(_) | Verdict::Reached(_)) => {
-                        cell.violated.insert(it);
-                    }
-                    (Some(it), Verdict::Proved | Verdict::ProvedWithin(_)) => {
-                        cell.proved.insert(it);
-                    }
-                    (Some(_), Verdict::Unknown(_)) => {}
-                }
-                cell.is_bounded |= id.built_in().is_some() && !search.bounds().is_empty();
+        let check = Budget::new(&self.limits).run_one(plan, search)?;
+        let mut cell = Cell {
+            is_bounded: !check.plan.model.bounds().is_empty(),
+            states: check.statistics().states,
+            cut_off: check.cut_off(),
+            ..Cell::default()
+        };
+        for row in check.rows() {
+            let Some(property) = row.id.built_in() else {
+                continue;
+            };
+            match row.verdict {
+                Verdict::Violated(_) | Verdict::Reached(_) => cell.violated.insert(property),
+                Verdict::Proved | Verdict::ProvedWithin(_) => cell.proved.insert(property),
+                Verdict::Unknown(_) => {}
             }
-            cell.states += search.findings.statistics.states;
-            cell.cut_off = cell.cut_off.or(search.findings.limit());
+            cell.is_bounded |= !row.search.bounds().is_empty();
         }
-        Ok((cell, words))
+        Ok((cell, check.rows().map(cell_row).collect()))
+    }
+}
+
+fn cell_row(row: &PropertyResult) -> CellRow {
+    let is_note = row.status == Status::Note && !row.plan.asked_by_name;
+    CellRow {
+        id: row.id,
+        word: row.verdict.word(),
+        is_excused: is_note || row.is_warning(),
+        warning: warning::of_row(row),
     }
 }

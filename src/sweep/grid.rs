@@ -4,13 +4,24 @@ use fencepost_language::document::wording::grouped;
 use fencepost_loader::Fencing;
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
+use indexmap::IndexMap;
 
 use super::plan::{Plan, Subject, combinations};
 use super::series::{self, Series, UNKNOWN};
 use super::{Axis, fixed};
 
-/// A cell, and the verdict on each of [`Plan::selected`] unless the sweep stopped before it.
-pub(super) type CellResult = (Cell, Vec<(PropertyId, &'static str)>);
+/// A cell, and the result for each property unless the sweep stopped before it.
+pub(super) type CellResult = (Cell, Vec<CellRow>);
+
+/// The result for one property in one cell.
+pub(super) struct CellRow {
+    pub id: PropertyId,
+    /// The verdict of the search.
+    pub word: &'static str,
+    /// Whether the verdict is only a note or a warning.
+    pub is_excused: bool,
+    pub warning: Option<String>,
+}
 
 /// The verdicts on the built-in properties for one combination of axis values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -101,7 +112,7 @@ impl Cell {
             Kind::Unknown
         } else if self.violated.contains(Property::LostUpdate) {
             Kind::LostUpdate
-        } else if self.violated.is_empty() && !failures.contains(&Some(true)) {
+        } else if !failures.contains(&Some(true)) {
             Kind::Clean
         } else {
             Kind::Other
@@ -122,19 +133,43 @@ pub struct Grid {
     cells: Vec<Cell>,
     /// One for each checked property.
     pub(super) series: Vec<Series>,
+    /// The warnings about the format of the file, each with its number of cells.
+    pub(super) warnings: IndexMap<String, usize>,
+    /// The properties that are violated in some cell, but would not fail its `check`.
+    pub(super) tolerated: Vec<PropertyId>,
+    /// See [`Plan::left_out`].
+    pub(super) left_out: Vec<PropertyId>,
 }
 
 impl Grid {
     pub(super) fn new(plan: &Plan, results: Vec<CellResult>) -> Grid {
         let info = |id| PropertyInfo::new(&plan.first.program, id);
-        let (cells, words): (Vec<_>, Vec<_>) = results.into_iter().unzip();
+        let (cells, rows): (Vec<_>, Vec<_>) = results.into_iter().unzip();
         let built_in = plan
             .asked
             .iter()
             .map(|it| Series::new(info(it.into()), cells.iter().map(|cell| cell.word(it))));
         let selected = plan.selected.iter().map(|id| {
-            let found = words.iter().map(|cell| cell.iter().find(|it| it.0 == *id));
-            Series::new(info(*id), found.map(|it| it.map_or(UNKNOWN, |it| it.1)))
+            let found = rows.iter().map(|cell| cell.iter().find(|it| it.id == *id));
+            Series::new(info(*id), found.map(|it| it.map_or(UNKNOWN, |it| it.word)))
+        });
+        let mut series: Vec<_> = built_in.chain(selected).collect();
+        for series in &mut series {
+            let is_excused = |cell: &usize| {
+                rows[*cell]
+                    .iter()
+                    .any(|it| it.id == series.id && it.is_excused)
+            };
+            series.excused = (0..rows.len()).filter(is_excused).collect();
+        }
+        let mut warnings = IndexMap::new();
+        for warning in rows.into_iter().flatten().filter_map(|it| it.warning) {
+            *warnings.entry(warning).or_default() += 1;
+        }
+        let tolerated = series.iter().filter(|it| {
+            !plan.asked_by_name
+                && !plan.first.requires(it.id)
+                && (0..cells.len()).any(|cell| it.counts(cell) == Some(true))
         });
         Grid {
             subject: plan.subject.clone(),
@@ -143,7 +178,10 @@ impl Grid {
             axes: plan.axes.clone(),
             asked: plan.asked,
             asked_by_name: plan.asked_by_name,
-            series: built_in.chain(selected).collect(),
+            tolerated: tolerated.map(|it| it.id).collect(),
+            left_out: plan.left_out.iter().copied().collect(),
+            series,
+            warnings,
             cells,
         }
     }
@@ -247,7 +285,7 @@ impl Grid {
     }
 
     pub(super) fn kind_at(&self, cell: usize) -> Kind {
-        self.cells[cell].kind(self.series.iter().map(|it| it.fails(cell)))
+        self.cells[cell].kind(self.series.iter().map(|it| it.counts(cell)))
     }
 
     fn cells_of(&self, kind: Kind) -> impl Iterator<Item = usize> {
@@ -260,10 +298,11 @@ impl Grid {
         self.cells_of(kind).count()
     }
 
-    /// Whether every verdict of every cell is known.
+    /// Whether every verdict of every cell is known, apart from those that are only notes or warnings.
     #[must_use]
     pub fn is_complete(&self) -> bool {
-        self.series.iter().all(|it| !it.words.contains(&UNKNOWN))
+        let is_known = |it: &Series| (0..self.cells.len()).all(|cell| it.counts(cell).is_some());
+        self.series.iter().all(is_known)
     }
 
     /// The limit that stopped the sweep, or the first that stopped a search of it.
@@ -279,6 +318,7 @@ impl Grid {
     #[must_use]
     pub fn meaning(&self, kind: Kind) -> String {
         match kind {
+            Kind::Clean if !self.warnings.is_empty() => "clean, apart from warnings".to_string(),
             Kind::Clean if self.asked_by_name => format!("clean: {} holds", self.names()),
             Kind::Clean => "clean: every property asked holds".to_string(),
             Kind::StaleOverwrite => "stale overwrite".to_string(),
@@ -307,7 +347,7 @@ impl Grid {
     fn other_names(&self) -> String {
         let fails = |it: &&Series| {
             self.cells_of(Kind::Other)
-                .any(|cell| it.fails(cell) == Some(true))
+                .any(|cell| it.counts(cell) == Some(true))
         };
         series::names(self.series.iter().filter(fails)).join(", ")
     }

@@ -30,6 +30,7 @@ pub fn json(result: &SweepReport) -> Result<String, serde_json::Error> {
         axes: grid.axes().iter().map(AxisView::of).collect(),
         complete: grid.is_complete(),
         cut_off: grid.cut_off().map(|limit| limit.to_string()),
+        warnings: grid.warnings.keys().map(String::as_str).collect(),
         boundaries: boundary_views(grid),
         formula: result
             .comparison
@@ -53,6 +54,7 @@ struct SweepView<'a> {
     axes: Vec<AxisView<'a>>,
     complete: bool,
     cut_off: Option<String>,
+    warnings: Vec<&'a str>,
     boundaries: Vec<BoundaryView>,
     formula: Option<ComparisonView<'a>>,
     cells: Vec<CellView<'a>>,

@@ -9,7 +9,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 use indexmap::IndexSet;
 
 use super::Axis;
-use crate::check::{PlanError, Request};
+use crate::check::{CheckPlan, PlanError, Request, RequestError};
 
 /// The maximum number of cells in a sweep.
 pub const MOST_CELLS: usize = 100_000;
@@ -26,6 +26,8 @@ pub struct Plan {
     /// The values of each cell; the first axis runs fastest.
     pub(super) cells: Vec<Vec<u16>>,
     pub(super) first: Model,
+    /// The properties that are left out although they fail a `check` of this older file.
+    pub(super) left_out: IndexSet<PropertyId>,
     recipe: Recipe,
 }
 
@@ -35,13 +37,15 @@ struct Recipe {
     file: ModelFile,
     variant: Option<String>,
     overrides: Vec<Override>,
+    by_name: Vec<PropertyId>,
 }
 
 impl Recipe {
-    fn settings(&self, axes: &[Axis], values: &[u16]) -> Vec<Override> {
+    fn check(&self, axes: &[Axis], values: &[u16]) -> Result<CheckPlan, RequestError> {
         let axes = axes.iter().zip(values);
         let settings = axes.map(|(axis, value)| axis.setting(*value));
-        self.overrides.iter().cloned().chain(settings).collect()
+        let settings: Vec<_> = self.overrides.iter().cloned().chain(settings).collect();
+        Request::new(&self.file, &settings, &self.by_name).plan(self.variant.as_deref())
     }
 }
 
@@ -56,9 +60,8 @@ pub(super) struct Subject {
 impl Plan {
     /// Plans a sweep over a horizontal and an optional vertical axis.
     ///
-    /// Without `by_name`, checks all applicable properties except notes and, if the model has a
-    /// resource, `belief-overlap`. Validation stops once a limit is reached, since no cell will then be
-    /// searched.
+    /// Without `by_name`, checks all applicable properties except the model's notes. Validation stops
+    /// once a limit is reached, since no cell will then be searched.
     ///
     /// # Errors
     /// Unless there are one or two axes; if they conflict with each other or an override; if there are
@@ -95,9 +98,11 @@ impl Plan {
             file: file.clone(),
             variant: variant.map(str::to_string),
             overrides: overrides.to_vec(),
+            by_name: by_name.to_vec(),
         };
         let mut asked = PropertySet::EMPTY;
         let mut selected = IndexSet::new();
+        let mut left_out = IndexSet::new();
         let mut first = None;
         let cells = combinations(&axes);
         let limits = limits.begun();
@@ -105,26 +110,26 @@ impl Plan {
             if first.is_some() && limits.is_over(Instant::now()).is_some() {
                 break;
             }
-            let settings = recipe.settings(&axes, values);
-            for job in Request::new(file, &settings, by_name).configuration(variant)? {
-                selected.extend(job.selected());
-                if job.selected().is_none() {
-                    asked = job.asked.into_iter().collect();
+            let CheckPlan {
+                model, properties, ..
+            } = recipe.check(&axes, values)?;
+            for id in properties {
+                match id.built_in() {
+                    _ if by_name.is_empty() && model.is_note(id) => {}
+                    _ if by_name.is_empty() && model.requires_by_older_format(id) => {
+                        left_out.insert(id);
+                    }
+                    Some(property) => asked.insert(property),
+                    None => {
+                        selected.insert(id);
+                    }
                 }
-                first.get_or_insert(job.model);
             }
+            first.get_or_insert(model);
         }
         let Some(first) = first else {
             return Err(SpecError::new("a sweep needs a cell").into());
         };
-        if by_name.is_empty() {
-            // No axis changes the fencing rule, so all cells have the same notes. With leases and
-            // pauses, beliefs overlap at any values, which would hide the harmful cells.
-            let has_resource = asked.contains(Property::StaleOverwrite);
-            let hides = |property| has_resource && property == Property::BeliefOverlap;
-            let is_reported = |property: &Property| !(first.notes(*property) || hides(*property));
-            asked = asked.iter().filter(is_reported).collect();
-        }
         Ok(Plan {
             subject: Subject {
                 model: file.name.clone(),
@@ -138,6 +143,7 @@ impl Plan {
             asked_by_name: !by_name.is_empty(),
             cells,
             first,
+            left_out,
             recipe,
         })
     }
@@ -154,11 +160,12 @@ impl Plan {
         self.first.program.timing.is_some()
     }
 
-    pub(super) fn model(&self, cell: usize) -> Option<Model> {
-        let values = self.cells.get(cell)?;
-        let settings = self.recipe.settings(&self.axes, values);
-        let variant = self.recipe.variant.as_deref();
-        self.recipe.file.model(variant, &settings).ok()
+    /// The check of a cell, which has the same properties as all others.
+    pub(super) fn check(&self, cell: usize) -> Option<CheckPlan> {
+        let mut check = self.recipe.check(&self.axes, self.cells.get(cell)?).ok()?;
+        let built_in = self.asked.iter().map(PropertyId::from);
+        check.properties = built_in.chain(self.selected.iter().copied()).collect();
+        Some(check)
     }
 
     pub(super) fn name_of(&self, cell: usize) -> String {

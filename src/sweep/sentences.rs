@@ -2,18 +2,20 @@
 
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Fencing;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::Property;
+use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
 use super::boundary::{Region, Shape};
 use super::series::{self, Series};
 use super::{Comparison, Grid, Kind};
-use crate::report::advice;
+use crate::report::{advice, warning};
 
 pub(super) fn about(grid: &Grid) -> Vec<String> {
     let mut paragraphs = verdicts(grid);
     paragraphs.extend(lost_without_stale(grid));
     paragraphs.extend(others(grid));
+    paragraphs.extend(qualifications(grid));
     paragraphs
 }
 
@@ -67,14 +69,37 @@ fn lost_without_stale(grid: &Grid) -> Option<String> {
 }
 
 fn others(grid: &Grid) -> Option<String> {
-    let topics = grid.topics();
-    let other = |cell: &&super::Cell| cell.violated.iter().any(|p| !topics.contains(p));
-    let with_others: Vec<_> = grid.cells().iter().filter(other).collect();
-    let all = with_others.iter().flat_map(|cell| cell.violated.iter());
-    let violated: PropertySet = all.filter(|property| !topics.contains(*property)).collect();
-    let names = names(violated);
-    let cells = in_cells(with_others.len());
-    (!with_others.is_empty()).then(|| format!("{cells} something else is violated: {names}."))
+    let is_other = |it: &&Series| {
+        it.id
+            .built_in()
+            .is_some_and(|it| !grid.topics().contains(it))
+    };
+    let others = || grid.series.iter().filter(is_other);
+    let all_cells = || 0..grid.cells().len();
+    let fails = |series: &Series, cell| series.counts(cell) == Some(true);
+    let count = all_cells()
+        .filter(|cell| others().any(|it| fails(it, *cell)))
+        .count();
+    let violated = others().filter(|it| all_cells().any(|cell| fails(it, cell)));
+    let names = series::names(violated).join(" or ");
+    (count > 0).then(|| format!("{} something else is violated: {names}.", in_cells(count)))
+}
+
+/// Where the grid needs more than its verdicts to agree with `check`.
+fn qualifications(grid: &Grid) -> impl Iterator<Item = String> {
+    let tolerated = grid
+        .tolerated
+        .iter()
+        .map(|id| format!("{id} is tolerated under this fencing rule: it does not fail `check`."));
+    let left_out = grid
+        .left_out
+        .iter()
+        .map(|id| format!("Not swept: {}.", warning::older_rule(*id)));
+    let warnings = grid
+        .warnings
+        .iter()
+        .map(|(message, count)| printable(&format!("warning: in {}, {message}", cells(*count))));
+    tolerated.chain(left_out).chain(warnings)
 }
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {
@@ -173,11 +198,6 @@ pub(super) fn with_spaces(text: &str) -> String {
 }
 
 const NO_BREAK: &str = "\u{a0}";
-
-fn names(properties: PropertySet) -> String {
-    let names: Vec<_> = properties.iter().map(Property::name).collect();
-    names.join(" or ")
-}
 
 pub(super) fn cells(count: usize) -> String {
     counted(grouped(count), "cell")

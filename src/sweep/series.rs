@@ -1,5 +1,7 @@
 //! The verdicts on one property, built-in or not, in all cells of a sweep.
 
+use std::collections::BTreeSet;
+
 use fencepost_semantics::property::{PropertyId, PropertyInfo};
 
 pub(super) const UNKNOWN: &str = "unknown";
@@ -11,6 +13,8 @@ pub(super) struct Series {
     pub failure: &'static str,
     /// The verdict in each cell, as reports spell it.
     pub words: Vec<&'static str>,
+    /// The cells in which the verdict is only a note or a warning.
+    pub excused: BTreeSet<usize>,
 }
 
 impl Series {
@@ -24,6 +28,7 @@ impl Series {
                 "violated"
             }),
             words: words.map(|word| property.word(word)).collect(),
+            excused: BTreeSet::new(),
         }
     }
 
@@ -31,6 +36,14 @@ impl Series {
     pub(super) fn fails(&self, cell: usize) -> Option<bool> {
         let word = self.words[cell];
         (word != UNKNOWN).then(|| word.starts_with(self.failure))
+    }
+
+    /// [`Series::fails`], unless the verdict would not affect a `check` of the cell.
+    pub(super) fn counts(&self, cell: usize) -> Option<bool> {
+        match self.excused.contains(&cell) {
+            true => Some(false),
+            false => self.fails(cell),
+        }
     }
 }
 

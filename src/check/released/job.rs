@@ -120,6 +120,7 @@ impl Job {
             origin: self.origin.clone(),
             argument: self.argument.clone(),
             variant: self.variant.clone(),
+            variant_summary: None,
             line: self.line,
             column: self.column,
             overrides: self.overrides.clone(),
@@ -146,7 +147,7 @@ pub enum PassCriterion {
     Expectations(BTreeMap<Property, Expected>),
     /// No deciding property is violated.
     Properties {
-        /// The deciding properties: those selected by name, otherwise the fencing rule's guarantees.
+        /// The deciding properties: those selected by name, otherwise those that the model requires.
         deciding: PropertySet,
     },
 }

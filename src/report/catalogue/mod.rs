@@ -6,6 +6,7 @@ mod page;
 mod replayed;
 
 use std::fmt::Write as _;
+use std::path::Path;
 
 use serde::Serialize;
 
@@ -19,7 +20,30 @@ use super::verdict::VERDICTS;
 /// Columns that the names of variants take, with what stands before and after them.
 const NAMES: usize = 26;
 
-/// The models for a person.
+const NEXT_STEPS: &str = "Show a model file:  fencepost models NAME\n\
+                          Check it:           fencepost check NAME\n";
+
+/// One line for each model, in the groups of the catalogue.
+#[must_use]
+pub fn list(models: &[ModelFile]) -> String {
+    let heading = |model: &ModelFile| match Path::new(path_of(&model.origin)).parent() {
+        Some(it) if it.ends_with("study") => "Questions of the study guide",
+        Some(it) if it.ends_with("cases") => "Bugs and their fixes",
+        _ => "Systems",
+    };
+    let mut text = String::new();
+    for group in models.chunk_by(|one, next| heading(one) == heading(next)) {
+        let _ = writeln!(text, "{}:", heading(&group[0]));
+        let width = group.iter().map(|it| it.name.len()).fold(0, usize::max);
+        for model in group {
+            let _ = writeln!(text, "  {:width$}  {}", model.name, model.summary);
+        }
+        text.push('\n');
+    }
+    text + "List its variants:  fencepost models NAME --verbose\n" + NEXT_STEPS
+}
+
+/// Each model with its variants and their expected verdicts.
 #[must_use]
 pub fn human(models: &[ModelFile]) -> String {
     let mut text = String::new();
@@ -31,15 +55,15 @@ pub fn human(models: &[ModelFile]) -> String {
         }
         text.push('\n');
     }
-    text + "Show a model file:  fencepost models NAME\n\
-            Check it:           fencepost check NAME\n"
+    text + NEXT_STEPS
 }
 
-/// The name of a variant, and what is expected of it.
+/// The name of a variant, what it means, and what is expected of it.
 fn variant_line(variant: &Variant) -> String {
     let name = format!("  {:<width$}", variant.name, width = NAMES - 4);
     let indent = " ".repeat(NAMES);
-    let expected = wrapped(&expected(variant), &indent, &indent);
+    let lines = variant.summary.iter().cloned().chain([expected(variant)]);
+    let expected = Vec::from_iter(lines.map(|it| wrapped(&it, &indent, &indent))).join("\n");
     if name.trim_end().len() + 2 > NAMES {
         return format!("{}\n{expected}\n", name.trim_end());
     }

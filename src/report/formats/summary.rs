@@ -3,7 +3,7 @@
 use fencepost_language::document::wording::{counted, listed};
 use fencepost_search::Verdict;
 
-use crate::check::{CheckResult, PropertyResult, Status};
+use crate::check::{CheckResult, PropertyResult, Status, harm_first};
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::remedies;
 
@@ -34,11 +34,12 @@ pub fn summary(checks: &[CheckResult], options: &ReportOptions) -> String {
     expectation_summary(&variants, options)
 }
 
+/// Empty for a single check, whose first line says the same.
 fn failure_summary(checks: &[CheckResult]) -> String {
-    let rows = checks.iter().flat_map(CheckResult::rows);
+    let rows = checks.iter().flat_map(CheckResult::rows_by_weight);
     let violated = rows.filter(|row| row.status == Status::Violated);
     let names: Vec<&str> = violated.map(PropertyResult::name).collect();
-    if names.is_empty() {
+    if names.is_empty() || checks.len() == 1 {
         return String::new();
     }
     let sentence = format!("The exit code is 1 because of {}.", listed(names, "and"));
@@ -102,9 +103,10 @@ fn are(number: usize) -> &'static str {
 }
 
 fn counterexample_hint(variants: &[&CheckResult], options: &ReportOptions) -> String {
-    let mut rows = variants.iter().flat_map(|it| it.rows());
-    let violated = rows.find(|row| matches!(row.verdict, Verdict::Violated(_)));
-    let shown = violated.map(|row| options.invocation.recheck(&row.plan, row.id));
+    let rows = variants.iter().flat_map(|it| it.rows());
+    let violated = rows.filter(|row| matches!(row.verdict, Verdict::Violated(_)));
+    let worst = violated.min_by_key(|row| (harm_first(row.id), row.plan.model.is_note(row.id)));
+    let shown = worst.map(|row| options.invocation.recheck(&row.plan, row.id));
     shown.map_or(String::new(), |command| {
         format!("Show a counterexample:  {command}\n")
     })

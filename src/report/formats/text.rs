@@ -4,21 +4,22 @@ use std::fmt::Write as _;
 
 pub use super::summary::summary;
 use crate::report::assumptions::Assumptions;
-use crate::report::finding::{counterexample, finding};
+use crate::report::finding::findings;
+pub(in crate::report) use crate::report::property_table::{meaning, verdict_columns};
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure, Stop, Verdict};
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, capital};
 
 use crate::check::{
     CheckPlan, CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status,
 };
-use crate::report::options::{ReportOptions, WIDTH, wrapped};
+use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
-use crate::report::{Replayed, coverage, variant_table, verdict, warning};
+use crate::report::{coverage, property_table, variant_table, verdict, warning};
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown.
 pub(in crate::report) fn configuration(
@@ -127,6 +128,7 @@ pub(in crate::report) fn result(check: &CheckResult) -> String {
             has_passed.then_some("tolerated violations")
         }
         (_, Verdict::Violated(_) | Verdict::Unknown(_)) => Some(row.word()),
+        (Status::Note, _) if row.verdict.is_proof() => has_passed.then_some(row.word()),
         (status, _) if status.is_failure() => Some(row.word()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
@@ -222,8 +224,9 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
     text.extend(
         check
             .rows()
-            .map(|row| unexpected_verdict(check, row, options)),
+            .filter_map(|row| unexpected_verdict(row, options)),
     );
+    text += &findings(check, |row| row.status.is_failure(), options, verbose);
     text + &warning::section(check, options) + &missing_expectations(check, options)
 }
 
@@ -262,127 +265,35 @@ fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String 
     )
 }
 
-fn unexpected_verdict(
-    check: &CheckResult,
-    row: &PropertyResult,
-    options: &ReportOptions,
-) -> String {
-    let origin = printable(&row.plan.origin);
-    let paint = options.paint();
-    let mut text = match row.status {
-        Status::Unexpected(expected) => {
-            let sentence = format!("{origin}:{}: {}", expected.line, verdict::sentence(row));
-            format!("    {}\n", paint.bad(&wrapped(&sentence, "", "    ")))
-        }
-        // `missing_expectations` and the table report these.
-        Status::NoExpectation | Status::Violated => String::new(),
-        _ => return String::new(),
+/// `missing_expectations` and the table report the other failures.
+fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<String> {
+    let Status::Unexpected(expected) = row.status else {
+        return None;
     };
-    if let Some(case) = Replayed::of(check, row) {
-        text.push_str(&counterexample(&case, options));
-    }
-    text
+    let origin = printable(&row.plan.origin);
+    let sentence = format!("{origin}:{}: {}", expected.line, verdict::sentence(row));
+    Some(format!(
+        "    {}\n",
+        options.paint().bad(&wrapped(&sentence, "", "    "))
+    ))
 }
 
 fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
     let result = wrapped(&format!("{}: {}", title(check), result(check)), "", "  ");
     let mut text = options.paint().by_result(check.conclusion(), &result) + "\n\n";
-    text.extend(check.rows().map(|row| verdict_line(row, options)));
-    // An empty check has nothing else to show, and these details give its cause.
+    // An empty check has nothing else to show, and the details give its cause.
     let verbose = verbose || check.empty_check().is_some();
-    text += &not_asked(check, verbose);
+    text += &property_table::render(check, options.paint(), verbose);
     text += &warning::section(check, options);
     let _ = writeln!(text, "\n{}", wrapped(&search_summary(check), "", ""));
-    let _ = writeln!(
-        text,
-        "{}",
-        wrapped(&format!("Model: {}.", check.plan.model.line()), "", "  ")
-    );
+    if verbose {
+        let model = format!("Model: {}.", check.plan.model.line());
+        let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
+    }
     let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
     let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     text += &never_taken(check, verbose);
-    let mut rows: Vec<_> = check.rows().collect();
-    rows.sort_by_key(|row| matches!(row.status, Status::Note | Status::Good));
-    let cases = rows.into_iter().filter_map(|row| Replayed::of(check, row));
-    text.extend(cases.map(|case| finding(&case, options)));
-    text
-}
-
-fn verdict_line(row: &PropertyResult, options: &ReportOptions) -> String {
-    let paint = options.paint();
-    let style = |word: &str| match row.status {
-        Status::Good => paint.good(word),
-        status if status.is_failure() => paint.bad(word),
-        _ => paint.note(word),
-    };
-    verdict_columns(row.name(), row.word(), style, &meaning(row))
-}
-
-/// One row of the verdict table. A long name or verdict pushes the rest onto the next line.
-pub(in crate::report) fn verdict_columns(
-    name: &str,
-    word: &str,
-    style: impl Fn(&str) -> String,
-    meaning: &str,
-) -> String {
-    const VERDICT: usize = 22;
-    const MEANING: usize = 43;
-    let gap = |from: usize, to: usize| match from < to {
-        true => " ".repeat(to - from),
-        false => format!("\n{}", " ".repeat(to)),
-    };
-    let indent = " ".repeat(MEANING);
-    let meaning = wrapped(&printable(meaning), &indent, &indent);
-    let line = format!(
-        "  {name}{}{}{}{}",
-        gap(2 + name.len(), VERDICT),
-        style(word),
-        gap(VERDICT + word.len(), MEANING),
-        meaning.trim_start()
-    );
-    format!("{}\n", line.trim_end())
-}
-
-fn not_asked(check: &CheckResult, verbose: bool) -> String {
-    let properties = Property::ALL
-        .into_iter()
-        .filter(|_| !check.plan.asked_by_name);
-    let reasons = properties.filter_map(|it| Some((it.name(), check.plan.model.not_asked(it)?)));
-    if verbose {
-        return reasons
-            .map(|(name, reason)| verdict_columns(name, "not asked", str::to_owned, &reason))
-            .collect();
-    }
-    let names: Vec<_> = reasons.map(|(name, _)| name).collect();
-    let line = format!("  not asked: {}", names.join(", "));
-    match names.len() {
-        0 => String::new(),
-        _ if line.len() <= WIDTH => line + "\n",
-        count => format!(
-            "  not asked: {count} built-in properties that do not apply (--verbose lists them)\n"
-        ),
-    }
-}
-
-pub(in crate::report) fn meaning(row: &PropertyResult) -> String {
-    match &row.verdict {
-        Verdict::Proved | Verdict::ProvedWithin(_) => {
-            let meaning = row.info().meaning(false);
-            match row.vacuity() {
-                Some(vacuity) => format!("{meaning}: {vacuity}"),
-                None => meaning,
-            }
-        }
-        Verdict::Violated(_) if row.status == Status::Finding => {
-            format!(
-                "{} (beyond what this rule promises)",
-                row.info().violation()
-            )
-        }
-        Verdict::Violated(_) | Verdict::Reached(_) => row.info().meaning(true),
-        Verdict::Unknown(_) => crate::report::annotations::obstacle(row)
-            .unwrap_or_else(|| "the search was cut off before a verdict".to_owned()),
-    }
+    text + &findings(check, |_| true, options, verbose)
 }
 
 fn never_taken(check: &CheckResult, verbose: bool) -> String {
