@@ -1,0 +1,174 @@
+//! When one event is known to precede another.
+
+use super::Options;
+use crate::error::Error;
+use crate::history::{History, Id, Name, Record};
+use crate::report::Verdict;
+use crate::time::{self, Nanos};
+
+/// A recorded time, and a position among the events of that instant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Point {
+    pub(super) time: Nanos,
+    position: u32,
+}
+
+impl Point {
+    pub(super) const MIN: Point = Point {
+        time: Nanos::MIN,
+        position: 0,
+    };
+    pub(super) const MAX: Point = Point {
+        time: Nanos::MAX,
+        position: u32::MAX,
+    };
+
+    pub(super) fn plus(self, duration: Nanos) -> Point {
+        Point {
+            time: self.time.saturating_add(duration),
+            ..self
+        }
+    }
+
+    /// The end of a lease that starts here. It precedes all events of its instant.
+    pub(super) fn expiry(self, ttl: Nanos) -> Point {
+        match self.time.checked_add(ttl) {
+            Some(time) if ttl != time::FOREVER => Point { time, position: 0 },
+            _ => Point::MAX,
+        }
+    }
+
+    pub(super) fn since(self, earlier: Point) -> Nanos {
+        self.time.saturating_sub(earlier.time)
+    }
+}
+
+/// The source of an event's times.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Clock {
+    Host(Name),
+    Client(Name),
+}
+
+/// A history with the order of its events.
+pub(super) struct Timeline<'a> {
+    pub(super) history: &'a History,
+    pub(super) skew: Nanos,
+    /// Each event's rank by `seq`, from 1, if that orders all events.
+    positions: Option<Vec<u32>>,
+    has_one_host: bool,
+}
+
+impl<'a> Timeline<'a> {
+    pub(super) fn of(history: &'a History, options: &Options) -> Result<Timeline<'a>, Error> {
+        let records = &history.records;
+        let other = records.iter().position(|it| it.host != records[0].host);
+        if let (Some(other), None) = (other, options.skew) {
+            let host = |index: usize| match records[index].host {
+                Some(host) => format!("host `{}`", history.text(host)),
+                None => "no host".to_owned(),
+            };
+            return Err(Error::at(
+                history.place(other),
+                format!(
+                    "this line has {}, and {} has {}; say by how much their clocks can differ, as in `--skew 50ms`",
+                    host(other),
+                    history.place(0),
+                    host(0)
+                ),
+            ));
+        }
+        Ok(Timeline {
+            history,
+            skew: options.skew.unwrap_or(0),
+            positions: positions(records),
+            has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
+        })
+    }
+
+    pub(super) fn assumptions(&self, options: &Options) -> Vec<String> {
+        let clocks = match options.skew {
+            Some(skew) if !self.has_one_host => {
+                format!("clocks differ by at most {}", time::show(skew))
+            }
+            _ => "all times are from one clock".to_owned(),
+        };
+        let order =
+            (self.positions.as_ref()).map(|_| "`seq` orders the events of one instant".to_owned());
+        let ttl = (options.ttl).map(|it| format!("a grant without `ttl` lasts {}", time::show(it)));
+        [Some(clocks), order, ttl].into_iter().flatten().collect()
+    }
+
+    pub(super) fn record(&self, id: Id) -> &'a Record {
+        &self.history.records[id as usize]
+    }
+
+    pub(super) fn client(&self, id: Id) -> &'a str {
+        self.history.text(self.record(id).client)
+    }
+
+    pub(super) fn start(&self, id: Id) -> Point {
+        self.point(id, self.record(id).start)
+    }
+
+    pub(super) fn end(&self, id: Id) -> Point {
+        self.point(id, self.record(id).end)
+    }
+
+    fn point(&self, id: Id, time: Nanos) -> Point {
+        let position = self.positions.as_ref().map_or(1, |it| it[id as usize]);
+        Point { time, position }
+    }
+
+    pub(super) fn clock(&self, id: Id) -> Clock {
+        let record = self.record(id);
+        (record.host).map_or(Clock::Client(record.client), Clock::Host)
+    }
+
+    /// The most by which the clocks of two events differ.
+    pub(super) fn skew_between(&self, a: Id, b: Id) -> Nanos {
+        match self.clock(a) == self.clock(b) {
+            true => 0,
+            false => self.skew,
+        }
+    }
+
+    /// The skew that would undo a lead of one event over another, unless they have the same clock.
+    pub(super) fn explaining_skew(&self, a: Id, b: Id, lead: Nanos) -> Option<Nanos> {
+        (self.clock(a) != self.clock(b) && 0 < lead && lead < Nanos::MAX).then_some(lead)
+    }
+
+    /// Applies a rule that compares times, giving it the skew to allow for and the verdict of what it finds.
+    ///
+    /// A finding is certain if it survives the skew, or involves only one clock. Otherwise it is possible.
+    pub(super) fn compare<T: Copy, C: Ord>(
+        &self,
+        subjects: &[T],
+        clock: impl Fn(&T) -> C,
+        mut rule: impl FnMut(&[T], Nanos, Verdict),
+    ) {
+        rule(subjects, self.skew, Verdict::Violated);
+        if self.skew > 0 {
+            let mut grouped = subjects.to_vec();
+            grouped.sort_by_cached_key(&clock);
+            for group in grouped.chunk_by(|a, b| clock(a) == clock(b)) {
+                rule(group, 0, Verdict::Violated);
+            }
+            rule(subjects, 0, Verdict::Possible);
+        }
+    }
+}
+
+fn positions(records: &[Record]) -> Option<Vec<u32>> {
+    let numbered = (0..).zip(records).map(|(id, it)| Some((it.seq()?, id)));
+    let mut order: Vec<(u64, Id)> = numbered.collect::<Option<_>>()?;
+    order.sort_unstable();
+    if order.is_empty() || order.windows(2).any(|it| it[0].0 == it[1].0) {
+        return None;
+    }
+    let mut positions = vec![0; records.len()];
+    for (position, (_, id)) in (1..).zip(order) {
+        positions[id as usize] = position;
+    }
+    Some(positions)
+}

@@ -1,0 +1,168 @@
+//! Counts findings and keeps the earliest.
+
+use std::collections::BTreeMap;
+
+use super::clocks::{Point, Timeline};
+use crate::history::Id;
+use crate::property::Property;
+use crate::report::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
+use crate::time::Nanos;
+
+/// A sign that lines are missing.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Unmatched {
+    Grant,
+    Hold,
+    Call,
+    Write,
+}
+
+/// The part of a finding that is only built for those that are kept.
+pub(super) struct Evidence {
+    pub(super) message: String,
+    /// The events beside the culprit.
+    pub(super) events: Vec<Id>,
+    pub(super) skew: Option<Nanos>,
+}
+
+#[derive(Default)]
+struct Tally {
+    is_asked: bool,
+    violations: usize,
+    possible: usize,
+    earliest: BTreeMap<(Verdict, Point, Id), Evidence>,
+}
+
+pub(super) struct Collector<'a> {
+    pub(super) timeline: &'a Timeline<'a>,
+    examples: usize,
+    tallies: [Tally; Property::ALL.len()],
+    /// For each event, the properties that it violates and those that it may violate, as bits.
+    culprits: Vec<(u16, u16)>,
+    near_misses: BTreeMap<NearMissKind, NearMiss>,
+    /// The number of lines of each kind, and the first.
+    unmatched: BTreeMap<Unmatched, (usize, Id)>,
+}
+
+impl<'a> Collector<'a> {
+    pub(super) fn new(timeline: &'a Timeline<'a>, examples: usize) -> Collector<'a> {
+        Collector {
+            timeline,
+            examples,
+            tallies: Default::default(),
+            culprits: vec![(0, 0); timeline.history.len()],
+            near_misses: BTreeMap::new(),
+            unmatched: BTreeMap::new(),
+        }
+    }
+
+    pub(super) fn ask(&mut self, property: Property) {
+        self.tallies[property as usize].is_asked = true;
+    }
+
+    /// Adds a finding. Each event counts once as the culprit of a property, with its strongest verdict.
+    pub(super) fn add(
+        &mut self,
+        property: Property,
+        verdict: Verdict,
+        culprit: Id,
+        evidence: impl FnOnce() -> Evidence,
+    ) {
+        let tally = &mut self.tallies[property as usize];
+        let (violated, possible) = &mut self.culprits[culprit as usize];
+        let bit = 1 << property as u16;
+        let was_possible = *possible & bit != 0;
+        match verdict {
+            _ if *violated & bit != 0 => return,
+            Verdict::Violated => {
+                *violated |= bit;
+                tally.violations += 1;
+                tally.possible -= usize::from(was_possible);
+            }
+            _ if was_possible => return,
+            _ => {
+                *possible |= bit;
+                tally.possible += 1;
+            }
+        }
+        let key = (verdict, self.timeline.start(culprit), culprit);
+        let last = tally.earliest.last_key_value();
+        if tally.earliest.len() < self.examples || last.is_some_and(|it| key < *it.0) {
+            tally.earliest.insert(key, evidence());
+            if tally.earliest.len() > self.examples {
+                tally.earliest.pop_last();
+            }
+        }
+    }
+
+    pub(super) fn measure(&mut self, kind: NearMissKind, value: Nanos, event: Id) {
+        let event = event as usize;
+        let new = NearMiss { kind, value, event };
+        let old = self.near_misses.entry(kind).or_insert(new);
+        let is_closer = match kind {
+            NearMissKind::LongestGap => value > old.value,
+            NearMissKind::LeaseLeftAtWrite | NearMissKind::RenewalSlack => value < old.value,
+        };
+        if is_closer {
+            *old = new;
+        }
+    }
+
+    pub(super) fn unmatched(&mut self, kind: Unmatched, event: Id) {
+        let (count, first) = self.unmatched.entry(kind).or_insert((0, event));
+        (*count, *first) = (*count + 1, event.min(*first));
+    }
+
+    pub(super) fn results(&self) -> Vec<PropertyResult> {
+        let result = |(property, tally): (Property, &Tally)| {
+            let verdict = match tally {
+                Tally {
+                    violations: 1.., ..
+                } => Verdict::Violated,
+                Tally { possible: 1.., .. } => Verdict::Possible,
+                Tally { is_asked: true, .. } => Verdict::NotSeen,
+                _ => Verdict::NotAsked,
+            };
+            let kept = tally.earliest.iter().filter(|it| it.0.0 == verdict);
+            PropertyResult {
+                property,
+                verdict,
+                violations: tally.violations,
+                possible: tally.possible,
+                findings: kept.map(|(key, it)| self.finding(key.2, it)).collect(),
+            }
+        };
+        let tallies = Property::ALL.into_iter().zip(&self.tallies);
+        tallies.map(result).collect()
+    }
+
+    fn finding(&self, culprit: Id, evidence: &Evidence) -> Finding {
+        let mut events = [&evidence.events[..], &[culprit]].concat();
+        events.sort_by_key(|id| (self.timeline.start(*id), *id));
+        events.dedup();
+        Finding {
+            message: evidence.message.clone(),
+            events: events.into_iter().map(|id| id as usize).collect(),
+            culprit: culprit as usize,
+            skew: evidence.skew,
+        }
+    }
+
+    pub(super) fn near_misses(&self) -> Vec<NearMiss> {
+        self.near_misses.values().copied().collect()
+    }
+
+    pub(super) fn warnings(&self) -> Vec<String> {
+        let warning = |(kind, (count, first)): (&Unmatched, &(usize, Id))| {
+            let what = match kind {
+                Unmatched::Grant => "grants without a `release` or `lost`",
+                Unmatched::Hold => "`hold` lines without a `drop` or `lost`",
+                Unmatched::Call => "successful renewals, releases or holds without an open grant",
+                Unmatched::Write => "writes under no grant of the history",
+            };
+            let place = self.timeline.history.place(*first as usize);
+            format!("{what}: {count}, first at {place}")
+        };
+        self.unmatched.iter().map(warning).collect()
+    }
+}

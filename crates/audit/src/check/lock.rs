@@ -1,0 +1,377 @@
+//! The grants, leases, beliefs and writes of one lock, rebuilt from each client's events.
+
+use std::collections::BTreeMap;
+
+use super::clocks::{Point, Timeline};
+use super::collector::{Collector, Evidence, Unmatched};
+use super::versions::{Versions, Write};
+use super::{Options, coverage, near_misses};
+use crate::error::Error;
+use crate::event::{Op, Outcome};
+use crate::history::Id;
+use crate::property::Property;
+use crate::report::Verdict;
+use crate::time::Nanos;
+
+/// One tenure of one client. A renewal is not a new grant.
+#[derive(Clone, Copy)]
+pub(super) struct Grant {
+    /// The acquisition; or else the `hold`, or the first renewal of a grant that began before the history.
+    pub(super) event: Id,
+    /// It began between these.
+    pub(super) earliest: Point,
+    pub(super) latest: Point,
+    /// Its position in the lock service's order.
+    pub(super) seq: Option<u64>,
+    /// Its token, and the event that states it.
+    pub(super) token: Option<(u64, Id)>,
+}
+
+/// A successful acquisition or renewal.
+#[derive(Clone, Copy)]
+pub(super) struct Lease {
+    pub(super) event: Id,
+    /// An index into [`Lock::grants`].
+    pub(super) grant: usize,
+    pub(super) ttl: Option<Nanos>,
+    /// The client's next `release` or `lost`.
+    pub(super) given_up: Option<Id>,
+}
+
+/// A time in which a client has the lock, or acts as if it had.
+#[derive(Clone, Copy)]
+pub(super) struct Span {
+    pub(super) first: Id,
+    pub(super) last: Option<Id>,
+    /// It has begun by then.
+    pub(super) from: Point,
+    /// It lasts at least until then.
+    pub(super) until: Point,
+}
+
+#[derive(Default)]
+pub(super) struct Lock {
+    pub(super) grants: Vec<Grant>,
+    pub(super) leases: Vec<Lease>,
+    pub(super) beliefs: Vec<Span>,
+    /// The writes that were not refused, each with an index into `grants`.
+    pub(super) writes: Vec<(Write, Option<usize>)>,
+    /// Whether the history shows what the lock service granted. Otherwise each `hold` stands for a grant.
+    pub(super) has_calls: bool,
+    /// Whether clients act as holder from `hold` to `drop`, rather than from acquisition to release.
+    has_holds: bool,
+}
+
+impl Lock {
+    /// Follows the events, which are sorted by client and time, and applies the rules that concern a single client.
+    pub(super) fn of(
+        timeline: &Timeline<'_>,
+        options: &Options,
+        versions: &Versions<'_>,
+        events: &[Id],
+        found: &mut Collector<'_>,
+    ) -> Result<Lock, Error> {
+        let has = |op| events.iter().any(|id| timeline.record(*id).op == op);
+        let mut lock = Lock {
+            has_calls: has(Op::Acquire) || has(Op::Renew),
+            has_holds: options.explicit_holds || has(Op::Hold),
+            ..Lock::default()
+        };
+        let client = |id: &Id| timeline.record(*id).client;
+        for events in events.chunk_by(|a, b| client(a) == client(b)) {
+            let (grants, leases, writes) =
+                (lock.grants.len(), lock.leases.len(), lock.writes.len());
+            let client = Client {
+                timeline,
+                default_ttl: options.ttl,
+                anchor: anchor(timeline, events)?,
+                lock: &mut lock,
+                found,
+                grant: None,
+                is_open: false,
+                claims_from: leases,
+                belief: None,
+            };
+            client.follow(events);
+            lock.add_writes(versions, events, grants, found);
+            let (leases, writes) = (&lock.leases[leases..], &lock.writes[writes..]);
+            near_misses::measure(leases, writes, found);
+            if lock.has_calls {
+                coverage::check(events, leases, writes, found);
+            }
+        }
+        Ok(lock)
+    }
+
+    /// Puts each write of a client under the grant with its token, or else under the last that the client obtained.
+    fn add_writes(
+        &mut self,
+        versions: &Versions<'_>,
+        events: &[Id],
+        first_grant: usize,
+        found: &mut Collector<'_>,
+    ) {
+        let timeline = found.timeline;
+        let grants = &self.grants[first_grant..];
+        let by_token: BTreeMap<u64, usize> = (grants.iter().enumerate())
+            .filter_map(|(index, it)| Some((it.token?.0, index)))
+            .collect();
+        for write in events.iter().filter_map(|id| versions.write(*id)) {
+            let start = timeline.start(write.event);
+            let last = grants.partition_point(|it| it.latest <= start);
+            let last = last.checked_sub(1);
+            let token = timeline.record(write.event).token();
+            let token_of = |index: usize| grants[index].token.map(|it| it.0);
+            let grant = match token {
+                Some(_) if last.and_then(token_of) == token => last,
+                Some(token) => (by_token.get(&token).copied())
+                    .or(last.filter(|it| token_of(*it).is_none_or(|own| own < token))),
+                None => last,
+            };
+            if grant.is_none() && self.has_calls {
+                found.unmatched(Unmatched::Write, write.event);
+            }
+            self.writes.push((write, grant.map(|it| first_grant + it)));
+        }
+    }
+}
+
+/// An event on the clock of the client's lock calls. Its reads and writes may be logged elsewhere, by the store.
+fn anchor(timeline: &Timeline<'_>, events: &[Id]) -> Result<Id, Error> {
+    let mut calls = (events.iter().copied()).filter(|id| !timeline.record(*id).op.accesses_data());
+    let first = calls.next().unwrap_or(events[0]);
+    match calls.find(|id| timeline.clock(*id) != timeline.clock(first)) {
+        None => Ok(first),
+        Some(other) => Err(Error::at(
+            timeline.history.place(other as usize),
+            format!(
+                "client `{}` has another host at {}; give each process its own `client`",
+                timeline.client(first),
+                timeline.history.place(first as usize)
+            ),
+        )),
+    }
+}
+
+/// The state of one client while its events are followed.
+struct Client<'a, 'b> {
+    timeline: &'a Timeline<'a>,
+    default_ttl: Option<Nanos>,
+    anchor: Id,
+    lock: &'a mut Lock,
+    found: &'a mut Collector<'b>,
+    /// Its latest grant.
+    grant: Option<usize>,
+    /// Whether it has not given that up.
+    is_open: bool,
+    /// The first lease that it has not given up.
+    claims_from: usize,
+    /// Its current belief, up to its latest event.
+    belief: Option<Span>,
+}
+
+impl Client<'_, '_> {
+    fn follow(mut self, events: &[Id]) {
+        let timeline = self.timeline;
+        let interval = |id: &Id| (timeline.start(*id), timeline.end(*id));
+        for tied in events.chunk_by(|a, b| interval(a) == interval(b)) {
+            // A coarse clock hides the order of a release and an acquisition. They are taken to alternate.
+            let ends = tied.partition_point(|id| timeline.record(*id).op < Op::Drop);
+            let mut ends_left = &tied[ends..];
+            for id in &tied[..ends] {
+                let is_acquire = timeline.record(*id).op == Op::Acquire;
+                while let [end, rest @ ..] = ends_left
+                    && is_acquire
+                    && self.is_open
+                {
+                    self.step(*end);
+                    ends_left = rest;
+                }
+                self.step(*id);
+            }
+            ends_left.iter().for_each(|id| self.step(*id));
+        }
+        let client = timeline.record(self.anchor).client;
+        let survives = timeline.history.survivors.contains(&client);
+        if let Some(belief) = &mut self.belief {
+            if survives {
+                (belief.last, belief.until) = (None, Point::MAX);
+            }
+            if self.lock.has_holds {
+                self.found.unmatched(Unmatched::Hold, belief.first);
+            }
+        }
+        self.lock.beliefs.extend(self.belief);
+        self.abandon_grant();
+    }
+
+    fn step(&mut self, id: Id) {
+        let record = self.timeline.record(id);
+        let (is_ok, has_holds) = (record.result == Outcome::Ok, self.lock.has_holds);
+        match record.op {
+            Op::Acquire => return self.acquire(id),
+            Op::Renew if is_ok => self.renew(id),
+            Op::Hold => self.hold(id),
+            Op::Release | Op::Lost => self.give_up(id),
+            Op::Renew | Op::Read | Op::Write | Op::Drop => {}
+        }
+        self.extend_belief(id);
+        if matches!(record.op, Op::Drop | Op::Lost) || record.op == Op::Release && !has_holds {
+            self.lock.beliefs.extend(self.belief.take());
+        }
+    }
+
+    fn acquire(&mut self, id: Id) {
+        let record = self.timeline.record(id);
+        let own_token = self.grant.and_then(|it| self.lock.grants[it].token);
+        let keeps_token = record.token() == own_token.map(|it| it.0);
+        let is_renewal = match self.lock.has_holds && self.belief.is_some() {
+            true => keeps_token || record.token().is_none(),
+            false => keeps_token && own_token.is_some() && self.is_open && self.is_unexpired(id),
+        };
+        let is_ok = record.result == Outcome::Ok;
+        if let Some(grant) = self.grant.filter(|_| is_renewal) {
+            if is_ok {
+                self.add_lease(id, grant);
+            }
+            return self.extend_belief(id);
+        }
+        // A client that asks for the lock does not take itself for the holder.
+        if !self.lock.has_holds {
+            self.lock.beliefs.extend(self.belief.take());
+        }
+        if is_ok {
+            let grant = self.add_grant(id, self.timeline.start(id), record.seq());
+            self.add_lease(id, grant);
+        }
+    }
+
+    /// Whether the latest lease may still run when a call starts.
+    fn is_unexpired(&self, call: Id) -> bool {
+        self.lock.leases.last().is_some_and(|lease| {
+            let end = self.timeline.end(lease.event);
+            (lease.ttl).is_none_or(|ttl| self.timeline.start(call) < end.expiry(ttl))
+        })
+    }
+
+    fn renew(&mut self, id: Id) {
+        let grant = match self.grant {
+            Some(grant) if self.is_open => grant,
+            Some(grant) if self.belief.is_some() => grant,
+            // It raced with the release, and claims nothing.
+            Some(_) => return self.found.unmatched(Unmatched::Call, id),
+            None => {
+                self.found.unmatched(Unmatched::Call, id);
+                self.add_grant(id, Point::MIN, None)
+            }
+        };
+        self.add_lease(id, grant);
+    }
+
+    fn hold(&mut self, id: Id) {
+        if self.belief.is_none() {
+            self.begin_belief(id);
+            if !self.lock.has_calls {
+                self.add_grant(id, self.timeline.start(id), None);
+            } else if !self.is_open {
+                self.found.unmatched(Unmatched::Call, id);
+            }
+        }
+        if let (Some(grant), Some(token)) = (self.grant, self.timeline.record(id).token()) {
+            self.lock.grants[grant].token.get_or_insert((token, id));
+        }
+    }
+
+    fn give_up(&mut self, id: Id) {
+        let (timeline, record) = (self.timeline, self.timeline.record(id));
+        let is_release = (record.op, record.result) == (Op::Release, Outcome::Ok);
+        if is_release && self.grant.is_none() {
+            self.found.unmatched(Unmatched::Call, id);
+        }
+        for lease in &mut self.lock.leases[self.claims_from..] {
+            lease.given_up = Some(id);
+        }
+        (self.claims_from, self.is_open) = (self.lock.leases.len(), false);
+
+        let Some(owner) = record.owner.filter(|_| record.op == Op::Release) else {
+            return;
+        };
+        self.found.ask(Property::ForeignRelease);
+        if is_release && owner != record.client {
+            let (client, owner) = (timeline.client(id), timeline.history.text(owner));
+            let own_grant = self.grant.map(|it| self.lock.grants[it].event);
+            let evidence = || Evidence {
+                message: format!("{client}'s release ends {owner}'s grant"),
+                events: own_grant.into_iter().collect(),
+                skew: None,
+            };
+            (self.found).add(Property::ForeignRelease, Verdict::Violated, id, evidence);
+        }
+    }
+
+    fn add_grant(&mut self, event: Id, earliest: Point, seq: Option<u64>) -> usize {
+        self.abandon_grant();
+        let index = self.lock.grants.len();
+        self.lock.grants.push(Grant {
+            event,
+            earliest,
+            latest: self.timeline.end(event),
+            seq,
+            token: self.timeline.record(event).token().map(|it| (it, event)),
+        });
+        (self.grant, self.is_open) = (Some(index), self.lock.has_calls);
+        if !self.lock.has_holds {
+            self.begin_belief(event);
+        }
+        index
+    }
+
+    fn abandon_grant(&mut self) {
+        if let Some(grant) = self.grant.filter(|_| self.is_open) {
+            let event = self.lock.grants[grant].event;
+            self.found.unmatched(Unmatched::Grant, event);
+        }
+    }
+
+    /// A renewal without a `ttl` repeats the last of its grant.
+    fn add_lease(&mut self, event: Id, grant: usize) {
+        let previous = self.lock.leases.last().filter(|it| it.grant == grant);
+        let ttl = self.timeline.record(event).ttl();
+        self.lock.leases.push(Lease {
+            event,
+            grant,
+            ttl: ttl.or(previous.and_then(|it| it.ttl)).or(self.default_ttl),
+            given_up: None,
+        });
+        self.is_open = true;
+    }
+
+    fn begin_belief(&mut self, first: Id) {
+        let from = self.timeline.end(first);
+        self.belief = Some(Span {
+            first,
+            last: None,
+            from,
+            until: from,
+        });
+    }
+
+    /// Each event of a holder shows that it still is one: until the event ends, unless that tells it otherwise.
+    fn extend_belief(&mut self, id: Id) {
+        let (timeline, record) = (self.timeline, self.timeline.record(id));
+        let is_own = timeline.clock(id) == timeline.clock(self.anchor);
+        let Some(belief) = self.belief.as_mut().filter(|_| is_own) else {
+            return;
+        };
+        let start = timeline.start(id);
+        near_misses::gap(belief.until, start, id, self.found);
+        let is_last = matches!(record.op, Op::Drop | Op::Lost | Op::Release);
+        let until = match is_last || record.result == Outcome::Refused {
+            true => start,
+            false => timeline.end(id),
+        };
+        if is_last || until > belief.until {
+            (belief.last, belief.until) = (Some(id), until);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! The checker. Every rule sorts its subjects and keeps a running maximum, so an audit takes O(n log n).
+
+mod clocks;
+mod collector;
+mod coverage;
+mod grant_order;
+mod lock;
+mod near_misses;
+mod overlap;
+mod prefix;
+mod stale_overwrite;
+mod versions;
+
+use crate::error::Error;
+use crate::event::{Op, Outcome};
+use crate::history::{History, Id, Name};
+use crate::report::Report;
+use crate::time::Nanos;
+
+use clocks::Timeline;
+use collector::Collector;
+use lock::Lock;
+use versions::Versions;
+
+/// What is known beyond the events.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The most by which the clocks of two hosts differ. Required if the events name several hosts.
+    pub skew: Option<Nanos>,
+    /// The guaranteed lease of acquisitions that have no `ttl`.
+    pub ttl: Option<Nanos>,
+    /// Whether clients act as holder only from `hold` to `drop`, even for a lock that has no `hold`.
+    pub explicit_holds: bool,
+    /// The number of findings to keep for each property.
+    pub examples: usize,
+}
+
+impl Default for Options {
+    fn default() -> Options {
+        Options {
+            skew: None,
+            ttl: None,
+            explicit_holds: false,
+            examples: 3,
+        }
+    }
+}
+
+/// Judges a history.
+///
+/// # Errors
+/// If it has several hosts and no skew is given, or one client uses a lock from two hosts.
+pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
+    let timeline = &Timeline::of(history, options)?;
+    let mut found = Collector::new(timeline, options.examples);
+    let versions = Versions::of(timeline);
+    versions.lost_updates(&mut found);
+    let (mut grants, mut has_legal_order) = (0, true);
+    for events in by_lock(timeline).chunk_by(|a, b| a.0 == b.0) {
+        let events: Vec<Id> = events.iter().map(|it| it.1).collect();
+        let lock = Lock::of(timeline, options, &versions, &events, &mut found)?;
+        grants += lock.grants.len();
+        overlap::grants(&lock, &mut found);
+        overlap::beliefs(&lock, &mut found);
+        has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
+        let tokens_rise = grant_order::tokens(&lock, &mut found);
+        grant_order::regrants(&lock, &mut found);
+        stale_overwrite::find(&lock, tokens_rise, &mut found);
+    }
+    let records = history.records.iter();
+    let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));
+    Ok(Report {
+        properties: found.results(),
+        near_misses: found.near_misses(),
+        refused_writes: refused.count(),
+        grants,
+        has_legal_order,
+        assumptions: timeline.assumptions(options),
+        warnings: found.warnings(),
+    })
+}
+
+/// All events with their locks, sorted by lock, client and time. If only one lock is named, all events belong to it.
+fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Id)> {
+    let records = &timeline.history.records;
+    let mut named = records.iter().filter_map(|it| it.lock);
+    let only = named.next().filter(|first| named.all(|it| it == *first));
+    let mut keys: Vec<_> = (0..)
+        .zip(records)
+        .map(|(id, it)| {
+            (
+                it.lock.or(only),
+                it.client,
+                timeline.start(id),
+                it.end,
+                it.op,
+                id,
+            )
+        })
+        .collect();
+    keys.sort_unstable();
+    keys.into_iter().map(|it| (it.0, it.5)).collect()
+}

@@ -1,0 +1,48 @@
+//! How close one client came to outliving its lease.
+
+use super::clocks::Point;
+use super::collector::Collector;
+use super::lock::Lease;
+use super::prefix::PrefixMax;
+use super::versions::Write;
+use crate::event::Outcome;
+use crate::history::Id;
+use crate::report::NearMissKind;
+
+/// Measures the guaranteed lease that is left at the end of each renewal and write of a client.
+pub(super) fn measure(
+    leases: &[Lease],
+    writes: &[(Write, Option<usize>)],
+    found: &mut Collector<'_>,
+) {
+    let timeline = found.timeline;
+    let expiry = |lease: &Lease| Some(timeline.start(lease.event).expiry(lease.ttl?));
+    let mut measure = |kind, expiry: Option<Point>, event: Id| {
+        if let Some(expiry) = expiry.filter(|it| *it != Point::MAX) {
+            found.measure(kind, expiry.since(timeline.end(event)), event);
+        }
+    };
+    for pair in leases.windows(2).filter(|it| it[0].grant == it[1].grant) {
+        measure(NearMissKind::RenewalSlack, expiry(&pair[0]), pair[1].event);
+    }
+    let expiries = PrefixMax::new(leases.iter().filter_map(|it| {
+        let key = (it.grant, timeline.end(it.event));
+        Some((key, (it.grant, expiry(it)?), ()))
+    }));
+    for (write, grant) in writes {
+        if let Some(grant) = *grant
+            && timeline.record(write.event).result == Outcome::Ok
+            && let Some(((of, expiry), ())) = expiries.up_to((grant, write.latest))
+        {
+            let expiry = (of == grant).then_some(expiry);
+            measure(NearMissKind::LeaseLeftAtWrite, expiry, write.event);
+        }
+    }
+}
+
+/// Measures the time between two events of a holder.
+pub(super) fn gap(from: Point, until: Point, event: Id, found: &mut Collector<'_>) {
+    if until.time > from.time {
+        found.measure(NearMissKind::LongestGap, until.since(from), event);
+    }
+}

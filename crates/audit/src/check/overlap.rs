@@ -1,0 +1,152 @@
+//! `grant-overlap` and `belief-overlap`.
+
+use super::clocks::{Point, Timeline};
+use super::collector::{Collector, Evidence};
+use super::lock::{Lease, Lock, Span};
+use crate::history::Name;
+use crate::property::Property;
+use crate::time::{Nanos, show};
+
+/// A lease with a guaranteed length.
+#[derive(Clone, Copy)]
+struct Claim {
+    client: Name,
+    /// It begins between these.
+    earliest: Point,
+    latest: Point,
+    ttl: Nanos,
+    given_up: Point,
+    token: Option<u64>,
+}
+
+impl Claim {
+    fn of(timeline: &Timeline<'_>, lock: &Lock, lease: &Lease) -> Option<Claim> {
+        Some(Claim {
+            client: timeline.record(lease.event).client,
+            earliest: timeline.start(lease.event),
+            latest: timeline.end(lease.event),
+            ttl: lease.ttl?,
+            given_up: lease.given_up.map_or(Point::MAX, |it| timeline.start(it)),
+            token: lock.grants[lease.grant].token.map(|it| it.0),
+        })
+    }
+
+    fn end_if_begun(&self, at: Point) -> Point {
+        at.expiry(self.ttl).min(self.given_up)
+    }
+}
+
+pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
+    let span = |lease: &Lease| {
+        let claim = Claim::of(found.timeline, lock, lease)?;
+        let until = claim.end_if_begun(claim.earliest);
+        Some(Span {
+            first: lease.event,
+            last: lease.given_up.filter(|_| until == claim.given_up),
+            from: claim.latest,
+            until,
+        })
+    };
+    let spans = lock.leases.iter().filter_map(span).collect();
+    find(spans, Property::GrantOverlap, "have a lease", found);
+}
+
+pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
+    let spans = lock.beliefs.iter().filter(|it| it.from <= it.until);
+    let spans = spans.copied().collect();
+    find(spans, Property::BeliefOverlap, "act as holder", found);
+}
+
+/// Two spans of different clients overlap if each lasts until after the other has begun.
+fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    if !spans.is_empty() {
+        found.ask(property);
+    }
+    spans.sort_unstable_by_key(|it| (it.from, it.until, it.first));
+    let clock = |it: &Span| timeline.clock(it.first);
+    timeline.compare(&spans, clock, |spans, skew, verdict| {
+        let mut prefixes = vec![Longest::default()];
+        for (index, new) in (0..).zip(spans) {
+            let (client, seen) = (timeline.record(new.first).client, index as usize);
+            let has_begun = |it: &Span| it.from.plus(skew) < new.until;
+            let begun = match spans[..seen].last().is_none_or(has_begun) {
+                true => seen,
+                false => spans[..seen].partition_point(has_begun),
+            };
+            if let Some((until, old)) = prefixes[begun].except(client)
+                && new.from.plus(skew) < until
+            {
+                let evidence = || evidence(timeline, &spans[old as usize], new, verb);
+                found.add(property, verdict, new.first, evidence);
+            }
+            prefixes.push(prefixes[seen].with(client, new.until, index));
+        }
+    });
+}
+
+fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evidence {
+    let length = match old.until.min(new.until) {
+        Point::MAX => " from then on".to_owned(),
+        until if until.time > new.from.time => {
+            format!(" for at least {}", show(until.since(new.from)))
+        }
+        _ => " at once".to_owned(),
+    };
+    let lead = |a: &Span, b: &Span| (a.until != Point::MAX).then(|| a.until.since(b.from));
+    let lead = [lead(old, new), lead(new, old)].into_iter().flatten().min();
+    let [first, second] = [old, new].map(|it| timeline.client(it.first));
+    let events = [Some(old.first), old.last, new.last];
+    Evidence {
+        message: format!("{first} and {second} both {verb}{length}"),
+        events: events.into_iter().flatten().collect(),
+        skew: lead.and_then(|it| timeline.explaining_skew(old.first, new.first, it)),
+    }
+}
+
+/// Whether the leases fit one after another, in one of the orders that are likely to work.
+///
+/// Three leases may not fit although each pair does, and to decide that for all orders is NP-hard.
+pub(super) fn has_legal_order(timeline: &Timeline<'_>, lock: &Lock) -> bool {
+    let claim = |lease| Claim::of(timeline, lock, lease);
+    let mut claims: Vec<Claim> = lock.leases.iter().filter_map(claim).collect();
+    type Key = (Option<u64>, Point);
+    let orders: [fn(&Claim) -> Key; 3] = [
+        |it| (None, it.latest),
+        |it| (it.token, it.latest),
+        |it| (None, it.end_if_begun(it.earliest)),
+    ];
+    orders.into_iter().any(|order| {
+        claims.sort_unstable_by_key(|it| (order(it), it.given_up, it.earliest));
+        let mut placed = Longest::default();
+        claims.iter().all(|claim| {
+            let free = placed.except(claim.client).map_or(Point::MIN, |it| it.0);
+            let begin = free.max(claim.earliest);
+            placed = placed.with(claim.client, claim.end_if_begun(begin).max(begin), 0);
+            begin <= claim.latest
+        })
+    })
+}
+
+/// The latest end of some spans, and the latest among those of other clients, each with the index of its span.
+#[derive(Clone, Copy, Default)]
+struct Longest([Option<(Name, Point, u32)>; 2]);
+
+impl Longest {
+    fn with(self, client: Name, until: Point, index: u32) -> Longest {
+        let ([first, second], new) = (self.0, Some((client, until, index)));
+        let beats = |old: Option<(Name, Point, u32)>| old.is_none_or(|it| it.1 < until);
+        let leads = first.is_some_and(|it| it.0 == client);
+        Longest(match (beats(first), leads) {
+            (true, true) => [new, second],
+            (true, false) => [new, first],
+            (false, false) if beats(second) => [first, new],
+            (false, _) => [first, second],
+        })
+    }
+
+    fn except(&self, client: Name) -> Option<(Point, u32)> {
+        let other = self.0.into_iter().flatten().find(|it| it.0 != client);
+        other.map(|it| (it.1, it.2))
+    }
+}

@@ -1,0 +1,29 @@
+//! Prefix maxima.
+
+/// Finds the item with the greatest value among those whose key is below a bound.
+pub(super) struct PrefixMax<K, V, T> {
+    /// Sorted by key, with only the items that raise the maximum.
+    steps: Vec<(K, V, T)>,
+}
+
+impl<K: Ord + Copy, V: Ord + Copy, T: Copy> PrefixMax<K, V, T> {
+    pub(super) fn new(items: impl Iterator<Item = (K, V, T)>) -> Self {
+        let mut steps: Vec<_> = items.collect();
+        steps.sort_by_key(|it| it.0);
+        steps.dedup_by(|next, kept| next.1 <= kept.1);
+        PrefixMax { steps }
+    }
+
+    pub(super) fn before(&self, bound: K) -> Option<(V, T)> {
+        self.last(|key| key < bound)
+    }
+
+    pub(super) fn up_to(&self, bound: K) -> Option<(V, T)> {
+        self.last(|key| key <= bound)
+    }
+
+    fn last(&self, is_in: impl Fn(K) -> bool) -> Option<(V, T)> {
+        let steps = &self.steps[..self.steps.partition_point(|it| is_in(it.0))];
+        steps.last().map(|it| (it.1, it.2))
+    }
+}

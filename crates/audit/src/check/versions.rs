@@ -1,0 +1,165 @@
+//! Which writes were accepted, and `lost-update`.
+
+use std::collections::HashMap;
+
+use foldhash::fast::FixedState;
+
+use super::clocks::{Point, Timeline};
+use super::collector::{Collector, Evidence};
+use crate::event::{Op, Outcome};
+use crate::history::{Id, Name, Record};
+use crate::property::Property;
+use crate::report::Verdict;
+
+/// A write that was not refused.
+#[derive(Clone, Copy)]
+pub(super) struct Write {
+    pub(super) event: Id,
+    pub(super) is_accepted: bool,
+    /// If it takes effect, it has by then.
+    pub(super) latest: Point,
+    /// The event that shows that a write with an unknown outcome was accepted.
+    pub(super) seen_by: Option<Id>,
+}
+
+/// A version of some data.
+type Version = (Option<Name>, Name);
+
+pub(super) struct Versions<'a> {
+    timeline: &'a Timeline<'a>,
+    /// The writes that were not refused, sorted by the version that they write.
+    writers: Vec<(Version, Id)>,
+    /// For the version of each write with an unknown outcome, the first event that has seen it.
+    seen: HashMap<Version, Option<Id>, FixedState>,
+}
+
+impl<'a> Versions<'a> {
+    pub(super) fn of(timeline: &'a Timeline<'a>) -> Versions<'a> {
+        let records = || (0..).zip(&timeline.history.records);
+        let (mut writers, mut seen) = (Vec::new(), HashMap::default());
+        for (id, record) in records().filter(|it| may_write(it.1)) {
+            let written = version(record, record.version);
+            writers.extend(written.map(|it| (it, id)));
+            if record.result == Outcome::Unknown {
+                seen.extend(written.map(|it| (it, None::<Id>)));
+            }
+        }
+        writers.sort_unstable();
+        for (id, record) in records() {
+            let name = match (record.op, record.result) {
+                (Op::Read, Outcome::Ok) => record.version,
+                (Op::Write, Outcome::Ok) => record.based_on,
+                _ => None,
+            };
+            if let Some(first) = version(record, name).and_then(|it| seen.get_mut(&it))
+                && first.is_none_or(|it| timeline.end(id) < timeline.end(it))
+            {
+                *first = Some(id);
+            }
+        }
+        Versions {
+            timeline,
+            writers,
+            seen,
+        }
+    }
+
+    fn writers(&self, version: Version) -> &[(Version, Id)] {
+        let from = &self.writers[self.writers.partition_point(|it| it.0 < version)..];
+        &from[..from.partition_point(|it| it.0 == version)]
+    }
+
+    /// The event as a write, unless it is none or was refused.
+    pub(super) fn write(&self, event: Id) -> Option<Write> {
+        let timeline = self.timeline;
+        let record = Some(timeline.record(event)).filter(|it| may_write(it))?;
+        let seen_by = version(record, record.version)
+            .filter(|it| record.result == Outcome::Unknown && self.writers(*it).len() == 1)
+            .and_then(|it| *self.seen.get(&it)?);
+        let latest = match seen_by {
+            Some(read) => (timeline.end(read).plus(timeline.skew_between(event, read)))
+                .max(timeline.start(event)),
+            None if record.result == Outcome::Ok => timeline.end(event),
+            None => Point::MAX,
+        };
+        Some(Write {
+            event,
+            is_accepted: record.result == Outcome::Ok || seen_by.is_some(),
+            latest,
+            seen_by,
+        })
+    }
+
+    /// Finds writes that were computed from the same version.
+    pub(super) fn lost_updates(&self, found: &mut Collector<'_>) {
+        let timeline = self.timeline;
+        let mut by_basis: Vec<(Version, Id)> = (0..)
+            .zip(&timeline.history.records)
+            .filter(|it| may_write(it.1))
+            .filter_map(|(id, it)| Some((version(it, it.based_on)?, id)))
+            .collect();
+        if !by_basis.is_empty() {
+            found.ask(Property::LostUpdate);
+        }
+        by_basis.sort_unstable();
+        let groups = by_basis.chunk_by(|a, b| a.0 == b.0);
+        for group in groups.filter(|it| it.len() > 1) {
+            let mut writes: Vec<Write> = group.iter().filter_map(|it| self.write(it.1)).collect();
+            writes.sort_by_key(|it| {
+                let seq = timeline.record(it.event).seq();
+                (!it.is_accepted, seq, timeline.start(it.event))
+            });
+            for second in &writes[1..] {
+                self.compare(group[0].0, &writes[0], second, found);
+            }
+        }
+    }
+
+    fn compare(&self, basis: Version, first: &Write, second: &Write, found: &mut Collector<'_>) {
+        let timeline = self.timeline;
+        let [a, b] = [first, second].map(|it| timeline.record(it.event));
+        let is_copy = (a.start, a.end, a.seq()) == (b.start, b.end, b.seq());
+        if (a.client, a.version) == (b.client, b.version) && (a.version.is_some() || is_copy) {
+            // One write, sent or logged twice.
+            return;
+        }
+        // If the version was written again in between, the second write may be based on that.
+        let is_rewritten = match self.writers(basis) {
+            [] => false,
+            [(_, only)] => {
+                let skew = timeline.skew_between(*only, first.event);
+                first.latest.plus(skew) < timeline.start(*only)
+            }
+            [(_, one), .., (_, other)] => {
+                let [one, other] = [one, other].map(|it| timeline.record(*it));
+                (one.client, one.based_on) != (other.client, other.based_on)
+            }
+        };
+        let (verdict, doubt) = match (second.is_accepted, is_rewritten) {
+            (true, false) => (Verdict::Violated, ""),
+            (true, true) => (Verdict::Possible, ", but that version is not unique"),
+            (false, _) => (Verdict::Possible, ", but an outcome is unknown"),
+        };
+        found.add(Property::LostUpdate, verdict, second.event, || {
+            let [a, b] = [first, second].map(|it| timeline.client(it.event));
+            let version = timeline.history.text(basis.1);
+            let events = [Some(first.event), first.seen_by, second.seen_by];
+            Evidence {
+                message: format!(
+                    "writes of {a} and {b} are both based on version `{version}`{doubt}"
+                ),
+                events: events.into_iter().flatten().collect(),
+                skew: None,
+            }
+        });
+    }
+}
+
+fn may_write(record: &Record) -> bool {
+    record.op == Op::Write && record.result != Outcome::Refused
+}
+
+/// Data without a name is that of the event's lock.
+fn version(record: &Record, name: Option<Name>) -> Option<Version> {
+    Some((record.data.or(record.lock), name?))
+}

@@ -1,0 +1,201 @@
+//! The events of an audit, stored compactly.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::num::NonZeroU32;
+
+use foldhash::fast::FixedState;
+use indexmap::IndexSet;
+
+use crate::error::Error;
+use crate::event::{Event, Op, Outcome};
+use crate::time::{self, Nanos};
+
+/// An interned string.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Name(NonZeroU32);
+
+/// The index of an event.
+pub(crate) type Id = u32;
+
+/// An [`Event`] with interned names.
+#[derive(Clone, Debug)]
+pub(crate) struct Record {
+    pub(crate) op: Op,
+    pub(crate) result: Outcome,
+    pub(crate) client: Name,
+    pub(crate) host: Option<Name>,
+    pub(crate) lock: Option<Name>,
+    pub(crate) data: Option<Name>,
+    pub(crate) version: Option<Name>,
+    pub(crate) based_on: Option<Name>,
+    pub(crate) owner: Option<Name>,
+    pub(crate) start: Nanos,
+    /// The start, if the call has no end.
+    pub(crate) end: Nanos,
+    has_end: bool,
+    /// Zero if absent.
+    ttl: Nanos,
+    token: u64,
+    has_token: bool,
+    seq: u64,
+    has_seq: bool,
+    line: u32,
+}
+
+impl Record {
+    pub(crate) fn ttl(&self) -> Option<Nanos> {
+        (self.ttl > 0).then_some(self.ttl)
+    }
+
+    pub(crate) fn token(&self) -> Option<u64> {
+        self.has_token.then_some(self.token)
+    }
+
+    pub(crate) fn seq(&self) -> Option<u64> {
+        self.has_seq.then_some(self.seq)
+    }
+}
+
+/// Where an event was read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Place {
+    /// The file, or nothing for an event that was built in memory.
+    pub file: Option<String>,
+    /// The line, or the number of the event. Both count from 1.
+    pub line: u32,
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.file {
+            Some(file) => write!(f, "{file}:{}", self.line),
+            None => write!(f, "event {}", self.line),
+        }
+    }
+}
+
+/// The events of one system, in any order.
+#[derive(Clone, Debug, Default)]
+pub struct History {
+    pub(crate) records: Vec<Record>,
+    names: IndexSet<Box<str>, FixedState>,
+    /// Each file, with the index of its first event.
+    files: Vec<(usize, String)>,
+    /// Clients that are known to outlive the history. Any other may have crashed after its last event.
+    pub(crate) survivors: IndexSet<Name, FixedState>,
+}
+
+impl History {
+    /// The history of these events. Findings refer to them by index.
+    ///
+    /// # Errors
+    /// If an event ends before it starts, or its `ttl` is not positive.
+    pub fn of(events: &[Event<'_>]) -> Result<History, Error> {
+        let mut history = History::default();
+        for (line, event) in (1..).zip(events) {
+            let pushed = history.push(event, line);
+            pushed.map_err(|message| Error::at(Place { file: None, line }, message))?;
+        }
+        Ok(history)
+    }
+
+    /// The number of events.
+    pub fn len(&self) -> usize {
+        self.records.len()
+    }
+
+    /// Whether there are no events.
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty()
+    }
+
+    /// The event with this index.
+    pub fn event(&self, index: usize) -> Event<'_> {
+        let record = &self.records[index];
+        let text = |name: Option<Name>| name.map(|it| Cow::Borrowed(self.text(it)));
+        Event {
+            op: record.op,
+            result: record.result,
+            client: self.text(record.client).into(),
+            host: text(record.host),
+            lock: text(record.lock),
+            data: text(record.data),
+            start: record.start,
+            end: record.has_end.then_some(record.end),
+            ttl: record.ttl(),
+            token: record.token(),
+            version: text(record.version),
+            based_on: text(record.based_on),
+            owner: text(record.owner),
+            seq: record.seq(),
+        }
+    }
+
+    /// Where the event with this index was read.
+    pub fn place(&self, index: usize) -> Place {
+        let files = &self.files[..self.files.partition_point(|it| it.0 <= index)];
+        Place {
+            file: files.last().map(|it| it.1.clone()),
+            line: self.records[index].line,
+        }
+    }
+
+    pub(crate) fn push(&mut self, event: &Event<'_>, line: u32) -> Result<(), String> {
+        let end = event.end.unwrap_or(event.start);
+        if end < event.start {
+            return Err(format!(
+                "`end` is {} before `start`; read both from a clock that does not step back",
+                time::show(event.start.saturating_sub(end))
+            ));
+        }
+        if event.ttl.is_some_and(|it| it <= 0) {
+            let advice = "write \"forever\" for a lock that never expires, or leave it out";
+            return Err(format!("`ttl` must be positive; {advice}"));
+        }
+        if Id::try_from(self.records.len() + 1).is_err() {
+            return Err("there are too many events; audit each lock separately".to_owned());
+        }
+        let client = self.intern(&event.client)?;
+        let mut name =
+            |text: &Option<Cow<'_, str>>| text.as_ref().map(|it| self.intern(it)).transpose();
+        let record = Record {
+            op: event.op,
+            result: match event.end {
+                _ if !event.op.is_call() => Outcome::Ok,
+                None => Outcome::Unknown,
+                Some(_) => event.result,
+            },
+            client,
+            host: name(&event.host)?,
+            lock: name(&event.lock)?,
+            data: name(&event.data)?,
+            version: name(&event.version)?,
+            based_on: name(&event.based_on)?,
+            owner: name(&event.owner)?,
+            start: event.start,
+            end,
+            has_end: event.end.is_some(),
+            ttl: event.ttl.unwrap_or(0),
+            token: event.token.unwrap_or(0),
+            has_token: event.token.is_some(),
+            seq: event.seq.unwrap_or(0),
+            has_seq: event.seq.is_some(),
+            line,
+        };
+        self.records.push(record);
+        Ok(())
+    }
+
+    pub(crate) fn intern(&mut self, text: &str) -> Result<Name, String> {
+        let known = self.names.get_index_of(text);
+        let index = known.unwrap_or_else(|| self.names.insert_full(text.into()).0);
+        let number = u32::try_from(index + 1).ok().and_then(NonZeroU32::new);
+        let too_many = || "there are too many names; audit each lock separately".to_owned();
+        number.map(Name).ok_or_else(too_many)
+    }
+
+    pub(crate) fn text(&self, name: Name) -> &str {
+        &self.names[name.0.get() as usize - 1]
+    }
+}

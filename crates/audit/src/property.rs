@@ -1,0 +1,87 @@
+//! The properties that a history can show.
+
+use std::fmt;
+
+/// A property. Those that the model checker has too go by the same name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub enum Property {
+    /// The leases of two clients overlap.
+    GrantOverlap,
+    /// A later grant's token is not higher than an earlier one's.
+    TokenOrder,
+    /// A release ends another client's grant.
+    ForeignRelease,
+    /// A renewal retakes a lock that another client held meanwhile.
+    RegrantWhileHolding,
+    /// Two clients act as holder at the same instant.
+    BeliefOverlap,
+    /// A client begins to act as holder after its lease has ended.
+    HoldAfterExpiry,
+    /// A write is accepted under an older grant than an earlier write.
+    StaleOverwrite,
+    /// Two accepted writes were computed from the same version.
+    LostUpdate,
+    /// A write is accepted from a client without a lease. This is a note, never a failure.
+    UnlockedWrite,
+}
+
+impl Property {
+    /// All properties, in the order of a report.
+    pub const ALL: [Property; 9] = [
+        Property::GrantOverlap,
+        Property::TokenOrder,
+        Property::ForeignRelease,
+        Property::RegrantWhileHolding,
+        Property::BeliefOverlap,
+        Property::HoldAfterExpiry,
+        Property::StaleOverwrite,
+        Property::LostUpdate,
+        Property::UnlockedWrite,
+    ];
+
+    /// The name in reports and on the command line.
+    pub fn name(self) -> &'static str {
+        match self {
+            Property::GrantOverlap => "grant-overlap",
+            Property::TokenOrder => "token-order",
+            Property::ForeignRelease => "foreign-release",
+            Property::RegrantWhileHolding => "regrant-while-holding",
+            Property::BeliefOverlap => "belief-overlap",
+            Property::HoldAfterExpiry => "hold-after-expiry",
+            Property::StaleOverwrite => "stale-overwrite",
+            Property::LostUpdate => "lost-update",
+            Property::UnlockedWrite => "unlocked-write",
+        }
+    }
+
+    /// The property with this name.
+    pub fn named(name: &str) -> Option<Property> {
+        Property::ALL.into_iter().find(|it| it.name() == name)
+    }
+
+    /// Whether it is only reported, and never fails an audit.
+    pub fn is_note(self) -> bool {
+        self == Property::UnlockedWrite
+    }
+
+    /// What a history must have for the property to be asked.
+    pub fn needs(self) -> &'static str {
+        match self {
+            Property::GrantOverlap => "a grant with a `ttl`",
+            Property::TokenOrder => "a grant with a `token`",
+            Property::ForeignRelease => "a release with an `owner`",
+            Property::RegrantWhileHolding => "a successful renewal",
+            Property::BeliefOverlap => "a successful acquisition, or a `hold`",
+            Property::HoldAfterExpiry => "a `hold` after a grant with a `ttl`",
+            Property::StaleOverwrite => "a write under a grant, or with a `token`",
+            Property::LostUpdate => "a write with `based-on`",
+            Property::UnlockedWrite => "a write, and a grant of its lock",
+        }
+    }
+}
+
+impl fmt::Display for Property {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(self.name())
+    }
+}

@@ -1,0 +1,105 @@
+//! The result of an audit.
+
+use crate::property::Property;
+use crate::time::Nanos;
+
+/// What a history shows about a property. A history never proves one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    /// Every execution that fits the history violates it.
+    Violated,
+    /// The history shows a violation that skew, an unknown outcome or an unknown order could explain away.
+    Possible,
+    /// Neither.
+    NotSeen,
+    /// The history lacks the fields that it [needs](Property::needs).
+    NotAsked,
+}
+
+impl Verdict {
+    /// The word in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Verdict::Violated => "violated",
+            Verdict::Possible => "possible",
+            Verdict::NotSeen => "not seen",
+            Verdict::NotAsked => "not asked",
+        }
+    }
+}
+
+/// One violation, certain or possible.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Finding {
+    /// What happened, in one sentence without a full stop.
+    pub message: String,
+    /// The events that show it, as indexes into the history, in the order of their starts.
+    pub events: Vec<usize>,
+    /// The one among them that commits the violation.
+    pub culprit: usize,
+    /// The least skew that would explain it away, if any would.
+    pub skew: Option<Nanos>,
+}
+
+/// The verdict on one property.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PropertyResult {
+    /// The property.
+    pub property: Property,
+    /// Its verdict.
+    pub verdict: Verdict,
+    /// The number of certain violations.
+    pub violations: usize,
+    /// The number of further, possible ones.
+    pub possible: usize,
+    /// The earliest findings that have the verdict, at most [`Options::examples`](crate::Options::examples).
+    pub findings: Vec<Finding>,
+}
+
+/// A measure of how close a history came to a violation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum NearMissKind {
+    /// The least guaranteed lease that was left at the end of an accepted write.
+    LeaseLeftAtWrite,
+    /// The least guaranteed lease that was left at the end of a successful renewal.
+    RenewalSlack,
+    /// The longest time between two calls of a holder.
+    LongestGap,
+}
+
+/// The extreme value of a measure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NearMiss {
+    /// The measure.
+    pub kind: NearMissKind,
+    /// Its value. A lease that may have ended has a negative time left.
+    pub value: Nanos,
+    /// The event at which it was measured.
+    pub event: usize,
+}
+
+/// The result of an audit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Report {
+    /// One result for each of [`Property::ALL`].
+    pub properties: Vec<PropertyResult>,
+    /// The near misses that the history has the fields for.
+    pub near_misses: Vec<NearMiss>,
+    /// The number of writes that the store refused.
+    pub refused_writes: usize,
+    /// The number of grants.
+    pub grants: usize,
+    /// Whether an execution without `grant-overlap` was found. The rule for that property compares only pairs.
+    pub has_legal_order: bool,
+    /// What the verdicts assume.
+    pub assumptions: Vec<String>,
+    /// Signs that the history is incomplete.
+    pub warnings: Vec<String>,
+}
+
+impl Report {
+    /// The result for one property.
+    pub fn property(&self, property: Property) -> &PropertyResult {
+        &self.properties[property as usize]
+    }
+}
