@@ -4,24 +4,34 @@
 //! events in its own product, to tell where its property is violated.
 
 use std::collections::HashMap;
+use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_loader::Source;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::{PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
+use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
 use serde::Serialize;
 
 use super::address::fragment;
 use super::position::{Action, Observed, Position};
+use super::source::{self, CodeBlock};
 use crate::check::{CheckResult, PropertyResult};
 use crate::report::explanation::explain;
+use crate::report::html::configuration_name;
 
 /// The timeline page's script depends on the serialised field names.
 #[derive(Debug, Serialize)]
 pub(super) struct Content {
+    /// The model, variant and overrides; empty if they are not known.
+    name: String,
     world: String,
+    code: Vec<CodeBlock>,
+    #[serde(skip)]
+    sources: Arc<[Source]>,
     pub findings: Vec<Entry>,
     #[serde(skip)]
     pub product: Product,
@@ -66,7 +76,10 @@ type Listed = (Product, Vec<Item>);
 impl Content {
     pub(super) fn new(world: String, (product, items): Listed, others: &[Listed]) -> Content {
         let mut content = Content {
+            name: String::new(),
             world,
+            code: Vec::new(),
+            sources: Arc::new([]),
             findings: Vec::new(),
             product: product.clone(),
             observers: Vec::new(),
@@ -133,16 +146,24 @@ impl Content {
             (search.product(), rows.map(item).collect())
         });
         let first = listed.next()?;
-        Some(Content::new(
-            check.plan.model.line(),
-            first,
-            &listed.collect::<Vec<_>>(),
-        ))
+        let model = &check.plan.model;
+        Some(Content {
+            name: configuration_name(check),
+            code: source::blocks(model),
+            sources: Arc::clone(&model.sources),
+            ..Content::new(model.line(), first, &listed.collect::<Vec<_>>())
+        })
     }
 
     /// Escaped so that text from the model cannot close the enclosing `<script>` element.
     pub(super) fn json(&self) -> serde_json::Result<String> {
         Ok(json_in_html(&serde_json::to_string(self)?))
+    }
+
+    /// The code and data of an action's last step; empty if it has no steps.
+    pub(super) fn details(&self, trace: &Trace, mut steps: Range<usize>) -> StepDetails {
+        let details = |last| trace.details(last, &self.sources);
+        steps.next_back().map(details).unwrap_or_default()
     }
 
     /// The findings whose counterexample is this path.
@@ -250,7 +271,7 @@ impl Entry {
             meaning,
             violation: info.meaning(true),
             address: path.as_ref().map(fragment),
-            steps: path.as_ref().map_or(0, |it| it.choices.len()),
+            steps: trace.as_ref().map_or(0, |it| it.steps.len()),
             explanation: finding.explanation.clone(),
             path,
             trace,

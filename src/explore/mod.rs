@@ -5,8 +5,8 @@
 //!
 //! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
 //! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
-//! requests, `content` is what both pages show, and `page`, `navigation` and `path_view` make up the
-//! timeline.
+//! requests, `content` is what both pages show, and `page`, `navigation`, `path_view` and `source` make
+//! up the timeline.
 
 mod actions;
 mod address;
@@ -21,6 +21,7 @@ mod position;
 mod released;
 mod routes;
 mod serve;
+mod source;
 mod stateright;
 
 pub(crate) use address::links;

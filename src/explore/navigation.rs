@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use fencepost_trace::svg::Diagram;
 use serde::Serialize;
 
 use super::content::Content;
@@ -19,6 +20,8 @@ pub(super) struct Response {
     account: PathView,
     moves: Vec<Move>,
     drawing: String,
+    /// The top of the drawing, with the lane names.
+    lanes: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -60,10 +63,12 @@ impl Navigator {
                 Some(Move { choice, step })
             });
         let trace = content.trace(choices, &path)?;
+        let diagram = Diagram::of(&trace, "");
         Some(Response {
-            account: PathView::of(content, &path, &positions, &trace),
+            account: PathView::of(content, &path, &positions, &trace, &diagram),
             moves: moves.collect(),
-            drawing: fencepost_trace::svg::draw(&trace),
+            drawing: diagram.svg,
+            lanes: diagram.header,
         })
     }
 }

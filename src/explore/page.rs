@@ -4,7 +4,11 @@ use super::content::Content;
 use super::http;
 
 const INDEX: &str = include_str!("page/index.htm");
-const STYLE: &str = concat!(include_str!("page/base.css"), include_str!("page/app.css"));
+const STYLE: &str = concat!(
+    include_str!("page/base.css"),
+    include_str!("page/diagram.css"),
+    include_str!("page/app.css")
+);
 /// The parts share one global scope.
 const SCRIPT: &str = concat!(
     include_str!("page/address.js"),

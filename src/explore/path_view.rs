@@ -1,7 +1,11 @@
 //! The JSON view of a path's steps and states. The timeline page's script depends on the field names.
 
+use std::ops::Range;
+
 use fencepost_semantics::property::PropertyInfo;
-use fencepost_trace::{Trace, describe_node, time};
+use fencepost_trace::details::SourceLine;
+use fencepost_trace::svg::Diagram;
+use fencepost_trace::{StateDescription, Trace, describe_node, time};
 use serde::Serialize;
 
 use super::content::Content;
@@ -20,6 +24,8 @@ pub(super) struct Step {
     fault: bool,
     violates: Vec<&'static str>,
     notes: Vec<&'static str>,
+    /// The goals among the notes.
+    reaches: Vec<&'static str>,
 }
 
 #[derive(Debug, Serialize)]
@@ -27,7 +33,17 @@ struct StateView {
     time: u64,
     /// The time as text.
     when: String,
+    /// How many steps lead here. An action of a timed model can stand for several.
+    steps: usize,
     table: String,
+    /// The table's cells, with those marked that the last action changed.
+    #[serde(flatten)]
+    description: StateDescription,
+    /// The line that stands for the last step, and all that it ran.
+    line: Option<SourceLine>,
+    lines: Vec<SourceLine>,
+    /// The y range of the last action in the drawing.
+    place: Option<(f64, f64)>,
     /// Index of the first state on the path that equals this one after normalisation.
     same_as: usize,
 }
@@ -39,16 +55,26 @@ impl PathView {
         path: &[Action],
         positions: &[Position],
         trace: &Trace,
+        diagram: &Diagram,
     ) -> PathView {
-        let state = |steps: usize, at: &Position| StateView {
-            time: trace.time_before(steps),
-            when: time::short(trace.program(), trace.time_before(steps)),
-            table: describe_node(trace, trace.before(steps)),
-            same_as: positions.iter().take_while(|it| it.node != at.node).count(),
+        let state = |steps: Range<usize>, at: &Position| {
+            let (before, now) = (trace.before(steps.start), trace.before(steps.end));
+            let details = content.details(trace, steps.clone());
+            StateView {
+                time: trace.time_before(steps.end),
+                when: time::short(trace.program(), trace.time_before(steps.end)),
+                steps: steps.end,
+                table: describe_node(trace, now),
+                description: StateDescription::new(trace, before, now).after(&details),
+                line: details.line,
+                lines: details.lines,
+                place: diagram.y_range(steps),
+                same_as: positions.iter().take_while(|it| it.node != at.node).count(),
+            }
         };
         let mut view = PathView {
             steps: Vec::new(),
-            states: vec![state(0, &positions[0])],
+            states: vec![state(0..0, &positions[0])],
         };
         let mut steps = 0..0;
         for (action, target) in path.iter().zip(&positions[1..]) {
@@ -60,7 +86,7 @@ impl PathView {
                 &trace.steps[steps.clone()],
                 target,
             ));
-            view.states.push(state(steps.end, target));
+            view.states.push(state(steps.clone(), target));
         }
         view
     }
@@ -82,6 +108,9 @@ impl Step {
             fault: steps.iter().any(|it| it.faults > 0),
             violates: names(&violates),
             notes: names(&notes),
+            reaches: (notes.iter().filter(|it| it.is_goal()))
+                .map(|it| it.name())
+                .collect(),
         }
     }
 }

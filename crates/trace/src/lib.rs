@@ -32,6 +32,7 @@ mod queries;
 mod replay;
 mod rule;
 mod snapshot;
+mod state_messages;
 pub mod state_tables;
 mod state_text;
 pub mod svg;
@@ -52,7 +53,7 @@ pub use metadata::Metadata;
 pub use narrate::{describe_event, event_wordings, step_wordings};
 pub use phrase::capital;
 pub use snapshot::Snapshot;
-pub use state_text::describe_node;
+pub use state_text::{StateDescription, describe_node};
 
 use fencepost_language::program::{ClientId, CodeId, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{Event, Observation, Product};

@@ -4,7 +4,7 @@ use fencepost_language::program::{ClientId, Machine, ServiceId};
 use serde::Serialize;
 
 use super::phrase::{self, capital};
-use super::{Frame, Trace, time, variables};
+use super::{Frame, Trace, state_messages, time, variables};
 
 /// The tables of one state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -15,6 +15,8 @@ pub struct StateTables {
     pub services: Vec<Table>,
     /// One row per client: status, token, memory and other variables.
     pub clients: Vec<Row>,
+    /// One row per message in flight: its route and its contents.
+    pub messages: Vec<Row>,
 }
 
 /// The table of one service.
@@ -67,6 +69,14 @@ impl Trace {
             clients: self
                 .client_ids()
                 .map(|id| self.client_row(id, before, now))
+                .collect(),
+            messages: state_messages::describe(self, before.1, now.1)
+                .into_iter()
+                .map(|it| Row {
+                    name: it.route,
+                    cells: vec![it.contents],
+                    changed: it.is_new.then_some(0).into_iter().collect(),
+                })
                 .collect(),
         }
     }

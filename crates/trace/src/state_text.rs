@@ -1,42 +1,156 @@
-//! Describes one state as a text table.
+//! Describes one state in the model's terms, and what the last steps changed in it.
 
-use fencepost_language::program::ThreadId;
+use std::fmt;
+
+use fencepost_language::program::{Machine, ServerId, ServiceId, ThreadId};
 use fencepost_semantics::property::PropertyInfo;
+use serde::Serialize;
 
-use crate::{Frame, Trace, phrase, time, variables};
+use crate::details::StepDetails;
+use crate::{Frame, Trace, phrase, state_messages, time, variables};
 
-/// A state as a text table of services, clients and the last event's violations. Identical servers
-/// share a line.
+/// A state: its services, clients and messages in flight. As text, `*` marks what has changed.
+#[derive(Clone, Debug, Serialize)]
+pub struct StateDescription {
+    sections: Vec<Section>,
+    /// What the last event violates or reaches.
+    #[serde(skip)]
+    verdicts: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct Section {
+    title: String,
+    rows: Vec<Row>,
+}
+
+/// A thread, a message, or servers that are in the same state.
+#[derive(Clone, Debug, Serialize)]
+struct Row {
+    name: String,
+    cells: Vec<Cell>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct Cell {
+    text: String,
+    changed: bool,
+}
+
+impl Row {
+    /// A cell has changed unless each of the rows `before` has it.
+    fn new(name: String, cells: Vec<String>, before: &[Vec<String>]) -> Row {
+        let cell = |text: String| Cell {
+            changed: !before.iter().all(|it| it.contains(&text)),
+            text,
+        };
+        Row {
+            name,
+            cells: cells.into_iter().map(cell).collect(),
+        }
+    }
+}
+
+impl StateDescription {
+    /// Describes `now`, and marks where it differs from `before`.
+    #[must_use]
+    pub fn new(trace: &Trace, before: &Frame, now: &Frame) -> StateDescription {
+        let program = trace.program();
+        let services = (0..).take(program.services.len());
+        let mut sections: Vec<_> = services
+            .map(|service| Section {
+                title: phrase::service(program, service),
+                rows: server_rows(trace, before, now, service),
+            })
+            .collect();
+        sections.push(Section {
+            title: "clients".to_string(),
+            rows: client_rows(trace, before, now),
+        });
+        let messages = state_messages::describe(trace, before, now).into_iter();
+        let messages = messages.map(|it| Row {
+            name: it.route,
+            cells: vec![Cell {
+                text: it.contents,
+                changed: it.is_new,
+            }],
+        });
+        let rows: Vec<_> = messages.collect();
+        if !program.network.is_instant() {
+            let none = if rows.is_empty() { "no " } else { "" };
+            let title = format!("{none}messages in flight");
+            sections.push(Section { title, rows });
+        }
+        let verdicts = [
+            violations_line(trace, now, "the last event violates", |it| {
+                !it.has_examples()
+            }),
+            violations_line(trace, now, "the last event reaches", |it| it.is_goal()),
+            violations_line(trace, now, "a note on the last event:", |it| {
+                it.has_examples() && !it.is_goal()
+            }),
+        ];
+        StateDescription {
+            sections,
+            verdicts: verdicts.into_iter().flatten().collect(),
+        }
+    }
+
+    /// Puts the step that led to the state before it, unless there is nothing to say of that step.
+    #[must_use]
+    pub fn after(mut self, step: &StepDetails) -> StateDescription {
+        let row = |(name, text)| Row::new(name, vec![text], &[]);
+        let rows: Vec<_> = step.rows().into_iter().map(row).collect();
+        if !rows.is_empty() {
+            let title = "last step".to_string();
+            self.sections.insert(0, Section { title, rows });
+        }
+        self
+    }
+}
+
+impl StepDetails {
+    /// The line, each call and the changes, as pairs of a label and a text.
+    #[must_use]
+    pub fn rows(&self) -> Vec<(String, String)> {
+        let line = self.line.iter();
+        let line = line.map(|it| (format!("line {}", it.line), it.text.clone()));
+        let calls = self.calls.iter().map(|it| ("call".into(), it.to_string()));
+        let changes: Vec<_> = self.changes.iter().map(ToString::to_string).collect();
+        let changes = (!changes.is_empty()).then(|| ("sets".into(), changes.join(", ")));
+        line.chain(calls).chain(changes).collect()
+    }
+}
+
+impl fmt::Display for StateDescription {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = |cell: &Cell| match cell.changed {
+            true => format!("*{}", cell.text),
+            false => cell.text.clone(),
+        };
+        let texts = |row: &Row| {
+            let cells = row.cells.iter().map(text);
+            [row.name.clone()].into_iter().chain(cells).collect()
+        };
+        for section in &self.sections {
+            writeln!(f, "{}", section.title)?;
+            for line in table(section.rows.iter().map(texts).collect()) {
+                writeln!(f, "{line}")?;
+            }
+        }
+        let rows = self.sections.iter().flat_map(|it| &it.rows);
+        if rows.flat_map(|it| &it.cells).any(|it| it.changed) {
+            writeln!(f, "* changed by the last action")?;
+        }
+        self.verdicts.iter().try_for_each(|it| writeln!(f, "{it}"))
+    }
+}
+
+/// A state as a text table of services, clients, messages in flight and the last event's
+/// violations. Identical servers share a line.
 #[must_use]
 pub fn describe_node(trace: &Trace, now: &Frame) -> String {
-    let program = trace.program();
-    let mut lines = Vec::new();
-    for service in 0..program.services.len() {
-        let id = u8::try_from(service).unwrap_or(u8::MAX);
-        lines.push(phrase::service(program, id));
-        lines.extend(table(variables::of_service(trace, now, id)));
-    }
-    lines.push("clients".to_string());
-    lines.extend(table(client_rows(trace, now)));
-    lines.extend(violations_line(
-        trace,
-        now,
-        "the last event violates",
-        |it| !it.has_examples(),
-    ));
-    lines.extend(violations_line(
-        trace,
-        now,
-        "the last event reaches",
-        |it| it.is_goal(),
-    ));
-    lines.extend(violations_line(
-        trace,
-        now,
-        "a note on the last event:",
-        |it| it.has_examples() && !it.is_goal(),
-    ));
-    lines.join("\n") + "\n"
+    StateDescription::new(trace, now, now).to_string()
 }
 
 /// The violated properties that match `kind`, prefixed by `words`.
@@ -57,23 +171,49 @@ fn violations_line(
     (!names.is_empty()).then(|| format!("{words} {}", names.join(", ")))
 }
 
-fn client_rows(trace: &Trace, now: &Frame) -> Vec<Vec<String>> {
+fn server_rows(trace: &Trace, before: &Frame, now: &Frame, service: ServiceId) -> Vec<Row> {
+    let program = trace.program();
+    let cells = |frame: &Frame, server: ServerId| -> Vec<String> {
+        let is_up = frame.node.state.is_up(Machine::Server(service, server));
+        let own = variables::of_server(trace, frame, service, server).into_iter();
+        own.map(|(name, value)| format!("{name} {value}"))
+            .chain((!is_up).then(|| "is down".to_string()))
+            .collect()
+    };
+    let mut groups: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
+    for server in 0..program.services[usize::from(service)].servers {
+        let own = cells(now, server);
+        match groups.iter_mut().find(|it| it.0 == own) {
+            Some((_, group)) => group.push(server),
+            None => groups.push((own, vec![server])),
+        }
+    }
+    let row = |(own, group): (Vec<String>, Vec<ServerId>)| {
+        let name = phrase::capital(&variables::servers(program, service, &group));
+        let before: Vec<_> = group.iter().map(|it| cells(before, *it)).collect();
+        Row::new(name, own, &before)
+    };
+    groups.into_iter().map(row).collect()
+}
+
+fn client_rows(trace: &Trace, before: &Frame, now: &Frame) -> Vec<Row> {
     let program = trace.program();
     let mut rows = Vec::new();
     for (id, client) in (0..).zip(&program.clients) {
         for thread in client.threads.clone() {
-            let mut row = vec![
-                phrase::thread(program, thread),
-                thread_status(trace, now, thread),
-            ];
-            row.extend(variables::of_thread(trace, now, thread));
-            rows.push(row);
+            let cells = |frame| {
+                let status = vec![thread_status(trace, frame, thread)];
+                [status, variables::of_thread(trace, frame, thread)].concat()
+            };
+            let name = phrase::thread(program, thread);
+            rows.push(Row::new(name, cells(now), &[cells(before)]));
         }
-        let shared = variables::of_client(trace, now, id);
-        if !shared.is_empty() {
-            let mut row = vec![phrase::name(program, id), String::new()];
-            row.extend(shared);
-            rows.push(row);
+        if !variables::of_client(trace, now, id).is_empty() {
+            // The first column is that of the threads' status.
+            let cells =
+                |frame| [vec![String::new()], variables::of_client(trace, frame, id)].concat();
+            let name = phrase::name(program, id);
+            rows.push(Row::new(name, cells(now), &[cells(before)]));
         }
     }
     rows

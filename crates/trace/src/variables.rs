@@ -6,7 +6,7 @@ use fencepost_language::program::{
 };
 use fencepost_semantics::interpreter::{ObservedValue, Value, describe_instant};
 
-use super::phrase::{self, capital, plain};
+use super::phrase::{self, plain};
 use super::{Frame, Trace, time};
 
 const NONE: &str = "none";
@@ -247,32 +247,6 @@ fn data_index(program: &Program, first: DataId, server: ServerId, count: usize) 
         + program.data[first]
             .server
             .map_or(0, |_| usize::from(server) * count)
-}
-
-/// One row of variables per group of identical servers.
-pub(super) fn of_service(trace: &Trace, now: &Frame, service: ServiceId) -> Vec<Vec<String>> {
-    let program = trace.program();
-    let mut rows: Vec<(Vec<String>, Vec<ServerId>)> = Vec::new();
-    for server in 0..program.services[usize::from(service)].servers {
-        let is_up = now.node.state.is_up(Machine::Server(service, server));
-        let down = (!is_up).then(|| "is down".to_string());
-        let own = of_server(trace, now, service, server);
-        let own: Vec<_> = own
-            .into_iter()
-            .map(|(name, value)| format!("{name} {value}"))
-            .chain(down)
-            .collect();
-        match rows.iter_mut().find(|(other, _)| *other == own) {
-            Some((_, group)) => group.push(server),
-            None => rows.push((own, vec![server])),
-        }
-    }
-    rows.into_iter()
-        .map(|(own, group)| {
-            let name = capital(&servers(program, service, &group));
-            std::iter::once(name).chain(own).collect()
-        })
-        .collect()
 }
 
 /// "the only server", "all 5 servers", "servers 1, 2 of 3".

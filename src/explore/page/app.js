@@ -25,7 +25,7 @@ async function open() {
     if (!returns(route, whole.account)) {
       return wrongAddress(`Its last step does not lead back to where step ${route.loop + 1} begins, so nothing repeats.`);
     }
-    show(route, whole.account, here);
+    show(route, whole, here);
   } catch (error) {
     if (turn === opened) {
       showMessage(`The server does not answer as it should (${error.message}). Is fencepost still running?`);
@@ -39,7 +39,8 @@ function returns(route, account) {
   return route.loop === null || states[route.loop].same_as === states[states.length - 1].same_as;
 }
 
-function show(route, account, here) {
+function show(route, whole, here) {
+  const { account } = whole;
   const focused = focusedList();
   shown = route;
   showMessage();
@@ -50,8 +51,10 @@ function show(route, account, here) {
   showState(route, account);
   showJudgement(route, account, listing.findings);
   showFindings(listing.findings, writeAddress(route.choices, route.choices.length, route.loop));
-  showDrawing(here.drawing);
-  revealSelected();
+  showSource(account.states[route.at]);
+  showDrawing(whole, account.states[route.at].place);
+  reveal(byId("verdicts"), document.querySelector("[data-shown]"));
+  reveal(byId("steps"), byId("steps").querySelector("[aria-current]"));
   focused?.querySelector("[aria-current] a, #choices a")?.focus({ preventScroll: true });
 }
 
@@ -100,7 +103,7 @@ const keys = {
 
 /** Whether the key belongs to a box that scrolls. */
 function scrolls(event) {
-  return event.key.length > 1 && event.target.closest("#state, #drawing, #choices") !== null;
+  return event.key.length > 1 && event.target.closest("#state, #code, #drawing, #explanation, #choices") !== null;
 }
 
 document.addEventListener("keydown", (event) => {

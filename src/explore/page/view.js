@@ -18,6 +18,13 @@ function element(name, attributes, ...children) {
 const counted = (number, noun) => `${number} ${noun}${number === 1 ? "" : "s"}`;
 
 function showListing(listing) {
+  byId("name").textContent = listing.name;
+  byId("source").style.display = listing.code.length ? "" : "none";
+  byId("code").replaceChildren(...listing.code.flatMap((block) => [
+    element("h3", {}, block.origin),
+    ...block.lines.map((line, index) =>
+      element("p", { "data-source": block.source, "data-line": block.first_line + index }, line.replace(/(\S) +#/, "$1  #"))),
+  ]));
   byId("world").textContent = listing.world;
   byId("findings").replaceChildren(...listing.findings.map(findingRow));
 }
@@ -48,7 +55,7 @@ function showPath(route, account) {
   byId("steps").replaceChildren(startEntry(route), ...entries);
   byId("stateright").hash = `${["/steps/0", ...route.choices].join("/")}?offset=${route.choices.length - route.at}`;
   const note = account.steps.length
-    ? counted(account.steps.length, "step")
+    ? counted(account.states.at(-1).steps, "step")
     : "Nothing has happened yet. Choose below what happens first.";
   byId("path-note").textContent = note + loopNote(route, account);
 }
@@ -57,10 +64,20 @@ function loopNote(route, account) {
   if (route.loop === null) {
     return "";
   }
-  const first = route.loop + 1;
-  const last = account.steps.length;
-  const span = first === last ? `step ${first}` : `steps ${first} to ${last}`;
-  return `; ${span} can repeat for ever`;
+  return `; ${stepsBetween(account, route.loop, account.steps.length)} can repeat for ever`;
+}
+
+/**
+ * Names the steps from one state of the path to a later one: "step 3", "steps 4 to 9".
+ * @param {{ states: { steps: number }[] }} account
+ * @param {number} from
+ * @param {number} to
+ * @returns {string}
+ */
+function stepsBetween(account, from, to) {
+  const first = account.states[from].steps + 1;
+  const last = account.states[to].steps;
+  return first === last ? `step ${first}` : `steps ${first} to ${last}`;
 }
 
 function startEntry(route) {
@@ -79,7 +96,7 @@ function pathEntry(route, account, step, index) {
     repeats ? "repeats" : "",
     time > before ? "ticks" : "",
   ];
-  return element("li", { class: kinds.join(" "), "aria-current": route.at === taken ? "step" : null },
+  return element("li", { class: kinds.join(" "), "data-number": account.states[taken].steps, "aria-current": route.at === taken ? "step" : null },
     element("span", { class: "time" }, `t=${account.states[index].when}`),
     element("a", { href: writeAddress(route.choices, taken, route.loop) }, step.what),
     ...marks(step),
@@ -91,12 +108,13 @@ function marks(step) {
   return [
     step.fault ? element("em", { class: "mark fault" }, "fault") : null,
     ...step.violates.map(violationMark),
-    ...step.notes.map(noteMark),
+    ...step.notes.map((name) => noteMark(name, step)),
   ];
 }
 
 const violationMark = (name) => element("strong", { class: "mark violation" }, `violates ${name}`);
-const noteMark = (name) => element("em", { class: "mark note" }, `note: ${name}`);
+const noteMark = (name, step) =>
+  element("em", { class: "mark note" }, `${step.reaches.includes(name) ? "reaches" : "note:"} ${name}`);
 
 function showMoves(route, moves) {
   byId("choices").replaceChildren(...moves.map((move) => moveEntry(route, move)));
@@ -117,10 +135,14 @@ function showState(route, account) {
   const state = account.states[route.at];
   const title = route.at === 0
     ? "The beginning"
-    : `Step ${route.at} of ${account.steps.length}: ${account.steps[route.at - 1].what}`;
-  byId("here-title").textContent = `${title} (t=${state.when})`;
-  document.title = `${title} · Fencepost`;
-  byId("state").textContent = state.table;
+    : `S${stepsBetween(account, route.at - 1, route.at).slice(1)} of ${account.states.at(-1).steps}: ${account.steps[route.at - 1].what}`;
+  byId("here-title").textContent = `${title} (t=${state.when.replaceAll(" ", "\u00a0")})`;
+  document.title = [title, byId("name").textContent, "Fencepost"].filter(Boolean).join(" · ");
+  byId("state").replaceChildren(...state.sections.flatMap((section) => [
+    element("h3", {}, section.title),
+    ...section.rows.map((row) => element("p", {}, element("b", {}, row.name),
+      ...row.cells.flatMap((cell) => [" ", element("span", { class: cell.changed && "changed" }, cell.text)]))),
+  ]));
   byId("back").disabled = route.at === 0;
   byId("forth").disabled = route.at === account.steps.length;
 }
@@ -132,11 +154,14 @@ function showJudgement(route, account, findings) {
   const lines = step
     ? [
       ...step.violates.map((name) => element("span", {}, violationMark(name), ` ${meaning(name)}`)),
-      ...step.notes.map((name) => element("span", {}, noteMark(name), ` ${meaning(name)}`)),
+      ...step.notes.map((name) => element("span", {}, noteMark(name, step), ` ${meaning(name)}`)),
     ]
     : [];
-  if (step && !step.violates.length) {
-    lines.unshift(element("span", {}, `This step violates none of the ${findings.length} properties.`));
+  if (route.loop !== null) {
+    const address = writeAddress(route.choices, route.choices.length, route.loop);
+    const loop = stepsBetween(account, route.loop, account.steps.length);
+    lines.unshift(...findings.filter((finding) => finding.address === address).map((finding) =>
+      element("span", {}, `Repeating ${loop} for ever `, violationMark(finding.property), ` ${finding.violation}`)));
   }
   lines.push(...earlierViolations(route, account), ...sameState(route, account));
   byId("judgement").replaceChildren(...lines);
@@ -145,7 +170,7 @@ function showJudgement(route, account, findings) {
 function earlierViolations(route, account) {
   return account.steps.slice(0, Math.max(0, route.at - 1)).flatMap((step, index) =>
     step.violates.map((name) => element("span", {}, "Earlier, ",
-      element("a", { href: writeAddress(route.choices, index + 1, route.loop) }, `step ${index + 1}`),
+      element("a", { href: writeAddress(route.choices, index + 1, route.loop) }, `step ${account.states[index + 1].steps}`),
       ` violates ${name}.`)));
 }
 
@@ -154,42 +179,67 @@ function sameState(route, account) {
   if (other === route.at) {
     return [];
   }
-  const name = other === 0 ? "at the beginning" : `after step ${other}`;
+  const name = other === 0 ? "at the beginning" : `after step ${account.states[other].steps}`;
   return [element("span", {}, "The same state as ",
     element("a", { href: writeAddress(route.choices, other, route.loop) }, name),
     ": whatever could happen there can happen here.")];
 }
 
 /** The drawing is SVG, so it is read as such: nothing in it runs, and broken markup is no drawing. */
-function showDrawing(svg) {
-  const drawing = svg && new DOMParser().parseFromString(svg, "image/svg+xml").documentElement;
-  const good = drawing && drawing.localName === "svg";
-  byId("drawing").replaceChildren(good ? document.importNode(drawing, true) : "There is no drawing.");
-  if (good) {
-    fit(byId("drawing").firstElementChild);
-  }
-  byId("drawing").scrollLeft = byId("drawing").scrollWidth;
-}
-
-/** Lets a drawing shrink to the room there is, but not until nobody can read it. */
-function fit(drawing) {
-  drawing.style.minWidth = `${0.75 * drawing.width.baseVal.value}px`;
-}
-
-/** Scrolls the list of steps, and nothing else, until the selected one is in sight. */
-function revealSelected() {
-  const list = byId("steps");
-  const selected = list.querySelector("[aria-current]");
-  if (!selected) {
+function showDrawing(path, place) {
+  const [drawing, lanes] = [path.drawing, path.lanes].map((svg) =>
+    document.importNode(new DOMParser().parseFromString(svg, "image/svg+xml").documentElement, true));
+  const box = byId("drawing");
+  if (drawing.localName !== "svg") {
+    box.replaceChildren("There is no drawing.");
     return;
   }
-  const top = selected.offsetTop - list.offsetTop;
-  const bottom = top + selected.offsetHeight;
-  if (top < list.scrollTop) {
-    list.scrollTop = top;
-  } else if (bottom > list.scrollTop + list.clientHeight) {
-    list.scrollTop = bottom - list.clientHeight;
+  const scrolled = place ? box.scrollTop : 0;
+  box.replaceChildren(element("div", { class: "diagram" }, drawing,
+    element("div", { class: "lanes", "aria-hidden": "true" }, lanes)));
+  box.scrollTop = scrolled;
+  if (place) {
+    const mark = document.createElementNS(drawing.namespaceURI, "rect");
+    const size = { x: 1, y: place[0], width: drawing.width.baseVal.value - 2, height: Math.max(1, place[1] - place[0]) };
+    for (const [key, value] of Object.entries({ class: "place", ...size })) {
+      mark.setAttribute(key, value);
+    }
+    drawing.append(mark);
+    reveal(box, mark, lanes.getBoundingClientRect().height + 40);
   }
+}
+
+/**
+ * Marks the lines that a step ran, and scrolls to the one that stands for it.
+ * @typedef {{ source: number, line: number }} SourceLine
+ * @param {{ line: SourceLine | null, lines: SourceLine[] }} step
+ */
+function showSource(step) {
+  const code = byId("code");
+  /** @param {SourceLine} place */
+  const find = (place) => code.querySelector(`[data-source="${place.source}"][data-line="${place.line}"]`);
+  code.querySelectorAll(".executed").forEach((line) => line.removeAttribute("class"));
+  step.lines.forEach((line) => find(line)?.classList.add("executed"));
+  const current = step.line && find(step.line);
+  current?.classList.add("executed", "current");
+  reveal(code, current, 90);
+}
+
+/**
+ * Scrolls a box, and nothing else, until a part of it is in sight.
+ * @param {Element} box
+ * @param {Element | null | undefined} part
+ * @param {number} margin The pixels to show above and below the part, if there is room.
+ */
+function reveal(box, part, margin = 0) {
+  if (!part) {
+    return;
+  }
+  const { top, bottom } = part.getBoundingClientRect();
+  const start = box.getBoundingClientRect().top + box.clientTop;
+  const above = top - margin - start;
+  const below = bottom + margin - start - box.clientHeight;
+  box.scrollTop += Math.min(above, Math.max(0, below));
 }
 
 function showMessage(...children) {

@@ -8,7 +8,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 use fencepost_semantics::property::PropertyInfo;
-use fencepost_trace::Trace;
+use fencepost_trace::{StateDescription, Trace};
 
 use crate::explore::content::Content;
 use crate::explore::position::{Action, Position};
@@ -121,6 +121,33 @@ impl State {
         path
     }
 
+    /// A replay of at least the last action, and the number of that action's steps.
+    fn replay(&self) -> (Arc<Trace>, usize) {
+        let path = self.path();
+        let trace = self.content.counterexample(&self.choices());
+        let trace = trace.or_else(|| Some(Arc::new(self.content.ending(&path)?.0)));
+        match trace.zip(path.last()) {
+            Some((trace, last)) => (trace, last.events.len()),
+            None => (Arc::new(Trace::beginning(&self.content.product)), 0),
+        }
+    }
+
+    /// The variables and messages, optionally with what the last action ran and changed.
+    pub(super) fn describe(&self, with_action: bool) -> String {
+        let (trace, last) = self.replay();
+        let end = trace.steps.len();
+        let start = match with_action && self.error.is_none() {
+            true => end - last,
+            false => end,
+        };
+        let state = StateDescription::new(&trace, trace.before(start), trace.before(end));
+        let state = state.after(&self.content.details(&trace, start..end));
+        match &self.error {
+            Some(error) => format!("{state}error: {error}\n"),
+            None => state.to_string(),
+        }
+    }
+
     pub(super) fn violated(&self) -> Vec<PropertyInfo<'_>> {
         self.content
             .violated(self.at.node.violated, &self.at.observed)
@@ -141,23 +168,10 @@ impl Hash for State {
     }
 }
 
-/// stateright displays a state through `Debug`.
+/// stateright displays a state through `Debug`, and compares these texts to point out equal states.
 impl fmt::Debug for State {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let trace = self
-            .content
-            .counterexample(&self.choices())
-            .unwrap_or_else(|| {
-                let ending = self.content.ending(&self.path());
-                Arc::new(ending.map_or_else(|| Trace::beginning(&self.content.product), |it| it.0))
-            });
-        f.write_str(&fencepost_trace::describe_node(
-            &trace,
-            trace.before(trace.steps.len()),
-        ))?;
-        self.error
-            .iter()
-            .try_for_each(|error| writeln!(f, "error: {error}"))
+        f.write_str(&self.describe(false))
     }
 }
 

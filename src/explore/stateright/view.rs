@@ -1,14 +1,17 @@
 //! What stateright's page shows for a state. It inserts the drawing as HTML and the rest as text.
 
 use fencepost_search::Counterexample;
-use fencepost_trace::svg::Picture;
+use fencepost_trace::svg::Diagram;
 use fencepost_trace::time;
 
 use super::state::State;
 use crate::explore::address::fragment;
 
-/// A wide drawing shrinks to this fraction of its size before it scrolls.
-const MIN_SCALE: f64 = 0.75;
+/// stateright's page has no other place for a style sheet than beside the drawing.
+const STYLE: &str = concat!(
+    include_str!("../page/diagram.css"),
+    include_str!("view.css")
+);
 
 /// To open a link, the page requests a drawing of every successor of every prefix. A timed path with more steps is
 /// therefore only drawn if it is a whole counterexample.
@@ -42,7 +45,7 @@ pub(super) fn label(state: &State) -> String {
 /// The state's variables, followed by the explanation of each counterexample that ends in it.
 pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
-    let mut text = format!("{state:?}");
+    let mut text = state.describe(true);
     if state.content.product.world.program.timing.is_some() {
         text += "\nOnly some delays are offered, so stateright's search proves nothing.\n";
     }
@@ -76,13 +79,6 @@ pub(super) fn drawing(state: &State) -> String {
         fragment(&Counterexample { choices, loop_from })
     );
     let Some(trace) = trace else { return link };
-    let Picture { svg, width, .. } = fencepost_trace::svg::picture(&trace, "");
-    let min_width = width * MIN_SCALE;
-    // Without `contain`, a wide drawing pushes the state below the list of actions. `row-reverse`
-    // starts it scrolled to the latest step.
-    format!(
-        "<div style=\"contain:inline-size;overflow-x:auto;display:flex;flex-direction:row-reverse\">\
-         <style>svg {{ max-width: 100%; height: auto }}</style>\
-         <div style=\"flex:1;min-width:{min_width:.0}px\">{svg}</div></div>{link}"
-    )
+    let diagram = Diagram::of(&trace, "").html();
+    format!("<style>{STYLE}</style><div class=\"drawing\">{diagram}</div>{link}")
 }

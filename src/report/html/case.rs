@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use fencepost_trace::escape::markup;
-use fencepost_trace::svg::{self, Picture};
+use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
 
@@ -13,25 +13,23 @@ use crate::check::Status;
 use crate::report::formats::text as report_text;
 use crate::report::{Invocation, Replayed, advice, finding};
 
-/// Wider drawings are printed as a text timeline instead.
-const WIDEST_ON_PAPER: f64 = 1500.0;
-
-pub(super) fn picture(case: &Replayed<'_>, id: &str) -> Picture {
-    svg::picture(&case.trace, &format!("-{id}"))
-}
+/// Taller drawings do not fit on a sheet, and are printed as a text timeline instead.
+const TALLEST_ON_PAPER: f64 = 950.0;
 
 pub(super) fn section(
     case: &Replayed<'_>,
     id: &str,
-    picture: &Picture,
+    diagram: &Diagram,
     invocation: &Invocation,
 ) -> String {
     [
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
         explanation(case, invocation),
-        drawing(case, picture),
+        "<div class=\"execution\">\n".to_string(),
+        drawing(case, diagram),
         steps(case),
+        "</div>\n".to_string(),
         writes(case),
         leases(case),
         "</section>\n".to_string(),
@@ -64,17 +62,17 @@ fn explanation(case: &Replayed<'_>, invocation: &Invocation) -> String {
     )
 }
 
-fn drawing(case: &Replayed<'_>, picture: &Picture) -> String {
-    let wide = if picture.width > WIDEST_ON_PAPER {
-        " wide"
+fn drawing(case: &Replayed<'_>, diagram: &Diagram) -> String {
+    let tall = if diagram.height > TALLEST_ON_PAPER {
+        " tall"
     } else {
         ""
     };
     let text = timeline::draw(&case.trace, case.row.marker(), timeline::Style::default());
     format!(
-        "<div class=\"drawing{wide}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\
-         <pre class=\"on-paper{wide}\">{}</pre>\n",
-        picture.svg,
+        "<div class=\"drawing{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\
+         <pre class=\"on-paper{tall}\">{}</pre>\n",
+        diagram.html(),
         markup_lines(&text)
     )
 }

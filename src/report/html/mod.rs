@@ -7,4 +7,5 @@ mod parts;
 mod released;
 mod verdicts;
 
+pub(crate) use parts::configuration_name;
 pub use released::page;

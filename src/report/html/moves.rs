@@ -1,9 +1,11 @@
 //! The JSON data with which `page.js` steps through a counterexample.
 
+use std::ops::Range;
+
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
 use fencepost_trace::state_tables::StateTables;
-use fencepost_trace::svg::Picture;
-use fencepost_trace::time;
+use fencepost_trace::svg::Diagram;
+use fencepost_trace::{capital, time};
 use serde::Serialize;
 
 use crate::report::Replayed;
@@ -16,33 +18,43 @@ pub(super) struct Moves<'a> {
     states: Vec<StateTables>,
     /// The initially selected state.
     shown: usize,
-    /// The extent of the lanes in the drawing.
-    lanes: (f64, f64),
 }
 
 #[derive(Serialize)]
 struct Move {
-    /// The instant at which the step ends.
-    time: String,
-    event: String,
-    /// A suffix that lists violations and notes.
-    judged: String,
-    /// The extent of the step in the drawing.
+    /// "Step 3 of 20, tick 1: A reads", and what it violates.
+    title: String,
+    /// Its source line, calls and changes, each with a label.
+    details: Vec<(String, String)>,
+    /// The y range of the step in the drawing.
     place: (f64, f64),
 }
 
 impl<'a> Moves<'a> {
-    pub(super) fn of(case: &Replayed<'_>, id: &'a str, picture: &Picture) -> Moves<'a> {
+    pub(super) fn of(case: &Replayed<'_>, id: &'a str, diagram: &Diagram) -> Moves<'a> {
         let (trace, episodes) = (&case.trace, case.trace.episodes());
         let violation = trace
             .violation(case.row.marker())
             .unwrap_or(trace.steps.len());
+        let (end, name) = (trace.steps.len(), case.row.name());
         let steps = episodes.iter().filter_map(|it| {
+            let mut title = format!(
+                "{} of {end}, {}: {}{}",
+                capital(&numbered(it.clone())),
+                time::instant(trace.program(), trace.time_before(it.end)),
+                trace.describe_episode(it.clone()),
+                suffix(case, trace.steps[it.end - 1].violated),
+            );
+            if let Some(from) = trace.loop_from.filter(|_| it.end == end) {
+                let cycle = numbered(from..end);
+                title += &format!("; repeating {cycle} for ever violates {name}");
+            }
+            let place = diagram.y_range(it.clone())?;
+            let details = trace.details(it.end - 1, &case.row.model().sources).rows();
             Some(Move {
-                time: time::instant(trace.program(), trace.time_before(it.end)),
-                event: trace.describe_episode(it.clone()),
-                judged: suffix(case, trace.steps[it.end - 1].violated),
-                place: *picture.places.get(it.start)?,
+                title,
+                details,
+                place,
             })
         });
         Moves {
@@ -50,8 +62,15 @@ impl<'a> Moves<'a> {
             steps: steps.collect(),
             states: trace.situations_after(episodes.iter().map(|it| it.end - 1)),
             shown: episodes.partition_point(|it| it.start <= violation),
-            lanes: picture.lanes,
         }
+    }
+}
+
+/// "step 3", "steps 4 to 9". A wait or repetition of a timed model stands for several steps.
+fn numbered(steps: Range<usize>) -> String {
+    match steps.len() {
+        1 => format!("step {}", steps.end),
+        _ => format!("steps {} to {}", steps.start + 1, steps.end),
     }
 }
 

@@ -40,9 +40,10 @@ function prepare(one, index) {
 
 /** Goes to the first step that lies where the drawing was clicked. */
 function clicked(one, section, event) {
-  const left = section.querySelector(".drawing svg").getBoundingClientRect().left;
-  const x = event.clientX - left;
-  const step = one.steps.findIndex(({ place }) => place[0] <= x && x < place[1]);
+  const svg = section.querySelector(".drawing svg");
+  const box = svg.getBoundingClientRect();
+  const y = (event.clientY - box.top) * svg.height.baseVal.value / box.height;
+  const step = one.steps.findIndex(({ place }) => place[0] <= y && y < place[1]);
   if (step >= 0) {
     goTo(shown, step + 1);
   }
@@ -61,6 +62,13 @@ function goTo(index, step) {
   // The address is replaced, so that going back leaves the page and does not walk all the way.
   location.replace(`#${cases[index].id}/${taken[index]}`);
   show();
+  // Beside the state, the drawing scrolls with the page.
+  const execution = sections[index].querySelector(".execution");
+  if (getComputedStyle(execution.querySelector(".walk")).position === "sticky") {
+    const { top, bottom } = (execution.querySelector(".place") ?? execution.querySelector(".lanes")).getBoundingClientRect();
+    const margin = execution.querySelector(".lanes").offsetHeight + 40;
+    scrollBy(0, Math.min(top - margin, Math.max(0, bottom + margin - innerHeight)));
+  }
 }
 
 const walk = (by) => goTo(shown, taken[shown] + by);
@@ -77,26 +85,25 @@ function show() {
 }
 
 function showStep(section, one, step) {
-  section.querySelector(".now").textContent = step === 0 ? "The beginning" : title(one, step);
+  section.querySelector(".now").textContent = step === 0 ? "The beginning" : one.steps[step - 1].title;
   const [back, forward] = section.querySelectorAll(".bar button");
   back.disabled = step === 0;
   forward.disabled = step === one.steps.length;
-  section.querySelector(".state").replaceChildren(...stateTables(one.states[step]));
+  section.querySelector(".state").replaceChildren(
+    element("dl", {}, ...(one.steps[step - 1]?.details ?? []).flatMap(([label, text]) =>
+      [element("dt", {}, label), element("dd", {}, element("code", {}, text))])),
+    ...stateTables(one.states[step]));
   section.querySelectorAll(".steps li").forEach((entry, index) =>
     index === step ? entry.setAttribute("aria-current", "step") : entry.removeAttribute("aria-current"));
   reveal(section.querySelector(".steps"), section.querySelector(".steps [aria-current]"));
   markDrawing(section.querySelector(".drawing"), one, step);
 }
 
-function title(one, step) {
-  const { time, event, judged } = one.steps[step - 1];
-  return `Step ${step} of ${one.steps.length}, ${time}: ${event}${judged}`;
-}
-
 function stateTables(state) {
   return [
     ...state.services.map(({ name, titles, rows }) => stateTable(name, ["", ...titles], rows)),
     stateTable("Clients", ["Client", "Does", "Token", "In memory", "Knows"], state.clients),
+    ...state.messages.length ? [stateTable("Messages in flight", ["Route", "Contents"], state.messages)] : [],
   ];
 }
 
@@ -118,13 +125,12 @@ function reveal(list, entry) {
   }
 }
 
-/** Marks the place of the step in the drawing and scrolls to it. */
+/** Marks the place of the step in the drawing. */
 function markDrawing(drawing, one, step) {
   const svg = drawing.querySelector("svg");
   let mark = svg.querySelector(".place");
   if (step === 0) {
     mark?.remove();
-    drawing.scrollLeft = 0;
     return;
   }
   if (!mark) {
@@ -132,13 +138,10 @@ function markDrawing(drawing, one, step) {
     mark.setAttribute("class", "place");
     svg.append(mark);
   }
-  const [left, right] = one.steps[step - 1].place;
-  const [top, bottom] = one.lanes;
-  for (const [key, value] of Object.entries({ x: left, y: top, width: right - left, height: bottom - top })) {
+  const [top, bottom] = one.steps[step - 1].place;
+  const size = { x: 1, y: top, width: svg.width.baseVal.value - 2, height: Math.max(1, bottom - top) };
+  for (const [key, value] of Object.entries(size)) {
     mark.setAttribute(key, value);
-  }
-  if (left < drawing.scrollLeft || right > drawing.scrollLeft + drawing.clientWidth) {
-    drawing.scrollLeft = (left + right - drawing.clientWidth) / 2;
   }
 }
 

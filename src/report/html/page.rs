@@ -4,6 +4,7 @@
 //! navigation. Text from a model is always escaped, as HTML or as JSON that the script inserts as text.
 
 use fencepost_trace::escape::{json_in_html, markup};
+use fencepost_trace::svg::Diagram;
 
 use super::moves::Moves;
 use super::{case, verdicts};
@@ -14,6 +15,7 @@ use crate::report::{Invocation, Replayed};
 const TEMPLATE: &str = include_str!("page.html");
 const STYLE: &str = concat!(
     include_str!("../../explore/page/base.css"),
+    include_str!("../../explore/page/diagram.css"),
     include_str!("page.css")
 );
 const SCRIPT: &str = include_str!("page.js");
@@ -38,9 +40,9 @@ pub(crate) fn render(
         for row in check.rows_by_weight() {
             if let Some(case) = Replayed::of(check, row) {
                 let id = &ids[&row.id];
-                let picture = case::picture(&case, id);
-                cases += &case::section(&case, id, &picture, invocation);
-                moves.push(Moves::of(&case, id, &picture));
+                let diagram = Diagram::of(&case.trace, &format!("-{id}"));
+                cases += &case::section(&case, id, &diagram, invocation);
+                moves.push(Moves::of(&case, id, &diagram));
             }
         }
     }

@@ -5,7 +5,8 @@ use fencepost_trace::escape::markup;
 
 use crate::check::CheckResult;
 
-pub(super) fn configuration_name(check: &CheckResult) -> String {
+/// "redlock, variant forgetful-restart, ttl=4".
+pub(crate) fn configuration_name(check: &CheckResult) -> String {
     let variant = check.plan.variant.as_ref();
     let variant = variant.map(|name| format!("variant {name}"));
     let set = check.plan.overrides.iter().map(Override::argument);

@@ -5,6 +5,7 @@
 mod chrome;
 mod devtools;
 mod diagram;
+mod geometry;
 mod report;
 mod stateright;
 
@@ -102,11 +103,11 @@ fn keys_move_along_the_path() {
         chrome.press(key);
         at(step);
     }
-    // The step before the violation is shown as violating nothing.
+    // The violation belongs to the last step alone.
     chrome.press("k");
     at(steps - 1);
     let summary = chrome.text("document.querySelector('#judgement').textContent");
-    assert!(summary.contains("violates none"), "{summary}");
+    assert!(!summary.contains("stale-overwrite"), "{summary}");
     assert_eq!(chrome.console_messages(), Vec::<String>::new());
 }
 

@@ -81,6 +81,12 @@ fn keys_buttons_and_clicks_select_steps() {
     }
     chrome.click(".shown .bar button");
     at("Step 19");
+    chrome.text(
+        "(() => { const row = document.querySelector('.shown [data-row=\"1\"]'); \
+         row.dispatchEvent(new MouseEvent('click', \
+         { bubbles: true, clientY: row.getBoundingClientRect().y + 2 })) })()",
+    );
+    at("Step 3 of 20, tick 1: A reads");
     chrome.click(".shown .steps li:nth-child(2) button");
     at("Step 1 of 20, tick 0: A acquires: 5 of 5, token 1");
     // What the step changed is marked, in words that do not need colour.
@@ -169,7 +175,8 @@ fn a_long_trace_with_many_servers_can_be_navigated() {
         let script = script.replace("PART", &format!("'{part}'"));
         chrome.holds(&script.replace("WHOLE", &format!("'{whole}'")))
     };
-    assert!(inside(".shown svg .place", ".shown .drawing"));
+    let place = "document.querySelector('.shown svg .place').getBoundingClientRect()";
+    assert!(chrome.holds(&format!("{place}.top > 0 && {place}.bottom < innerHeight")));
     assert!(inside(".shown .steps [aria-current]", ".shown .steps"));
     assert!(chrome.holds("document.querySelector('.state').innerText.includes('All 51 servers')"));
     for _ in 0..20 {

@@ -1,177 +1,197 @@
-//! Draws the SVG's time axis and its client and service lanes.
+//! The lanes of a diagram and their names. Servers of one service with the same history share a lane.
 
-use fencepost_language::program::ClientId;
+use std::collections::BTreeMap;
 
-use super::paint::{Canvas, Colour, LINE, Point, text_width};
-use super::scene::{HEAD, LEFT, Scene, Slot, TOP, fold_label, time_label};
+use fencepost_language::program::{Program, ServerId};
+
+use super::figures::{Actor, Figures};
+use super::paint::{Canvas, Colour, LINE, length, lines_height, text_width};
+use super::rows::Rows;
+use super::spans::{self, Span};
 use crate::phrase;
-use crate::timeline::cell::TextStyle;
-use crate::timeline::row::Row;
 
-/// The grid, ticks and violation highlights.
-pub(super) fn draw_background(scene: &Scene<'_>, canvas: &mut Canvas) {
-    canvas.line(
-        (LEFT, scene.axis),
-        (scene.right, scene.axis),
-        Colour::FAINT,
-        1.0,
-    );
-    let lanes = scene.clients.iter().map(|(_, top)| *top);
-    let tops = lanes.chain(scene.servers.iter().map(|lane| lane.top));
-    for top in tops.chain(scene.services.iter().map(|(_, top)| *top)) {
-        let y = top - 5.0;
-        canvas.line((LEFT, y), (scene.right, y), Colour::GRID, 1.0);
-    }
-    let mut last = None;
-    for slot in &scene.slots {
-        if slot.is_violation {
-            let size = (slot.right - slot.left, scene.axis - TOP);
-            canvas.tint((slot.left, TOP), size, Colour::VIOLATION, 0.12);
-        }
-        draw_ticks(scene, canvas, slot, last);
-        last = Some(slot.last_tick());
-    }
+/// The width that the lanes share, unless that makes them too narrow or too wide.
+const ROOM: f64 = 300.0;
+const NARROWEST: f64 = 34.0;
+const WIDEST: f64 = 64.0;
+/// Longer names are broken, in characters.
+const NAME: usize = 10;
+/// The space between two names, and above and below them.
+const PADDING: f64 = 8.0;
+
+pub(super) struct Lane {
+    /// A client, or servers of one service.
+    pub actors: Vec<Actor>,
+    pub spans: Vec<Span>,
+    pub left: f64,
+    pub right: f64,
+    /// Which of several servers it shows: "2", "1, 3", "all 5".
+    numbers: Vec<String>,
 }
 
-fn draw_ticks(scene: &Scene<'_>, canvas: &mut Canvas, slot: &Slot, last: Option<u64>) {
-    let y = scene.axis;
-    if let Some(ticks) = slot.row.folded {
-        let x = slot.middle();
-        canvas.tint((x - 4.0, y - 3.0), (8.0, 6.0), Colour::BACKGROUND, 1.0);
-        canvas.line((x - 7.0, y + 5.0), (x - 1.0, y - 5.0), Colour::FAINT, 1.5);
-        canvas.line((x + 1.0, y + 5.0), (x + 7.0, y - 5.0), Colour::FAINT, 1.5);
-        canvas.text(
-            slot.left + 6.0,
-            y + 18.0,
-            &fold_label(scene.trace, ticks),
-            Colour::FAINT,
-        );
-    } else if last != Some(slot.row.tick) {
-        let label = time_label(scene.trace, slot.row.tick);
-        canvas.text(slot.left + 4.0, y + 18.0, &label, Colour::TEXT);
+impl Lane {
+    /// The x of the lifeline.
+    pub(super) fn x(&self) -> f64 {
+        f64::midpoint(self.left, self.right)
     }
-    for (label, line) in slot.clocks.iter().zip(1_u8..) {
-        let y = y + 18.0 + f64::from(line) * LINE;
-        canvas.text(slot.left + 4.0, y, label, Colour::FAINT);
-    }
-    if last != Some(slot.row.tick) {
-        canvas.line((slot.left, TOP), (slot.left, y + 6.0), Colour::GRID, 1.0);
-    }
-}
 
-pub(super) fn draw(scene: &Scene<'_>, canvas: &mut Canvas) {
-    for (lane, (client, top)) in scene.clients.iter().enumerate() {
-        let name = phrase::name(scene.trace.program(), *client);
-        canvas.bold(LEFT, top + 8.0, &name, Colour::TEXT);
-        draw_spans(scene, canvas, *top, "zzz", |row| {
-            row.paused.contains(client)
-        });
-        draw_spans(scene, canvas, *top, "down", |row| row.down.contains(client));
-        for slot in &scene.slots {
-            draw_action(canvas, slot, &slot.labels[lane], *client, *top);
-        }
+    pub(super) fn colour(&self) -> Colour {
+        Colour::of(self.actors[0])
     }
-    for (lane, (service, top)) in scene.services.iter().enumerate() {
-        let name = phrase::capital(&phrase::service(scene.trace.program(), *service));
-        canvas.bold(LEFT, top + 8.0, &name, Colour::FAINT);
-        for slot in &scene.slots {
-            draw_service(canvas, slot, &slot.services[lane], *top);
-        }
-    }
-}
 
-/// Hatches the spans in which a client is paused or down.
-fn draw_spans(
-    scene: &Scene<'_>,
-    canvas: &mut Canvas,
-    top: f64,
-    words: &str,
-    is_inactive: impl Fn(&Row) -> bool,
-) {
-    let mut from = None;
-    for slot in &scene.slots {
-        match (is_inactive(&slot.row), from) {
-            (true, None) => from = Some(slot.mark()),
-            (false, Some(begin)) => {
-                draw_span(canvas, begin, slot.left, top, words);
-                from = None;
-            }
-            _ => {}
-        }
-    }
-    if let Some(begin) = from {
-        draw_span(canvas, begin, scene.right, top, words);
-    }
-}
-
-fn draw_span(canvas: &mut Canvas, from: f64, to: f64, top: f64, words: &str) {
-    canvas.hatched((from, top + 17.0), (to - from, 14.0));
-    let middle = f64::midpoint(from, to);
-    let half = (text_width(words) / 2.0).floor();
-    let paper = half + 4.0;
-    canvas.tint(
-        (middle - paper, top + 19.0),
-        (2.0 * paper, 10.0),
-        Colour::BACKGROUND,
-        0.9,
-    );
-    canvas.text(middle - half, top + 28.0, words, Colour::TEXT);
-}
-
-fn draw_action(
-    canvas: &mut Canvas,
-    slot: &Slot,
-    label: &[(String, TextStyle)],
-    client: ClientId,
-    top: f64,
-) {
-    let Some((_, style)) = label.first() else {
-        return;
-    };
-    let at = (slot.mark(), top + 24.0);
-    let colour = Colour::of_client(client);
-    match style {
-        TextStyle::Violation => {
-            canvas.ring(at, 8.0, Colour::VIOLATION);
-            canvas.disc(at, 4.5, Colour::VIOLATION);
-        }
-        TextStyle::Refused => canvas.cross(at, colour),
-        TextStyle::Plain | TextStyle::Title | TextStyle::Idle | TextStyle::Note => {
-            canvas.disc(at, 4.5, colour);
-        }
-    }
-    draw_label(canvas, (slot.left + 4.0, top + HEAD + LINE), label);
-}
-
-fn draw_label(canvas: &mut Canvas, at: Point, label: &[(String, TextStyle)]) {
-    let (x, mut y) = at;
-    for (line, style) in label {
-        match style {
-            TextStyle::Violation => canvas.bold(x, y, line, Colour::VIOLATION),
-            TextStyle::Idle => canvas.text(x, y, line, Colour::FAINT),
-            TextStyle::Note => canvas.bold(x, y, line, Colour::FAINT),
-            TextStyle::Plain | TextStyle::Title | TextStyle::Refused => {
-                canvas.text(x, y, line, Colour::TEXT);
+    /// "A", "redis 1, 3".
+    pub(super) fn name(&self, program: &Program) -> String {
+        match self.actors[0] {
+            Actor::Client(client) => phrase::name(program, client),
+            Actor::Server(service, _) => {
+                let some = phrase::some(program, " ", service, &servers(&self.actors));
+                phrase::service(program, service) + &some
             }
         }
-        y += LINE;
     }
 }
 
-fn draw_service(canvas: &mut Canvas, slot: &Slot, label: &[(String, TextStyle)], top: f64) {
-    let Some((_, style)) = label.first() else {
-        return;
-    };
-    let at = (slot.mark(), top + 24.0);
-    let colour = if slot.is_violation {
-        Colour::VIOLATION
-    } else {
-        Colour::TEXT
-    };
-    match style {
-        TextStyle::Refused => canvas.cross(at, colour),
-        _ if slot.row.is_write => canvas.tint((at.0 - 6.0, at.1 - 6.0), (12.0, 12.0), colour, 1.0),
-        _ => canvas.ring(at, 4.0, colour),
+/// The name of a client or service, over all its lanes.
+struct Title {
+    lines: Vec<String>,
+    left: f64,
+    right: f64,
+    colour: Colour,
+}
+
+pub(super) struct Lanes {
+    pub all: Vec<Lane>,
+    titles: Vec<Title>,
+    pub left: f64,
+    pub right: f64,
+    pub header_height: f64,
+}
+
+impl Lanes {
+    pub(super) fn new(rows: &Rows<'_>, figures: &Figures, left: f64) -> Lanes {
+        let program = rows.trace.program();
+        let clients = rows.trace.client_ids();
+        let clients = clients.map(|it| (phrase::name(program, it), vec![Actor::Client(it)]));
+        let services = (0..).take(program.services.len());
+        let services =
+            services.map(|it| (phrase::service(program, it), Actor::servers(program, it)));
+        let owners: Vec<_> = clients
+            .chain(services)
+            .map(|(name, actors)| (name, lanes_of(rows, figures, &actors)))
+            .collect();
+        let share = ROOM / length(owners.iter().map(|it| it.1.len()).sum());
+        let (mut all, mut titles, mut right) = (Vec::new(), Vec::new(), left);
+        for (name, lanes) in owners {
+            let (lines, start) = (wrapped(&name), right);
+            let least = share
+                .clamp(NARROWEST, WIDEST)
+                .max(widest(&lines) / length(lanes.len()));
+            let colour = lanes.first().map_or(Colour::FAINT, Lane::colour);
+            for mut lane in lanes {
+                lane.left = right;
+                right += least.max(widest(&lane.numbers));
+                lane.right = right;
+                all.push(lane);
+            }
+            titles.push(Title {
+                lines,
+                left: start,
+                right,
+                colour,
+            });
+        }
+        let title_lines = titles.iter().map(|it| it.lines.len()).max();
+        let number_lines = all.iter().map(|it| it.numbers.len()).max();
+        let lines = title_lines.unwrap_or(0) + number_lines.unwrap_or(0);
+        Lanes {
+            all,
+            titles,
+            left,
+            right,
+            header_height: lines_height(lines) + 2.0 * PADDING,
+        }
     }
-    draw_label(canvas, (slot.left + 4.0, top + HEAD + LINE), label);
+
+    pub(super) fn of(&self, actor: Actor) -> &Lane {
+        let lane = self.all.iter().find(|it| it.actors.contains(&actor));
+        lane.expect("every client and server has a lane")
+    }
+
+    pub(super) fn draw_names(&self, canvas: &mut Canvas, width: f64) {
+        let bottom = self.header_height;
+        canvas.tint((0.0, 0.0), (width, bottom), Colour::HEADER, 1.0);
+        let title_lines = self.titles.iter().map(|it| it.lines.len()).max();
+        let rule = PADDING / 2.0 + lines_height(title_lines.unwrap_or(0)) + 2.0;
+        for title in &self.titles {
+            let (x, top) = (
+                f64::midpoint(title.left, title.right),
+                rule - 2.0 - lines_height(title.lines.len()),
+            );
+            for (index, line) in title.lines.iter().enumerate() {
+                canvas.centred((x, top + lines_height(index) + LINE / 2.0), line, true);
+            }
+            let ends = ((title.left + 4.0, rule), (title.right - 4.0, rule));
+            canvas.line(ends.0, ends.1, title.colour, 3.0);
+        }
+        for lane in &self.all {
+            for (index, line) in lane.numbers.iter().enumerate() {
+                let y = rule + 4.0 + lines_height(index) + LINE / 2.0;
+                canvas.centred((lane.x(), y), line, false);
+            }
+        }
+        canvas.line((0.0, bottom), (width, bottom), Colour::GRID, 2.0);
+    }
+}
+
+/// One lane for each history among the actors, not yet placed.
+fn lanes_of(rows: &Rows<'_>, figures: &Figures, actors: &[Actor]) -> Vec<Lane> {
+    let mut groups = BTreeMap::<_, Vec<Actor>>::new();
+    for &actor in actors {
+        let marks = figures.marks.range((actor, 0)..=(actor, usize::MAX));
+        let marks: Vec<_> = marks.map(|(key, symbol)| (key.1, *symbol)).collect();
+        let mut arrows: Vec<_> = figures
+            .arrows
+            .iter()
+            .filter(|it| it.from.0 == actor || it.to.0 == actor)
+            .map(|it| {
+                let ends = [it.from, it.to].map(|end| ((end.0 != actor).then_some(end.0), end.1));
+                (ends, it.client, it.is_reply, it.fate)
+            })
+            .collect();
+        arrows.sort_unstable();
+        let history = (spans::of(rows, actor), marks, arrows);
+        groups.entry(history).or_default().push(actor);
+    }
+    let lane = |((spans, ..), group): ((Vec<Span>, _, _), Vec<Actor>)| Lane {
+        numbers: match actors.len() {
+            1 => Vec::new(),
+            all if all == group.len() => vec![format!("all {all}")],
+            _ => wrapped(&phrase::numbers(&servers(&group))),
+        },
+        actors: group,
+        spans,
+        left: 0.0,
+        right: 0.0,
+    };
+    let mut lanes: Vec<_> = groups.into_iter().map(lane).collect();
+    lanes.sort_by_key(|it| it.actors[0]);
+    lanes
+}
+
+fn servers(actors: &[Actor]) -> Vec<ServerId> {
+    let server = |actor: &Actor| match *actor {
+        Actor::Server(_, server) => Some(server),
+        Actor::Client(_) => None,
+    };
+    actors.iter().filter_map(server).collect()
+}
+
+fn wrapped(name: &str) -> Vec<String> {
+    let lines = textwrap::wrap(name, NAME).into_iter();
+    lines.map(String::from).collect()
+}
+
+/// The width that these lines need.
+fn widest(lines: &[String]) -> f64 {
+    lines.iter().map(|it| text_width(it)).fold(0.0, f64::max) + PADDING
 }

@@ -1,19 +1,71 @@
-//! Renders a trace as an SVG swimlane diagram, with time running to the right.
+//! Renders a trace as an SVG sequence diagram, with time running down.
+//!
+//! The lanes hold only marks, arrows and bars. Each row's text stands to their right, so no label
+//! can overlap another, and the width does not depend on the length of the trace.
+//!
+//! `figures` decides what is drawn, `lanes` and `rows` give it its x and y, and `scene` paints it.
 //!
 //! The SVG is self-contained and embeddable: no style sheet, script or class names. Colours are
 //! based on the colour-blind-safe Okabe-Ito palette, and never carry information alone.
 
-mod arrows;
+mod figures;
 mod lanes;
-mod leases;
+mod legend;
 mod paint;
+mod rows;
 mod scene;
+mod spans;
 
-use fencepost_language::document::wording::counted;
+use std::ops::Range;
 
-use super::{Trace, time};
-use paint::{Canvas, Colour};
+use super::Trace;
 use scene::Scene;
+
+/// A sequence diagram, for a page that keeps its lane names in view and marks its steps.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Diagram {
+    /// The whole diagram as SVG.
+    pub svg: String,
+    /// Its top with the lane names, as an SVG of the same width.
+    pub header: String,
+    /// Height in pixels.
+    pub height: f64,
+    rows: Vec<(f64, f64)>,
+}
+
+impl Diagram {
+    /// Draws the trace. `id` must be unique among the diagrams on a page.
+    #[must_use]
+    pub fn of(trace: &Trace, id: &str) -> Diagram {
+        let scene = Scene::new(trace);
+        Diagram {
+            svg: scene.paint(id),
+            header: scene.header(),
+            height: scene.height(),
+            rows: (0..trace.steps.len())
+                .map(|position| scene.y_range(position))
+                .collect(),
+        }
+    }
+
+    /// The y range of the rows of these steps; `None` if there are no steps. Folded steps share a
+    /// row, and a step without one has an empty range.
+    #[must_use]
+    pub fn y_range(&self, steps: Range<usize>) -> Option<(f64, f64)> {
+        let rows = self.rows.get(steps)?.iter().copied();
+        rows.reduce(|all, it| (all.0.min(it.0), all.1.max(it.1)))
+    }
+
+    /// As HTML: the diagram, and a copy of its header that a style sheet can keep in view.
+    #[must_use]
+    pub fn html(&self) -> String {
+        format!(
+            "<div class=\"diagram\">{}<div class=\"lanes\" aria-hidden=\"true\">{}</div></div>",
+            self.svg, self.header
+        )
+    }
+}
 
 /// A rendered SVG and the geometry of its steps.
 #[derive(Clone, Debug)]
@@ -22,16 +74,16 @@ pub struct Picture {
     pub svg: String,
     /// Width in pixels.
     pub width: f64,
-    /// The x range of each step. Folded steps share one.
+    /// The x range of each step: the lanes that it concerns. [`Diagram::y_range`] has its y range.
     pub places: Vec<(f64, f64)>,
     /// The y range of the lanes.
     pub lanes: (f64, f64),
 }
 
-/// Renders the trace's steps, leases, pauses, values and violations.
+/// Renders the trace's steps, messages, leases, pauses and violations.
 #[must_use]
 pub fn draw(trace: &Trace) -> String {
-    picture(trace, "").svg
+    Scene::new(trace).paint("")
 }
 
 /// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
@@ -39,59 +91,11 @@ pub fn draw(trace: &Trace) -> String {
 pub fn picture(trace: &Trace, id: &str) -> Picture {
     let scene = Scene::new(trace);
     Picture {
-        svg: paint(trace, &scene, id),
+        svg: scene.paint(id),
         width: scene.width,
         places: (0..trace.steps.len())
-            .filter_map(|position| scene.slot_of(position))
-            .map(|slot| (slot.left, slot.right))
+            .map(|position| scene.x_range(position))
             .collect(),
-        lanes: (scene::TOP, scene.axis),
+        lanes: (scene.lanes.header_height, scene.layout.bottom),
     }
-}
-
-fn paint(trace: &Trace, scene: &Scene<'_>, id: &str) -> String {
-    let size = (scene.width, scene.height);
-    let mut canvas = Canvas::new(size, id, "Timeline", &description(trace));
-    lanes::draw_background(scene, &mut canvas);
-    arrows::draw(scene, &mut canvas);
-    leases::draw(scene, &mut canvas);
-    lanes::draw(scene, &mut canvas);
-    draw_loop(scene, &mut canvas);
-    for (line, y) in scene.legend_text().iter().zip(scene.legend_lines()) {
-        canvas.text(scene::LEFT, y, line, Colour::FAINT);
-    }
-    if scene.slots.is_empty() {
-        canvas.text(
-            scene::LEFT,
-            scene::TOP - 12.0,
-            "nothing has happened yet",
-            Colour::FAINT,
-        );
-    }
-    canvas.finish()
-}
-
-fn description(trace: &Trace) -> String {
-    format!(
-        "{} from {} to {}, with {}",
-        counted(trace.steps.len(), "event"),
-        time::instant(trace.program(), 0),
-        time::instant(trace.program(), trace.last_tick()),
-        trace.faults()
-    )
-}
-
-/// Brackets the cycle of a lasso.
-fn draw_loop(scene: &Scene<'_>, canvas: &mut Canvas) {
-    let Some(from) = scene.loop_from else { return };
-    let y = scene::TOP - 14.0;
-    canvas.line((from, y), (scene.right, y), Colour::VIOLATION, 2.0);
-    canvas.line((from, y), (from, y + 8.0), Colour::VIOLATION, 2.0);
-    canvas.line(
-        (scene.right, y),
-        (scene.right, y + 8.0),
-        Colour::VIOLATION,
-        2.0,
-    );
-    canvas.text(from, y - 5.0, "repeats for ever", Colour::VIOLATION);
 }

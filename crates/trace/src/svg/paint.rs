@@ -1,24 +1,32 @@
-//! SVG drawing primitives and the palette. All text is escaped here.
+//! SVG drawing primitives, symbols and the palette. All text is escaped here.
 
 use std::fmt::Write;
 
+use super::figures::{Actor, Fate, Symbol};
+use super::spans::Condition;
 use crate::escape::markup;
-use crate::timeline::cell::width;
+use crate::timeline::cell::{TextStyle, width};
 
 /// Character width in pixels.
-pub(super) const CHARACTER: f64 = 6.7;
+pub(super) const CHARACTER: f64 = 7.3;
 /// Line height in pixels.
-pub(super) const LINE: f64 = 13.0;
+pub(super) const LINE: f64 = 15.0;
+/// From the middle of a line to its baseline.
+const BASELINE: f64 = 4.0;
+/// The length of an arrowhead.
+const HEAD: f64 = 7.0;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Colour(pub &'static str);
+pub(super) struct Colour(&'static str);
 
 impl Colour {
     pub(super) const TEXT: Colour = Colour("#1a1a1a");
     pub(super) const FAINT: Colour = Colour("#6b6b6b");
-    pub(super) const GRID: Colour = Colour("#dddddd");
-    pub(super) const BACKGROUND: Colour = Colour("#ffffff");
-    /// Distinct from every client colour, and always paired with a ring and a label.
+    pub(super) const LIFELINE: Colour = Colour("#bbbbbb");
+    pub(super) const GRID: Colour = Colour("#e2e2e2");
+    pub(super) const HEADER: Colour = Colour("#f4f5f7");
+    const BACKGROUND: Colour = Colour("#ffffff");
+    /// Distinct from every client colour, and always paired with a label.
     pub(super) const VIOLATION: Colour = Colour("#c2001d");
     const CLIENTS: [Colour; 8] = [
         Colour("#0072b2"),
@@ -31,8 +39,11 @@ impl Colour {
         Colour("#888888"),
     ];
 
-    pub(super) fn of_client(client: u8) -> Colour {
-        Colour::CLIENTS[usize::from(client) % Colour::CLIENTS.len()]
+    pub(super) fn of(actor: Actor) -> Colour {
+        match actor {
+            Actor::Client(client) => Colour::CLIENTS[usize::from(client) % Colour::CLIENTS.len()],
+            Actor::Server(..) => Colour("#444444"),
+        }
     }
 }
 
@@ -41,46 +52,38 @@ pub(super) type Point = (f64, f64);
 
 pub(super) struct Canvas {
     svg: String,
-    /// Makes element ids unique within a page.
-    id: String,
-    /// Outlines text in the background colour, so that it stays legible over arrows.
-    pub(super) has_halo: bool,
+    /// The id of the hatching pattern, unique within a page.
+    hatching: String,
 }
 
 impl Canvas {
-    pub(super) fn new(size: Point, id: &str, title: &str, description: &str) -> Canvas {
-        let (width, height) = size;
+    pub(super) fn new((width, height): Point, title: &str, description: &str) -> Canvas {
         let mut canvas = Canvas {
             svg: String::new(),
-            id: markup(id),
-            has_halo: false,
+            hatching: String::new(),
         };
         canvas.put(format_args!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" role=\"img\" width=\"{width:.0}\" \
-             height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\" font-size=\"11\" \
+             height=\"{height:.0}\" viewBox=\"0 0 {width:.0} {height:.0}\" font-size=\"12\" \
              font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\">\
              <title>{}</title><desc>{}</desc>",
             markup(title),
             markup(description)
         ));
-        canvas.put(format_args!(
-            "<defs><pattern id=\"{}\" width=\"6\" height=\"6\" \
-             patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
-             <rect width=\"6\" height=\"6\" fill=\"#f2f2f2\"/>\
-             <rect width=\"2\" height=\"6\" fill=\"#9a9a9a\"/></pattern></defs>\
-             <rect x=\"0.5\" y=\"0.5\" width=\"{:.1}\" height=\"{:.1}\" rx=\"6\" fill=\"{}\" \
-             stroke=\"{}\"/>",
-            canvas.hatching(),
-            width - 1.0,
-            height - 1.0,
-            Colour::BACKGROUND.0,
-            Colour::GRID.0
-        ));
+        canvas.tint((0.0, 0.0), (width, height), Colour::BACKGROUND, 1.0);
         canvas
     }
 
-    fn hatching(&self) -> String {
-        format!("fencepost-zzz{}", self.id)
+    /// Defines the pattern of a pause.
+    pub(super) fn define_hatching(&mut self, id: &str) {
+        let id = format!("fencepost-pause{}", markup(id));
+        self.put(format_args!(
+            "<defs><pattern id=\"{id}\" width=\"6\" height=\"6\" \
+             patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">\
+             <rect width=\"6\" height=\"6\" fill=\"#f2f2f2\"/>\
+             <rect width=\"2\" height=\"6\" fill=\"#9a9a9a\"/></pattern></defs>"
+        ));
+        self.hatching = id;
     }
 
     pub(super) fn finish(mut self) -> String {
@@ -88,105 +91,153 @@ impl Canvas {
         self.svg
     }
 
+    /// Groups what `draw` draws, under the attribute `data-{key}`.
+    pub(super) fn group(&mut self, key: &str, value: &str, draw: impl FnOnce(&mut Canvas)) {
+        self.put(format_args!("<g data-{key}=\"{}\">", markup(value)));
+        draw(self);
+        self.svg.push_str("</g>");
+    }
+
     pub(super) fn line(&mut self, from: Point, to: Point, colour: Colour, thickness: f64) {
-        self.put(format_args!(
-            "<line x1=\"{:.1}\" y1=\"{:.1}\" x2=\"{:.1}\" y2=\"{:.1}\" stroke=\"{}\" \
-             stroke-width=\"{thickness}\"/>",
-            from.0, from.1, to.0, to.1, colour.0
-        ));
+        self.stroke(from, to, colour, thickness, "");
     }
 
-    pub(super) fn dashed(&mut self, from: Point, to: Point, colour: Colour, thickness: f64) {
+    fn stroke(&mut self, from: Point, to: Point, colour: Colour, thickness: f64, more: &str) {
         self.put(format_args!(
             "<line x1=\"{:.1}\" y1=\"{:.1}\" x2=\"{:.1}\" y2=\"{:.1}\" stroke=\"{}\" \
-             stroke-width=\"{thickness}\" stroke-dasharray=\"3 3\"/>",
+             stroke-width=\"{thickness}\"{more}/>",
             from.0, from.1, to.0, to.1, colour.0
-        ));
-    }
-
-    /// An arrowhead from the centre of its base to its tip.
-    pub(super) fn head(&mut self, from: Point, to: Point, colour: Colour) {
-        let (x, y) = ((to.0 - from.0) / 2.2, (to.1 - from.1) / 2.2);
-        self.put(format_args!(
-            "<path d=\"M{:.1} {:.1}L{:.1} {:.1}L{:.1} {:.1}Z\" fill=\"{}\"/>",
-            to.0,
-            to.1,
-            from.0 - y,
-            from.1 + x,
-            from.0 + y,
-            from.1 - x,
-            colour.0
         ));
     }
 
     /// A filled rectangle.
     pub(super) fn tint(&mut self, at: Point, size: Point, colour: Colour, opacity: f64) {
+        let paint = format!("fill=\"{}\" fill-opacity=\"{opacity}\"", colour.0);
+        self.rectangle(at, size, &paint);
+    }
+
+    fn rectangle(&mut self, at: Point, size: Point, paint: &str) {
         self.put(format_args!(
-            "<rect x=\"{:.1}\" y=\"{:.1}\" width=\"{:.1}\" height=\"{:.1}\" fill=\"{}\" \
-             fill-opacity=\"{opacity}\"/>",
-            at.0, at.1, size.0, size.1, colour.0
+            "<rect x=\"{:.1}\" y=\"{:.1}\" width=\"{:.1}\" height=\"{:.1}\" {paint}/>",
+            at.0, at.1, size.0, size.1
         ));
     }
 
-    pub(super) fn hatched(&mut self, at: Point, size: Point) {
+    /// A path, given relative to `at`.
+    fn shape(&mut self, at: Point, path: &str, fill: Colour, outline: Colour, thickness: f64) {
         self.put(format_args!(
-            "<rect x=\"{:.1}\" y=\"{:.1}\" width=\"{:.1}\" height=\"{:.1}\" \
-             fill=\"url(#{})\" stroke=\"{}\"/>",
-            at.0,
-            at.1,
-            size.0,
-            size.1,
-            self.hatching(),
-            Colour::FAINT.0
+            "<path d=\"M{:.1} {:.1}{path}\" fill=\"{}\" stroke=\"{}\" \
+             stroke-width=\"{thickness}\" stroke-linejoin=\"round\"/>",
+            at.0, at.1, fill.0, outline.0
         ));
     }
 
-    pub(super) fn disc(&mut self, centre: Point, radius: f64, colour: Colour) {
-        self.put(format_args!(
-            "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"{radius}\" fill=\"{}\"/>",
-            centre.0, centre.1, colour.0
-        ));
-    }
-
-    pub(super) fn ring(&mut self, centre: Point, radius: f64, colour: Colour) {
+    fn circle(&mut self, at: Point, radius: f64, fill: Colour, outline: Colour) {
         self.put(format_args!(
             "<circle cx=\"{:.1}\" cy=\"{:.1}\" r=\"{radius}\" fill=\"{}\" stroke=\"{}\" \
-             stroke-width=\"2\"/>",
-            centre.0,
-            centre.1,
-            Colour::BACKGROUND.0,
-            colour.0
+             stroke-width=\"1.6\"/>",
+            at.0, at.1, fill.0, outline.0
         ));
     }
 
-    pub(super) fn cross(&mut self, centre: Point, colour: Colour) {
-        let (x, y) = centre;
-        self.line((x - 5.0, y - 5.0), (x + 5.0, y + 5.0), colour, 2.0);
-        self.line((x - 5.0, y + 5.0), (x + 5.0, y - 5.0), colour, 2.0);
+    pub(super) fn symbol(&mut self, at: Point, symbol: Symbol, colour: Colour) {
+        let (paper, ink) = (Colour::BACKGROUND, Colour::TEXT);
+        match symbol {
+            Symbol::Step => self.circle(at, 3.2, colour, colour),
+            Symbol::Write => self.shape(at, "m-5 -5h10v10h-10z", colour, colour, 1.0),
+            Symbol::Refused => {
+                self.circle(at, 5.5, paper, ink);
+                self.shape(at, "m-4 4l8 -8", paper, ink, 1.6);
+            }
+            Symbol::Fault => self.shape(at, "m0 -7l7 12h-14z", paper, ink, 1.8),
+            Symbol::Crash => {
+                let bolt = "m3 -10l-9 12h5l-2 8l9 -12h-5z";
+                self.shape(at, bolt, Colour("#f0e442"), ink, 1.3);
+            }
+        }
     }
 
-    pub(super) fn text(&mut self, x: f64, y: f64, text: &str, colour: Colour) {
-        self.put(format_args!(
-            "<text x=\"{x:.1}\" y=\"{y:.1}\" fill=\"{}\"{}>{}</text>",
-            colour.0,
-            self.halo(),
-            markup(text)
-        ));
-    }
-
-    pub(super) fn bold(&mut self, x: f64, y: f64, text: &str, colour: Colour) {
-        self.put(format_args!(
-            "<text x=\"{x:.1}\" y=\"{y:.1}\" font-weight=\"bold\" fill=\"{}\"{}>{}</text>",
-            colour.0,
-            self.halo(),
-            markup(text)
-        ));
-    }
-
-    fn halo(&self) -> &'static str {
-        match self.has_halo {
-            true => " stroke=\"#ffffff\" stroke-width=\"3\" paint-order=\"stroke\"",
+    /// A message. `to` is the tip of its head, or where it is lost or has got to.
+    pub(super) fn arrow(&mut self, ends: [Point; 2], is_reply: bool, fate: Fate, colour: Colour) {
+        let [from, to] = ends;
+        let dashes = match is_reply {
+            true => " stroke-dasharray=\"4 3\"",
             false => "",
+        };
+        let opacity = if fate == Fate::InFlight { 0.35 } else { 0.9 };
+        let style = format!("{dashes} stroke-opacity=\"{opacity}\"");
+        self.stroke(from, to, colour, 1.2, &style);
+        match fate {
+            Fate::Arrives => {
+                let base = towards(to, from, HEAD);
+                let (x, y) = (base.0 - to.0, base.1 - to.1);
+                let head = format!(
+                    "l{:.1} {:.1}l{:.1} {:.1}z",
+                    x - 0.4 * y,
+                    y + 0.4 * x,
+                    0.8 * y,
+                    -0.8 * x
+                );
+                self.shape(to, &head, colour, colour, 0.5);
+            }
+            Fate::Lost => self.shape(to, "m-4 -4l8 8m0 -8l-8 8", colour, Colour::TEXT, 2.2),
+            Fate::InFlight => {
+                let envelope = "m-5 -3.5h10v7h-10zl5 4l5 -4";
+                self.shape(to, envelope, Colour::BACKGROUND, colour, 1.2);
+            }
+        }
+    }
+
+    /// The bar of a condition, centred on `x`.
+    pub(super) fn bar(&mut self, x: f64, (top, bottom): (f64, f64), condition: Condition) {
+        let (wide, ends) = ((12.0, bottom - top), ((x, top), (x, bottom)));
+        let of = |client| Colour::of(Actor::Client(client));
+        match condition {
+            Condition::Paused => {
+                let paint = format!("fill=\"url(#{})\" stroke=\"#6b6b6b\"", self.hatching);
+                self.rectangle((x - 6.0, top), wide, &paint);
+            }
+            Condition::Down => self.tint((x - 6.0, top), wide, Colour::TEXT, 0.45),
+            Condition::Holder(client, _) => {
+                let paint = format!(
+                    "fill=\"{0}\" fill-opacity=\"0.2\" stroke=\"{0}\"",
+                    of(client).0
+                );
+                self.rectangle((x - 2.0, top), (4.0, bottom - top), &paint);
+            }
+            Condition::Lease(client, _) => self.line(ends.0, ends.1, of(client), 4.0),
+            Condition::Promise(client, _) => {
+                self.stroke(ends.0, ends.1, of(client), 4.0, " stroke-dasharray=\"2 3\"");
+            }
+        }
+    }
+
+    /// A line of text that starts with `subject` in bold. `at` is the middle of its left edge.
+    pub(super) fn text(&mut self, at: Point, subject: &str, rest: &str, style: TextStyle) {
+        let (colour, weight) = match style {
+            TextStyle::Violation => (Colour::VIOLATION, " font-weight=\"bold\""),
+            TextStyle::Note => (Colour::FAINT, " font-weight=\"bold\""),
+            TextStyle::Idle => (Colour::FAINT, ""),
+            _ => (Colour::TEXT, ""),
+        };
+        let subject = match subject {
+            "" => String::new(),
+            _ => format!("<tspan font-weight=\"bold\">{}</tspan>", markup(subject)),
+        };
+        self.put(format_args!(
+            "<text x=\"{:.1}\" y=\"{:.1}\" fill=\"{}\"{weight}>{subject}{}</text>",
+            at.0,
+            at.1 + BASELINE,
+            colour.0,
+            markup(rest)
+        ));
+    }
+
+    pub(super) fn centred(&mut self, at: Point, text: &str, is_bold: bool) {
+        let left = (at.0 - text_width(text) / 2.0, at.1);
+        match is_bold {
+            true => self.text(left, text, "", TextStyle::Plain),
+            false => self.text(left, "", text, TextStyle::Plain),
         }
     }
 
@@ -196,7 +247,21 @@ impl Canvas {
     }
 }
 
+/// The point at this distance from `from` on the line to `to`.
+pub(super) fn towards(from: Point, to: Point, distance: f64) -> Point {
+    let (x, y) = (to.0 - from.0, to.1 - from.1);
+    let share = distance / x.hypot(y).max(1.0);
+    (from.0 + share * x, from.1 + share * y)
+}
+
+pub(super) fn length(count: usize) -> f64 {
+    f64::from(u32::try_from(count).unwrap_or(u32::MAX))
+}
+
 pub(super) fn text_width(text: &str) -> f64 {
-    let columns = u32::try_from(width(text)).unwrap_or(u32::MAX);
-    f64::from(columns) * CHARACTER
+    length(width(text)) * CHARACTER
+}
+
+pub(super) fn lines_height(lines: usize) -> f64 {
+    length(lines) * LINE
 }

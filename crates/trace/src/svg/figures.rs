@@ -1,0 +1,240 @@
+//! The marks and arrows of a diagram, placed by actor and moment rather than in pixels.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_language::program::clocks::ClockOwner;
+use fencepost_language::program::{ClientId, Machine, Program, ServerId, ServiceId};
+use fencepost_semantics::interpreter::{Event, Observation, Response};
+
+use super::rows::{Moment, Rows};
+use crate::calls::{self, Stage, Tracked};
+use crate::rule::Rule;
+use crate::state_messages;
+
+/// The owner of a lifeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Actor {
+    Client(ClientId),
+    Server(ServiceId, ServerId),
+}
+
+impl Actor {
+    fn on(program: &Program, machine: Machine) -> Vec<Actor> {
+        match machine {
+            Machine::Node(node) => program.inhabitants(node).map(Actor::Client).collect(),
+            Machine::Server(service, server) => vec![Actor::Server(service, server)],
+        }
+    }
+
+    pub(super) fn servers(program: &Program, service: ServiceId) -> Vec<Actor> {
+        let servers = 0..program.services[usize::from(service)].servers;
+        servers.map(|it| Actor::Server(service, it)).collect()
+    }
+}
+
+/// What a mark shows. Of several at one place, the last in this order is drawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Symbol {
+    Step,
+    Write,
+    Refused,
+    Fault,
+    Crash,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Fate {
+    Arrives,
+    Lost,
+    InFlight,
+}
+
+/// A request or reply.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Arrow {
+    pub from: (Actor, Moment),
+    pub to: (Actor, Moment),
+    /// The client on whose behalf it is sent.
+    pub client: ClientId,
+    pub is_reply: bool,
+    pub fate: Fate,
+}
+
+#[derive(Default)]
+pub(super) struct Figures {
+    /// By actor and row.
+    pub marks: BTreeMap<(Actor, usize), Symbol>,
+    pub arrows: BTreeSet<Arrow>,
+}
+
+impl Figures {
+    pub(super) fn of(rows: &Rows<'_>) -> Figures {
+        let mut figures = Figures::default();
+        for index in 0..rows.all.len() {
+            figures.add_row(rows, index);
+        }
+        let calls = calls::tracked(rows.trace);
+        for call in &calls {
+            figures.add_call(rows, call);
+        }
+        figures.add_in_flight(rows, &calls);
+        figures
+    }
+
+    fn mark(&mut self, actors: impl IntoIterator<Item = Actor>, row: usize, symbol: Symbol) {
+        for actor in actors {
+            let known = self.marks.entry((actor, row)).or_insert(symbol);
+            *known = symbol.max(*known);
+        }
+    }
+
+    /// Marks the steps of clients, and what happens to a machine without a call.
+    fn add_row(&mut self, rows: &Rows<'_>, index: usize) {
+        let (program, row) = (rows.trace.program(), &rows.all[index]);
+        let clients = row.actions.iter().map(|it| Actor::Client(it.0));
+        self.mark(clients, index, Symbol::Step);
+        if rows.is_folded(index) {
+            return;
+        }
+        let step = &rows.trace.steps[row.position];
+        let symbol = match step.faults {
+            0 => Symbol::Step,
+            _ => Symbol::Fault,
+        };
+        if let Some(rule) = Rule::of(program, &step.event) {
+            let actors = match rule.server {
+                Some(server) => vec![Actor::Server(rule.service, server)],
+                None => Actor::servers(program, rule.service),
+            };
+            self.mark(actors, index, symbol);
+        }
+        match step.event {
+            Event::Crash(machine) | Event::Restart { machine, .. } => {
+                self.mark(Actor::on(program, machine), index, Symbol::Crash);
+            }
+            Event::Recover { machine, .. } => {
+                self.mark(Actor::on(program, machine), index, Symbol::Step);
+            }
+            _ => {}
+        }
+        for seen in &step.seen {
+            let actors = match *seen {
+                Observation::CutOff(machine) | Observation::Rejoined(machine) => {
+                    Actor::on(program, machine)
+                }
+                Observation::Jumped { clock, .. } => {
+                    match program.adversary.clocks.all[usize::from(clock)].of {
+                        ClockOwner::Node(node) => Actor::on(program, Machine::Node(node)),
+                        ClockOwner::Server(service, server) => vec![Actor::Server(service, server)],
+                        ClockOwner::Shared(service) => Actor::servers(program, service),
+                    }
+                }
+                _ => continue,
+            };
+            self.mark(actors, index, symbol);
+        }
+    }
+
+    /// Draws the message that ends with this stage of a call, and marks its execution.
+    fn add_call(&mut self, rows: &Rows<'_>, tracked: &Tracked) {
+        let (call, program) = (&tracked.call, rows.trace.program());
+        let Some(row) = rows.index(tracked.position) else {
+            return;
+        };
+        let sent = rows.index(tracked.previous.map_or(tracked.position, |it| it.0));
+        // A partition drops a message without an observation.
+        let delivery = rows.all[row].delivery.as_ref();
+        let is_dropped = !call.is_new && delivery.is_some_and(|it| it.outcome.is_none());
+        let (is_reply, fate) = match call.stage {
+            Stage::Sent => return,
+            Stage::Executed(_) if !is_dropped => (false, Fate::Arrives),
+            Stage::Executed(_) | Stage::RequestLost => (false, Fate::Lost),
+            Stage::ReplyDelivered => (true, Fate::Arrives),
+            Stage::ReplyLost => (true, Fate::Lost),
+        };
+        if let (Stage::Executed(response), Fate::Arrives) = (call.stage, fate) {
+            let writes = rows.all[row].is_write && !call.callee(program).can_write.is_empty();
+            let symbol = match response {
+                Response::No => Symbol::Refused,
+                _ if writes => Symbol::Write,
+                _ => Symbol::Step,
+            };
+            self.mark([Actor::Server(call.service, call.server)], row, symbol);
+        }
+        // A blocked operation resumes without a message.
+        if is_reply || tracked.previous.is_none_or(|it| it.1 == Stage::Sent) {
+            let end = match call.stage {
+                Stage::ReplyDelivered if !rows.all[row].is_repetition => reply_end(rows, tracked),
+                _ => Moment::at(row),
+            };
+            let start = sent.map_or(Moment::above(0), Moment::at);
+            self.add_arrow(program, tracked, (start, end), is_reply, fate);
+        }
+    }
+
+    /// Draws each message of the last state from the latest call that can have sent it.
+    fn add_in_flight(&mut self, rows: &Rows<'_>, calls: &[Tracked]) {
+        let (trace, program) = (rows.trace, rows.trace.program());
+        let latest: BTreeMap<_, _> = calls.iter().map(|it| (it.id, it)).collect();
+        let mut open: Vec<_> = latest.into_values().collect();
+        for message in state_messages::in_flight(program, trace.before(trace.steps.len())) {
+            let is_origin = |it: &&Tracked| {
+                let (call, link) = (&it.call, &message.link);
+                let is_at_stage = match call.stage {
+                    Stage::Sent => !message.is_reply(),
+                    Stage::Executed(_) => message.is_reply(),
+                    _ => false,
+                };
+                is_at_stage
+                    && program.sent_by(call.thread) == link.from
+                    && (call.service, call.server) == (link.service, link.server)
+                    && call.operation == message.message.operation
+            };
+            let Some(origin) = open.iter().rposition(is_origin).map(|it| open.remove(it)) else {
+                continue;
+            };
+            let start = rows.index(origin.position);
+            let moments = (start.map_or(Moment::above(0), Moment::at), rows.end());
+            self.add_arrow(program, origin, moments, message.is_reply(), Fate::InFlight);
+        }
+    }
+
+    fn add_arrow(
+        &mut self,
+        program: &Program,
+        Tracked { call, .. }: &Tracked,
+        (start, end): (Moment, Moment),
+        is_reply: bool,
+        fate: Fate,
+    ) {
+        let client = program.client_of(call.thread);
+        let caller = match program.sent_by(call.thread).server {
+            Some((service, server)) => Actor::Server(service, server),
+            None => Actor::Client(client),
+        };
+        let callee = Actor::Server(call.service, call.server);
+        let (from, to) = match is_reply {
+            true => (callee, caller),
+            false => (caller, callee),
+        };
+        self.arrows.insert(Arrow {
+            from: (from, start),
+            to: (to, end),
+            client,
+            is_reply,
+            fate,
+        });
+    }
+}
+
+/// The arrival of a reply has no row. It is drawn at the caller's next step in that tick, or else
+/// above the next row.
+fn reply_end(rows: &Rows<'_>, reply: &Tracked) -> Moment {
+    let client = rows.trace.client_of(reply.call.thread);
+    let tick = rows.trace.steps[reply.position].tick;
+    let next = rows.index(reply.position).map_or(0, |it| it + 1);
+    let mut same_tick = rows.all[next..].iter().take_while(|it| it.tick == tick);
+    same_tick
+        .position(|row| row.actions.iter().any(|it| it.0 == client))
+        .map_or(Moment::above(next), |it| Moment::at(next + it))
+}

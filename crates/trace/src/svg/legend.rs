@@ -1,0 +1,96 @@
+//! A diagram's legend, limited to the symbols that occur.
+
+use std::collections::BTreeMap;
+
+use super::figures::{Actor, Fate, Figures, Symbol};
+use super::lanes::Lanes;
+use super::paint::{Canvas, Colour, Point, text_width};
+use super::spans::Condition;
+use crate::timeline::cell::TextStyle;
+
+const MARGIN: f64 = 10.0;
+const LINE: f64 = 22.0;
+/// The width of a symbol, with the space after it.
+const SYMBOL: f64 = 26.0;
+const GAP: f64 = 14.0;
+
+/// Something that is drawn and needs an explanation.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Sign {
+    Mark(Symbol),
+    /// With whether it is a reply.
+    Arrow(Fate, bool),
+    Bar(Condition),
+}
+
+impl Sign {
+    pub(super) fn meaning(self) -> &'static str {
+        match self {
+            Sign::Mark(Symbol::Step) => "step",
+            Sign::Mark(Symbol::Write) => "write",
+            Sign::Mark(Symbol::Refused) => "refused",
+            Sign::Mark(Symbol::Fault) => "fault",
+            Sign::Mark(Symbol::Crash) => "crash or restart",
+            Sign::Arrow(Fate::Arrives, false) => "request",
+            Sign::Arrow(Fate::Arrives, true) => "answer",
+            Sign::Arrow(Fate::Lost, _) => "lost or too late",
+            Sign::Arrow(Fate::InFlight, _) => "in flight",
+            Sign::Bar(Condition::Paused) => "paused",
+            Sign::Bar(Condition::Down) => "down",
+            Sign::Bar(Condition::Holder(..)) => "acts as holder",
+            Sign::Bar(Condition::Lease(..)) => "lease",
+            Sign::Bar(Condition::Promise(..)) => "lease that is valid but no longer recorded",
+        }
+    }
+}
+
+pub(super) struct Legend {
+    /// Each sign, with the middle of its left edge.
+    entries: Vec<(Sign, Point)>,
+    pub bottom: f64,
+}
+
+impl Legend {
+    pub(super) fn new(figures: &Figures, lanes: &Lanes, top: f64, width: f64) -> Legend {
+        let marks = figures.marks.values().map(|it| Sign::Mark(*it));
+        let arrows = figures.arrows.iter();
+        let arrows = arrows.map(|it| Sign::Arrow(it.fate, it.is_reply));
+        let spans = lanes.all.iter().flat_map(|it| &it.spans);
+        let mut first = BTreeMap::new();
+        for sign in marks
+            .chain(arrows)
+            .chain(spans.map(|it| Sign::Bar(it.condition)))
+        {
+            first.entry(sign.meaning()).or_insert(sign);
+        }
+        let mut signs: Vec<_> = first.into_values().collect();
+        signs.sort_unstable();
+        let (mut entries, mut x, mut y) = (Vec::new(), MARGIN, top + 4.0 + LINE / 2.0);
+        for sign in signs {
+            let needed = SYMBOL + text_width(sign.meaning());
+            if x + needed > width - MARGIN {
+                (x, y) = (MARGIN, y + LINE);
+            }
+            entries.push((sign, (x, y)));
+            x += needed + GAP;
+        }
+        Legend {
+            entries,
+            bottom: y + LINE / 2.0 + 4.0,
+        }
+    }
+
+    pub(super) fn draw(&self, canvas: &mut Canvas) {
+        let colour = Colour::of(Actor::Server(0, 0));
+        for &(sign, (x, y)) in &self.entries {
+            match sign {
+                Sign::Mark(symbol) => canvas.symbol((x + 13.0, y), symbol, colour),
+                Sign::Arrow(fate, is_reply) => {
+                    canvas.arrow([(x, y), (x + 16.0, y)], is_reply, fate, colour);
+                }
+                Sign::Bar(condition) => canvas.bar(x + 13.0, (y - 8.0, y + 8.0), condition),
+            }
+            canvas.text((x + SYMBOL, y), "", sign.meaning(), TextStyle::Idle);
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! The rows of a diagram: which steps each stands for, its text, and its y range in pixels.
+
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::property::Property;
+
+use super::paint::{LINE, lines_height};
+use crate::timeline::cell::{Cell, TextStyle};
+use crate::timeline::row::Row;
+use crate::timeline::rows::{Line, unmarked};
+use crate::{Trace, clocks, phrase, time, timeline};
+
+/// The space above and below a row's text.
+const PADDING: f64 = 4.0;
+
+/// A point in time: the marks of a row, or the gap above it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Moment {
+    /// One more than the last row for the end of the trace.
+    pub row: usize,
+    pub is_at_marks: bool,
+}
+
+impl Moment {
+    pub(super) fn at(row: usize) -> Moment {
+        Moment {
+            row,
+            is_at_marks: true,
+        }
+    }
+
+    pub(super) fn above(row: usize) -> Moment {
+        Moment {
+            row,
+            is_at_marks: false,
+        }
+    }
+}
+
+/// The timeline's rows.
+pub(super) struct Rows<'a> {
+    pub trace: &'a Trace,
+    pub all: Vec<Row>,
+    /// Each remark, with the index of the row that follows it.
+    remarks: Vec<(usize, String)>,
+}
+
+impl<'a> Rows<'a> {
+    pub(super) fn of(trace: &'a Trace) -> Rows<'a> {
+        let (mut all, mut remarks) = (Vec::new(), Vec::new());
+        for line in timeline::lines(trace, Property::ALL.into_iter().collect()) {
+            match line {
+                Line::Row(row) => all.push(row),
+                Line::Remark(text) => remarks.push((all.len(), text)),
+            }
+        }
+        Rows {
+            trace,
+            all,
+            remarks,
+        }
+    }
+
+    /// The last row that starts at or before a step.
+    pub(super) fn index(&self, position: usize) -> Option<usize> {
+        let after = self.all.partition_point(|row| row.position <= position);
+        after.checked_sub(1)
+    }
+
+    /// Whether a row stands for several steps that are not drawn one by one.
+    pub(super) fn is_folded(&self, row: usize) -> bool {
+        self.all[row].folded.is_some() || self.all[row].is_repetition
+    }
+
+    /// When a step happens. One that has no row of its own happens above the next row.
+    pub(super) fn moment(&self, position: usize) -> Moment {
+        let Some(index) = self.index(position) else {
+            return Moment::above(0);
+        };
+        let (row, step) = (&self.all[index], &self.trace.steps[position]);
+        let is_merged = row.delivery.is_some()
+            && row.tick == step.tick
+            && matches!(step.event, Event::Deliver { .. });
+        match !self.is_folded(index) && (row.position == position || is_merged) {
+            true => Moment::at(index),
+            false => Moment::above(index + 1),
+        }
+    }
+
+    pub(super) fn end(&self) -> Moment {
+        Moment::above(self.all.len())
+    }
+
+    /// The time of a row, unless the previous one has the same.
+    pub(super) fn time_label(&self, index: usize) -> Option<String> {
+        let tick = self.all[index].tick;
+        let is_new = self.all[..index].last().is_none_or(|it| it.tick != tick);
+        is_new.then(|| format!("t={}", time::short(self.trace.program(), tick)))
+    }
+
+    /// A row's paragraphs: what clients do, what services do, violations, and skewed clocks.
+    fn paragraphs(&self, index: usize, skewed: &[usize]) -> Vec<Text> {
+        let (program, row) = (self.trace.program(), &self.all[index]);
+        let mut texts = Vec::new();
+        for (client, text, _) in &row.actions {
+            let name = phrase::name(program, *client);
+            texts.push(Text::about(&name, text));
+        }
+        let mut verdicts = Vec::new();
+        for (service, Cell(cell)) in (0..).zip(&row.services) {
+            let mut parts = Vec::new();
+            for (text, style) in cell {
+                match style {
+                    TextStyle::Violation | TextStyle::Note => {
+                        verdicts.push(Text::new(unmarked(text), *style));
+                    }
+                    TextStyle::Idle => texts.push(Text::new(format!("⋮ {text}"), *style)),
+                    _ => parts.push(text.as_str()),
+                }
+            }
+            if !parts.is_empty() {
+                let name = phrase::service(program, service);
+                texts.push(Text::about(&name, &parts.join("; ")));
+            }
+        }
+        texts.extend(verdicts);
+        if !skewed.is_empty() && !self.is_folded(index) && self.time_label(index).is_some() {
+            let shown = clocks::shown(program, &self.trace.steps[row.position].after);
+            let reading = |clock: &usize| {
+                let (name, reading) = &shown[*clock];
+                format!("{name} shows {}", timeline::cell::non_breaking(reading))
+            };
+            let readings: Vec<_> = skewed.iter().map(reading).collect();
+            texts.push(Text::new(readings.join(", "), TextStyle::Idle));
+        }
+        texts
+    }
+}
+
+/// A paragraph, or one of its lines.
+pub(super) struct Text {
+    /// The start of the line that names a client or service.
+    pub subject: String,
+    pub rest: String,
+    pub style: TextStyle,
+}
+
+impl Text {
+    fn new(rest: String, style: TextStyle) -> Text {
+        Text {
+            subject: String::new(),
+            rest,
+            style,
+        }
+    }
+
+    fn about(name: &str, text: &str) -> Text {
+        Text {
+            subject: format!("{name}:"),
+            ..Text::new(format!(" {text}"), TextStyle::Plain)
+        }
+    }
+
+    fn wrapped(&self, columns: usize) -> impl Iterator<Item = Text> {
+        let whole = Cell::new(self.subject.clone() + &self.rest, self.style);
+        let lines = whole.lines(columns).into_iter().enumerate();
+        lines.map(|(index, (line, style))| {
+            match line.strip_prefix(&self.subject).filter(|_| index == 0) {
+                Some(rest) => Text {
+                    subject: self.subject.clone(),
+                    ..Text::new(rest.to_string(), style)
+                },
+                None => Text::new(line, style),
+            }
+        })
+    }
+}
+
+/// A row or remark with its lines of text.
+pub(super) struct Band {
+    pub top: f64,
+    pub bottom: f64,
+    pub lines: Vec<Text>,
+}
+
+impl Band {
+    /// The y of the middle of its first line.
+    pub(super) fn marks(&self) -> f64 {
+        self.top + PADDING + LINE / 2.0
+    }
+
+    pub(super) fn is_violation(&self) -> bool {
+        self.lines.iter().any(|it| it.style == TextStyle::Violation)
+    }
+}
+
+/// The vertical layout.
+pub(super) struct Layout {
+    /// One per row.
+    pub bands: Vec<Band>,
+    /// The start and the end of a loop, or that there is no row.
+    pub remarks: Vec<Band>,
+    pub bottom: f64,
+}
+
+impl Layout {
+    /// Stacks the rows from `top`, with their text wrapped at `columns`.
+    pub(super) fn new(rows: &Rows<'_>, top: f64, columns: usize) -> Layout {
+        let skewed = clocks::skewed(rows.trace);
+        let mut bottom = top;
+        let mut band = |paragraphs: &[Text]| {
+            let lines: Vec<_> = paragraphs
+                .iter()
+                .flat_map(|it| it.wrapped(columns))
+                .collect();
+            let top = bottom;
+            bottom += lines_height(lines.len().max(1)) + 2.0 * PADDING;
+            Band { top, bottom, lines }
+        };
+        let (mut bands, mut remarks) = (Vec::new(), Vec::new());
+        for index in 0..=rows.all.len() {
+            for (_, text) in rows.remarks.iter().filter(|it| it.0 == index) {
+                remarks.push(band(&[Text::new(text.clone(), TextStyle::Violation)]));
+            }
+            if index < rows.all.len() {
+                bands.push(band(&rows.paragraphs(index, &skewed)));
+            }
+        }
+        if bands.is_empty() && remarks.is_empty() {
+            let text = "nothing has happened yet".to_string();
+            remarks.push(band(&[Text::new(text, TextStyle::Idle)]));
+        }
+        Layout {
+            bands,
+            remarks,
+            bottom: bottom + 2.0 * PADDING,
+        }
+    }
+
+    pub(super) fn y(&self, moment: Moment) -> f64 {
+        match self.bands.get(moment.row) {
+            Some(band) if moment.is_at_marks => band.marks(),
+            Some(band) => band.top,
+            None => self.bottom,
+        }
+    }
+}
