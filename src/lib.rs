@@ -59,6 +59,8 @@ mod resolve;
 
 // Public for the command line, and for programs written against 0.1.0.
 #[doc(hidden)]
+pub mod audit;
+#[doc(hidden)]
 pub mod catalogue;
 #[doc(hidden)]
 pub mod check;

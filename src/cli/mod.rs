@@ -1,5 +1,6 @@
 //! The command line: parses arguments, runs a subcommand (one module each) and maps errors to exit codes.
 
+mod audit;
 mod check;
 mod completions;
 mod ctrl_c;
@@ -60,6 +61,7 @@ struct Cli {
 #[derive(Subcommand)]
 enum Action {
     Check(check::Check),
+    Audit(audit::Audit),
     Explore(explore::Explore),
     Sweep(sweep::Sweep),
     Margin(margin::Margin),
@@ -96,6 +98,7 @@ pub(crate) fn main() -> ExitCode {
     };
     let outcome = std::panic::catch_unwind(|| match subcommand {
         Action::Check(check) => check.run(),
+        Action::Audit(audit) => audit.run(),
         Action::Explore(explore) => explore.run(),
         Action::Sweep(sweep) => sweep.run(),
         Action::Margin(margin) => margin.run(),

@@ -10,6 +10,7 @@ mod process;
 mod server;
 
 mod annotations;
+mod audit;
 mod authoring;
 mod check;
 mod ci_output;

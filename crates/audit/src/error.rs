@@ -14,6 +14,14 @@ pub struct Error {
 }
 
 impl Error {
+    /// An error that is not at a line.
+    pub fn new(message: impl Into<String>) -> Error {
+        Error {
+            place: None,
+            message: message.into(),
+        }
+    }
+
     pub(crate) fn at(place: Place, message: impl Into<String>) -> Error {
         Error {
             place: Some(place),

@@ -29,6 +29,17 @@ pub enum Op {
 }
 
 impl Op {
+    pub(crate) const ALL: [Op; 8] = [
+        Op::Acquire,
+        Op::Renew,
+        Op::Release,
+        Op::Lost,
+        Op::Hold,
+        Op::Drop,
+        Op::Read,
+        Op::Write,
+    ];
+
     /// The value of `op`.
     pub fn name(self) -> &'static str {
         match self {
@@ -44,7 +55,7 @@ impl Op {
     }
 
     /// Whether it is a call to a server, which has an interval and a result.
-    pub(crate) fn is_call(self) -> bool {
+    pub fn is_call(self) -> bool {
         !matches!(self, Op::Hold | Op::Drop | Op::Lost)
     }
 
@@ -63,6 +74,19 @@ pub enum Outcome {
     Refused,
     /// It takes effect at any time after its start, or never.
     Unknown,
+}
+
+impl Outcome {
+    pub(crate) const ALL: [Outcome; 3] = [Outcome::Ok, Outcome::Refused, Outcome::Unknown];
+
+    /// The value of `result`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Outcome::Ok => "ok",
+            Outcome::Refused => "refused",
+            Outcome::Unknown => "unknown",
+        }
+    }
 }
 
 /// One call, or one change of a client's belief. Serialises to a line of the JSON Lines format.

@@ -9,7 +9,7 @@ use indexmap::IndexSet;
 
 use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
-use crate::time::{self, Nanos};
+use crate::time::{self, Nanos, Unit};
 
 /// An interned string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -84,6 +84,13 @@ pub struct History {
     files: Vec<(usize, String)>,
     /// Clients that are known to outlive the history. Any other may have crashed after its last event.
     pub(crate) survivors: IndexSet<Name, FixedState>,
+    /// The unit of plain numbers in its files.
+    pub(crate) unit: Unit,
+    /// Whether its times only count events.
+    pub(crate) is_untimed: bool,
+    /// What was assumed, and what was left out, when it was read.
+    pub(crate) assumptions: Vec<String>,
+    pub(crate) warnings: Vec<String>,
 }
 
 impl History {
@@ -108,6 +115,17 @@ impl History {
     /// Whether there are no events.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
+    }
+
+    /// The unit of plain numbers in its files.
+    pub fn unit(&self) -> Unit {
+        self.unit
+    }
+
+    /// The earliest time. A history that only gives the order of its events has none.
+    pub fn start(&self) -> Option<Nanos> {
+        let earliest = self.records.iter().map(|it| it.start).min();
+        earliest.filter(|_| !self.is_untimed)
     }
 
     /// The event with this index.
@@ -139,6 +157,11 @@ impl History {
             file: files.last().map(|it| it.1.clone()),
             line: self.records[index].line,
         }
+    }
+
+    /// The events that follow are from this file.
+    pub(crate) fn begin_file(&mut self, name: &str) {
+        self.files.push((self.records.len(), name.to_owned()));
     }
 
     pub(crate) fn push(&mut self, event: &Event<'_>, line: u32) -> Result<(), String> {

@@ -35,6 +35,7 @@ mod error;
 mod event;
 mod history;
 mod property;
+mod read;
 mod report;
 mod time;
 
@@ -43,5 +44,6 @@ pub use error::Error;
 pub use event::{Event, Op, Outcome};
 pub use history::{History, Place};
 pub use property::Property;
+pub use read::Reader;
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Verdict};
-pub use time::{FOREVER, Nanos};
+pub use time::{FOREVER, Nanos, Unit, show as show_duration};

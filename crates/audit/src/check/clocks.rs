@@ -62,6 +62,19 @@ pub(super) struct Timeline<'a> {
 impl<'a> Timeline<'a> {
     pub(super) fn of(history: &'a History, options: &Options) -> Result<Timeline<'a>, Error> {
         let records = &history.records;
+        if options.skew.is_some_and(|it| it < 0 || it == time::FOREVER) {
+            return Err(Error::new(
+                "`--skew` must be a finite duration from 0, such as `50ms`",
+            ));
+        }
+        if options.ttl.is_some_and(|it| it <= 0) {
+            return Err(Error::new("`--ttl` must be positive, or `forever`"));
+        }
+        if history.is_untimed && options.ttl.is_some_and(|it| it != time::FOREVER) {
+            return Err(Error::new(
+                "the history has no times to measure a lease by; leave out `--ttl`",
+            ));
+        }
         let other = records.iter().position(|it| it.host != records[0].host);
         if let (Some(other), None) = (other, options.skew) {
             let host = |index: usize| match records[index].host {
@@ -96,7 +109,9 @@ impl<'a> Timeline<'a> {
         let order =
             (self.positions.as_ref()).map(|_| "`seq` orders the events of one instant".to_owned());
         let ttl = (options.ttl).map(|it| format!("a grant without `ttl` lasts {}", time::show(it)));
-        [Some(clocks), order, ttl].into_iter().flatten().collect()
+        let own = [Some(clocks), order, ttl].into_iter().flatten();
+        own.chain(self.history.assumptions.iter().cloned())
+            .collect()
     }
 
     pub(super) fn record(&self, id: Id) -> &'a Record {

@@ -8,13 +8,14 @@ use crate::property::Property;
 use crate::report::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
 use crate::time::Nanos;
 
-/// A sign that lines are missing.
+/// A sign that lines are missing or wrong.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Unmatched {
     Grant,
     Hold,
     Call,
     Write,
+    Seq,
 }
 
 /// The part of a finding that is only built for those that are kept.
@@ -96,6 +97,9 @@ impl<'a> Collector<'a> {
     }
 
     pub(super) fn measure(&mut self, kind: NearMissKind, value: Nanos, event: Id) {
+        if self.timeline.history.is_untimed {
+            return;
+        }
         let event = event as usize;
         let new = NearMiss { kind, value, event };
         let old = self.near_misses.entry(kind).or_insert(new);
@@ -111,6 +115,15 @@ impl<'a> Collector<'a> {
     pub(super) fn unmatched(&mut self, kind: Unmatched, event: Id) {
         let (count, first) = self.unmatched.entry(kind).or_insert((0, event));
         (*count, *first) = (*count + 1, event.min(*first));
+    }
+
+    /// Whether two events share a `seq`, which then cannot be trusted to order them.
+    pub(super) fn repeats_seq(&mut self, mut numbered: Vec<(u64, Id)>) -> bool {
+        numbered.sort_unstable();
+        let repeated = numbered.windows(2).find(|it| it[0].0 == it[1].0);
+        repeated
+            .inspect(|it| self.unmatched(Unmatched::Seq, it[1].1))
+            .is_some()
     }
 
     pub(super) fn results(&self) -> Vec<PropertyResult> {
@@ -159,6 +172,7 @@ impl<'a> Collector<'a> {
                 Unmatched::Hold => "`hold` lines without a `drop` or `lost`",
                 Unmatched::Call => "successful renewals, releases or holds without an open grant",
                 Unmatched::Write => "writes under no grant of the history",
+                Unmatched::Seq => "locks or data ordered by time, because a `seq` is repeated",
             };
             let place = self.timeline.history.place(*first as usize);
             format!("{what}: {count}, first at {place}")

@@ -100,6 +100,13 @@ impl Lock {
                 coverage::check(events, leases, writes, found);
             }
         }
+        let numbered = lock
+            .grants
+            .iter()
+            .filter_map(|it| Some((it.seq?, it.event)));
+        if found.repeats_seq(numbered.collect()) {
+            lock.grants.iter_mut().for_each(|it| it.seq = None);
+        }
         Ok(lock)
     }
 

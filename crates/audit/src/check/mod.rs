@@ -76,7 +76,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         grants,
         has_legal_order,
         assumptions: timeline.assumptions(options),
-        warnings: found.warnings(),
+        warnings: [history.warnings.clone(), found.warnings()].concat(),
     })
 }
 

@@ -88,7 +88,7 @@ fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collec
 fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evidence {
     let length = match old.until.min(new.until) {
         Point::MAX => " from then on".to_owned(),
-        until if until.time > new.from.time => {
+        until if until.time > new.from.time && !timeline.history.is_untimed => {
             format!(" for at least {}", show(until.since(new.from)))
         }
         _ => " at once".to_owned(),

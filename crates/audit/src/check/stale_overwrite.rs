@@ -58,7 +58,7 @@ pub(super) fn find(lock: &Lock, tokens_give_order: bool, found: &mut Collector<'
         Some(Ranked {
             write,
             start: timeline.start(write.event),
-            seq: record.seq(),
+            seq: record.seq().filter(|_| write.is_accepted),
             grant,
             earliest,
             latest,
@@ -67,15 +67,18 @@ pub(super) fn find(lock: &Lock, tokens_give_order: bool, found: &mut Collector<'
     let mut writes: Vec<Ranked<'_>> = lock.writes.iter().filter_map(rank).collect();
     let data = |it: &Ranked<'_>| timeline.record(it.write.event).data;
     writes.sort_by_cached_key(|it| (data(it), it.start));
-    for writes in writes.chunk_by(|a, b| data(a) == data(b)) {
+    for writes in writes.chunk_by_mut(|a, b| data(a) == data(b)) {
         found.ask(Property::StaleOverwrite);
+        let numbered = writes
+            .iter()
+            .filter_map(|it| Some((it.seq?, it.write.event)));
+        if found.repeats_seq(numbered.collect()) {
+            writes.iter_mut().for_each(|it| it.seq = None);
+        }
         let accepted = writes.iter().filter(|it| it.write.is_accepted);
         let accepted: Vec<&Ranked<'_>> = accepted.collect();
         by_seq(&accepted, found);
-        if writes
-            .iter()
-            .any(|it| it.seq.is_none() || !it.write.is_accepted)
-        {
+        if writes.iter().any(|it| it.seq.is_none()) {
             by_time(&accepted, found);
             unordered(writes, found);
         }
@@ -83,32 +86,45 @@ pub(super) fn find(lock: &Lock, tokens_give_order: bool, found: &mut Collector<'
 }
 
 fn by_seq(writes: &[&Ranked<'_>], found: &mut Collector<'_>) {
-    let timeline = found.timeline;
-    let writes: Vec<_> = writes.iter().filter(|it| it.seq.is_some()).collect();
-    let clock = |it: &&&Ranked<'_>| it.grant.map(|it| timeline.clock(it.event));
-    timeline.compare(&writes, clock, |writes, skew, verdict| {
-        let newest = PrefixMax::new(writes.iter().map(|it| (it.seq, it.earliest, **it)));
+    let writes: Vec<_> = writes
+        .iter()
+        .copied()
+        .filter(|it| it.seq.is_some())
+        .collect();
+    compare_grants(found.timeline, &writes, |writes, skew, verdict| {
+        let newest = PrefixMax::new(writes.iter().map(|it| (it.seq, it.earliest, *it)));
         for late in writes {
-            let early = newest.before(late.seq);
-            report(late, early, skew, verdict, found);
+            report(late, newest.before(late.seq), skew, verdict, found);
         }
     });
 }
 
+/// The writes and their grants may be timed by different clocks, so each has its own skew.
 fn by_time(writes: &[&Ranked<'_>], found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    let clocks = |it: &&Ranked<'_>| {
-        let grant = it.grant.filter(|_| matches!(it.latest, Rank::Time(_)));
-        let grant = grant.map(|it| timeline.clock(it.event));
-        (timeline.clock(it.write.event), grant)
-    };
-    timeline.compare(writes, clocks, |writes, skew, verdict| {
-        let newest = Newest::of(writes.iter().copied(), |it| it.write.latest);
-        for late in writes {
-            let early = newest.before(late, late.start.plus(-skew));
-            report(late, early, skew, verdict, found);
-        }
+    let clock = |it: &&Ranked<'_>| timeline.clock(it.write.event);
+    timeline.compare(writes, clock, |writes, write_skew, of_writes| {
+        compare_grants(timeline, writes, |writes, grant_skew, of_grants| {
+            let newest = Newest::of(writes.iter().copied(), |it| it.write.latest);
+            for late in writes {
+                let early = newest.before(late, late.start.plus(-write_skew));
+                report(late, early, grant_skew, of_writes.max(of_grants), found);
+            }
+        });
     });
+}
+
+/// Like [`Timeline::compare`], for a rule that compares the grants of writes.
+fn compare_grants<'a>(
+    timeline: &Timeline<'_>,
+    writes: &[&'a Ranked<'a>],
+    mut rule: impl FnMut(&[&'a Ranked<'a>], Nanos, Verdict),
+) {
+    let clock = |it: &&Ranked<'_>| it.grant.map(|it| timeline.clock(it.event));
+    match writes.first().map(|it| it.latest) {
+        Some(Rank::Time(_)) => timeline.compare(writes, clock, rule),
+        _ => rule(writes, 0, Verdict::Violated),
+    }
 }
 
 /// Finds the writes that may have taken effect after one under a later grant.
@@ -134,21 +150,17 @@ impl<'a> Newest<'a> {
         let keyed = writes.map(|it| (time(it), it.earliest, it));
         let keyed: Vec<_> = keyed.collect();
         Newest {
-            without_seq: PrefixMax::new(keyed.iter().copied().filter(|it| !has_seq(it.2))),
+            without_seq: PrefixMax::new(keyed.iter().copied().filter(|it| it.2.seq.is_none())),
             all: PrefixMax::new(keyed.into_iter()),
         }
     }
 
     fn before(&self, write: &Ranked<'_>, time: Point) -> Option<(Rank, &'a Ranked<'a>)> {
-        match has_seq(write) {
+        match write.seq.is_some() {
             true => self.without_seq.before(time),
             false => self.all.before(time),
         }
     }
-}
-
-fn has_seq(write: &Ranked<'_>) -> bool {
-    write.seq.is_some() && write.write.is_accepted
 }
 
 fn report(
@@ -172,7 +184,7 @@ fn report(
 
 fn evidence(timeline: &Timeline<'_>, early: &Ranked<'_>, late: &Ranked<'_>) -> Evidence {
     let (first, second) = (early.write.event, late.write.event);
-    let has_seq = has_seq(early) && has_seq(late);
+    let has_seq = early.seq.is_some() && late.seq.is_some();
     let is_ordered = has_seq || late.write.is_accepted && early.write.latest < late.start;
     let lead = late.start.since(early.write.latest);
     let of_writes = (timeline.explaining_skew(first, second, lead)).filter(|_| !has_seq);

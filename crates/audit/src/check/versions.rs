@@ -146,7 +146,7 @@ impl<'a> Versions<'a> {
             let events = [Some(first.event), first.seen_by, second.seen_by];
             Evidence {
                 message: format!(
-                    "writes of {a} and {b} are both based on version `{version}`{doubt}"
+                    "{a}'s and {b}'s writes are both based on version `{version}`{doubt}"
                 ),
                 events: events.into_iter().flatten().collect(),
                 skew: None,

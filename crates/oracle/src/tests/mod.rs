@@ -1,5 +1,6 @@
 //! The search against the oracle: on small models with known verdicts, the catalogue and random programs.
 
+mod audit;
 mod bases;
 mod explore;
 mod laws;

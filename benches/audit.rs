@@ -1,0 +1,105 @@
+//! Measures `fencepost audit` on generated histories, and prints a Markdown table.
+//!
+//! `cargo bench --bench audit -- [EVENTS]...`; by default a million and ten million. The files take 160 MB per million
+//! events in the temporary directory.
+
+#![allow(
+    clippy::print_stdout,
+    reason = "a program that prints its measurements"
+)]
+
+use std::error::Error;
+use std::io::{BufWriter, Seek, Write};
+use std::path::Path;
+use std::process::Command;
+use std::time::{Duration, Instant};
+
+use fencepost_audit::{Event, Op};
+use serde_json::Value;
+
+type Fallible<T> = Result<T, Box<dyn Error>>;
+
+const CLIENTS: u32 = 16;
+const MS: i64 = 1_000_000;
+/// A time in 2027.
+const START: i64 = 1_800_000_000_000 * MS;
+const OPS: [Op; 5] = [Op::Acquire, Op::Read, Op::Renew, Op::Write, Op::Release];
+/// One write in this many is based on a replaced version.
+const LOST: u32 = 1_000;
+
+fn main() -> Fallible<()> {
+    let words = std::env::args().skip(1).filter(|it| !it.starts_with('-'));
+    let mut sizes: Vec<u32> = words.map(|it| it.parse()).collect::<Result<_, _>>()?;
+    if sizes.is_empty() {
+        sizes = vec![1_000_000, 10_000_000];
+    }
+    println!("| Events | Time (s) | Peak MB | Time ratio | Memory ratio |\n|--:|--:|--:|--:|--:|");
+    let mut first = None;
+    for events in sizes {
+        let (seconds, megabytes) = measure(events)?;
+        let (base_seconds, base_megabytes) = *first.get_or_insert((seconds, megabytes));
+        let (time, memory) = (seconds / base_seconds, megabytes / base_megabytes);
+        println!("| {events} | {seconds:.2} | {megabytes:.0} | {time:.1} | {memory:.1} |");
+    }
+    Ok(())
+}
+
+/// The seconds and the peak megabytes of one audit, whose result is checked.
+fn measure(events: u32) -> Fallible<(f64, f64)> {
+    let directory = tempfile::tempdir()?;
+    let grants = events / u32::try_from(OPS.len())?;
+    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
+    command.args(["audit", "--skew", "5ms", "--format", "json"]);
+    for client in 0..CLIENTS {
+        let path = directory.path().join(format!("{client}.jsonl"));
+        write_log(&path, client, grants)?;
+        command.arg(path);
+    }
+    let (mut output, begin) = (tempfile::tempfile()?, Instant::now());
+    let mut child = command.stdout(output.try_clone()?).spawn()?;
+    let mut peak = 0;
+    while child.try_wait()?.is_none() {
+        peak = fencepost_test_support::memory::peak_bytes(child.id()).unwrap_or(peak);
+        std::thread::sleep(Duration::from_millis(5));
+    }
+    let seconds = begin.elapsed().as_secs_f64();
+    output.rewind()?;
+    let report: Value = serde_json::from_reader(output)?;
+    for result in report["properties"].as_array().ok_or("no properties")? {
+        let is_seeded = result["name"] == "lost-update";
+        if result["violations"] != if is_seeded { grants / LOST } else { 0 } {
+            return Err(format!("unexpected result: {result}").into());
+        }
+    }
+    Ok((seconds, peak as f64 / 1e6))
+}
+
+/// The log of one of the clients that take turns at one lock, each on its own host.
+fn write_log(path: &Path, client: u32, grants: u32) -> Fallible<()> {
+    let mut file = BufWriter::new(std::fs::File::create(path)?);
+    let (name, host) = (format!("worker-{client}"), format!("host-{client}"));
+    for turn in (client + 1..=grants).step_by(CLIENTS as usize) {
+        let basis = turn - if turn % LOST == 0 { 2 } else { 1 };
+        let version = |it: u32| Some(format!("version-{it}").into());
+        for (op, step) in OPS.into_iter().zip(0..) {
+            let start = START + (i64::from(turn) * 20 + step * 3) * MS;
+            let event = Event {
+                host: Some(host.as_str().into()),
+                lock: Some("orders".into()),
+                end: Some(start + 2 * MS),
+                ttl: matches!(op, Op::Acquire | Op::Renew).then_some(10_000 * MS),
+                token: Some(turn.into()),
+                version: match op {
+                    Op::Read => version(basis),
+                    Op::Write => version(turn),
+                    _ => None,
+                },
+                based_on: (op == Op::Write).then_some(basis).and_then(version),
+                ..Event::new(op, &name, start)
+            };
+            serde_json::to_writer(&mut file, &event)?;
+            file.write_all(b"\n")?;
+        }
+    }
+    Ok(file.flush()?)
+}

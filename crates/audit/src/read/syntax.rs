@@ -1,0 +1,209 @@
+//! Splits a document into its values, each with the line on which it begins.
+
+use clojure_reader::edn::{self, Edn};
+use clojure_reader::error::Code;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::{BadLine, jepsen};
+
+/// The logger of the operations in Jepsen's text log.
+const LOGGER: &str = "jepsen.util";
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Syntax {
+    Json,
+    Edn,
+    /// Jepsen's text log.
+    Log,
+}
+
+impl Syntax {
+    pub(super) fn of(text: &str) -> Syntax {
+        let first = Values::new(text, 1).rest;
+        let key = first.strip_prefix('{').map(str::trim_start);
+        if first.starts_with("#jepsen") || key.is_some_and(|it| it.starts_with(':')) {
+            Syntax::Edn
+        } else if key.is_none() && text.lines().any(|it| log_operation(it).is_some()) {
+            Syntax::Log
+        } else {
+            Syntax::Json
+        }
+    }
+
+    /// Passes on each operation of a Jepsen history, as JSON.
+    pub(super) fn operations(
+        self,
+        text: &str,
+        first_line: u32,
+        mut add: impl FnMut(Value, u32) -> Result<(), BadLine>,
+    ) -> Result<(), BadLine> {
+        match self {
+            Syntax::Json => Values::new(text, first_line).each_json(add),
+            Syntax::Edn => Values::new(text, first_line).each(read_edn, add),
+            Syntax::Log => (first_line..)
+                .zip(text.lines())
+                .filter_map(|(line, text)| Some((log_operation(text)?, line)))
+                .try_for_each(|(operation, line)| add(operation, line)),
+        }
+    }
+}
+
+/// A sequence of values, which may be in one pair of brackets.
+pub(super) struct Values<'a> {
+    rest: &'a str,
+    line: u32,
+    /// The bracket that is still to come.
+    closer: Option<char>,
+}
+
+impl<'a> Values<'a> {
+    pub(super) fn new(text: &'a str, line: u32) -> Values<'a> {
+        let mut values = Values {
+            rest: text,
+            line,
+            closer: None,
+        };
+        values.advance(0);
+        values.closer = match values.rest.chars().next() {
+            Some('[') => Some(']'),
+            Some('(') => Some(')'),
+            _ => return values,
+        };
+        values.advance(1);
+        values
+    }
+
+    pub(super) fn starts_with_jepsen(&self) -> bool {
+        read_json(self.rest, self.line).is_ok_and(|it| jepsen::is_operation(&it.0))
+    }
+
+    pub(super) fn each_json<T: Deserialize<'a>>(
+        self,
+        add: impl FnMut(T, u32) -> Result<(), BadLine>,
+    ) -> Result<(), BadLine> {
+        self.each(read_json, add)
+    }
+
+    /// `read` returns the first value of a text, and its length.
+    fn each<T>(
+        mut self,
+        read: impl Fn(&'a str, u32) -> Result<(T, usize), BadLine>,
+        mut add: impl FnMut(T, u32) -> Result<(), BadLine>,
+    ) -> Result<(), BadLine> {
+        while !self.rest.is_empty() {
+            if self
+                .closer
+                .take_if(|it| self.rest.starts_with(*it))
+                .is_some()
+            {
+                self.advance(1);
+                continue;
+            }
+            let (value, length) = read(self.rest, self.line)?;
+            add(value, self.line)?;
+            self.advance(length);
+        }
+        match self.closer {
+            Some(closer) => Err((self.line, format!("the file ends before its `{closer}`"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Skips some bytes, and the separators and EDN comments after them.
+    fn advance(&mut self, length: usize) {
+        let is_separator = |it: char| it.is_whitespace() || it == ',';
+        let mut rest = self.rest[length..].trim_start_matches(is_separator);
+        while rest.starts_with(';') {
+            let next_line = rest.split_once('\n').map_or("", |it| it.1);
+            rest = next_line.trim_start_matches(is_separator);
+        }
+        if !rest.is_empty() {
+            let skipped = &self.rest.as_bytes()[..self.rest.len() - rest.len()];
+            self.line = line_after(self.line, skipped);
+        }
+        self.rest = rest;
+    }
+}
+
+pub(super) fn line_after(line: u32, text: &[u8]) -> u32 {
+    let breaks = text.iter().filter(|it| **it == b'\n');
+    breaks.fold(line, |line, _| line.saturating_add(1))
+}
+
+fn read_json<'a, T: Deserialize<'a>>(text: &'a str, line: u32) -> Result<(T, usize), BadLine> {
+    let mut values = serde_json::Deserializer::from_str(text).into_iter();
+    match values.next() {
+        Some(Ok(value)) => Ok((value, values.byte_offset())),
+        Some(Err(error)) => Err(json_error(line, &error)),
+        None => Err((line, "expected a JSON object".to_owned())),
+    }
+}
+
+/// The error of a value that begins on a line.
+pub(super) fn json_error(line: u32, error: &serde_json::Error) -> BadLine {
+    let text = error.to_string();
+    let why = text.rsplit_once(" at line ").map_or(&*text, |it| it.0);
+    let place = match error.line() {
+        ..=1 => format!("at column {}", error.column()),
+        2 => "on the next line".to_owned(),
+        later => format!("{} lines below", later - 1),
+    };
+    let message = match error.classify() {
+        serde_json::error::Category::Data => why.to_owned(),
+        _ if error.is_eof() => "the line is cut off; complete or remove it".to_owned(),
+        _ => format!("not valid JSON: {why} {place}; each line must be one JSON object"),
+    };
+    (line, message)
+}
+
+fn read_edn(text: &str, line: u32) -> Result<(Value, usize), BadLine> {
+    match edn::read(text) {
+        Ok((value, rest)) => Ok((to_json(&value, 4), text.len() - rest.len())),
+        Err(error) => {
+            let why = match error.code {
+                Code::UnexpectedEOF => "it is cut off",
+                Code::UnmatchedDelimiter(_) => "its brackets do not match",
+                Code::HashMapDuplicateKey | Code::SetDuplicateKey => "it repeats a key",
+                Code::InvalidEscape => "a string has an unsupported escape",
+                Code::InvalidNumber | Code::InvalidRadix(_) => "a number is malformed or too large",
+                _ => "it has a malformed value",
+            };
+            Err((line, format!("the operation is not valid EDN: {why}")))
+        }
+    }
+}
+
+/// The outer levels of a value, which hold all that the import reads.
+fn to_json(value: &Edn<'_>, levels: u8) -> Value {
+    let inner = |value| to_json(value, levels - 1);
+    match value {
+        Edn::Key(text) | Edn::Str(text) | Edn::Symbol(text) => json!(text.trim_start_matches(':')),
+        Edn::Int(number) => json!(number),
+        Edn::Double(number) => json!(number.0),
+        _ if levels == 0 => Value::Null,
+        Edn::Tagged(_, value) => inner(value),
+        Edn::Vector(items) => items.iter().map(inner).collect(),
+        Edn::Map(entries) => (entries.iter())
+            .filter_map(|(key, value)| match key {
+                Edn::Key(key) => Some((key.trim_start_matches(':'), inner(value))),
+                _ => None,
+            })
+            .collect(),
+        _ => Value::Null,
+    }
+}
+
+/// Reads a line such as `INFO jepsen.util - 3 :ok :acquire nil`. The log has other lines too.
+fn log_operation(line: &str) -> Option<Value> {
+    let rest = line.split_once(LOGGER)?.1;
+    let mut rest = rest.trim_start_matches([' ', '-', ':']);
+    let mut next = || {
+        let (value, length) = read_edn(rest, 0).ok()?;
+        rest = &rest[length..];
+        Some(value)
+    };
+    let (process, kind, function) = (next()?, next()?, next()?);
+    let is_operation = matches!(kind.as_str(), Some("invoke" | "ok" | "fail" | "info"));
+    is_operation.then(|| json!({"process": process, "type": kind, "f": function, "value": next()}))
+}

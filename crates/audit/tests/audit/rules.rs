@@ -1,0 +1,355 @@
+//! Each property with a defect that violates it, and the nearest history that does not.
+
+use fencepost_audit::Property::*;
+use fencepost_audit::Verdict::{NotAsked, NotSeen, Possible, Violated};
+use fencepost_audit::{Error, NearMissKind, Options, Property, Report, Verdict, check};
+use serde_json::json;
+
+use crate::{MS, read};
+
+/// Checks calls of the form `CLIENT OP START END [FIELD=VALUE]...`, separated by semicolons.
+fn try_audit(calls: &str, skew: Option<i64>) -> Result<Report, Error> {
+    let line = |call: &str| {
+        let words: Vec<_> = call.split_whitespace().collect();
+        let mut line = json!({
+            "client": words[0], "op": words[1], "start": words[2], "end": words[3], "result": "ok"
+        });
+        for (key, value) in words[4..].iter().map(|it| it.split_once('=').unwrap()) {
+            line[key] = value.into();
+        }
+        format!("{line}\n")
+    };
+    let options = Options {
+        skew: skew.map(|it| it * MS),
+        ..Options::default()
+    };
+    check(
+        &read(calls.split(';').map(line).collect::<String>())?,
+        &options,
+    )
+}
+
+fn audit(calls: &str) -> Report {
+    try_audit(calls, None).unwrap()
+}
+
+#[track_caller]
+fn assert_verdict(property: Property, verdict: Verdict, calls: &str) {
+    assert_eq!(audit(calls).property(property).verdict, verdict, "{calls}");
+}
+
+#[track_caller]
+fn assert_skewed(property: Property, skew: i64, verdict: Verdict, calls: &str) {
+    let report = try_audit(calls, Some(skew)).unwrap();
+    assert_eq!(report.property(property).verdict, verdict, "{calls}");
+}
+
+#[test]
+fn a_correct_history_shows_nothing_and_each_defect_shows_its_property() {
+    let correct = "A acquire 0 1 ttl=100 token=1; A hold 2 2; A read 3 4 version=0;
+        A write 5 6 version=1 based-on=0; A renew 7 8; A drop 9 9; A release 10 11 owner=A;
+        B acquire 12 20 ttl=100 token=2; B hold 21 21; B write 22 23 version=2 based-on=1;
+        B drop 24 24; B release 25 26 owner=B";
+    let report = audit(correct);
+    assert!(report.properties.iter().all(|it| it.verdict == NotSeen));
+    assert!(report.has_legal_order && report.warnings.is_empty());
+
+    let defects: [(&str, &str, &[Property]); 8] = [
+        ("release 10 11", "release 30 31", &[GrantOverlap]),
+        ("token=2", "token=0", &[TokenOrder]),
+        ("owner=B", "owner=A", &[ForeignRelease]),
+        ("drop 9 9", "drop 22 22", &[BeliefOverlap]),
+        ("based-on=1", "based-on=0", &[LostUpdate]),
+        (
+            "100 token=2",
+            "1 token=2",
+            &[HoldAfterExpiry, UnlockedWrite],
+        ),
+        ("write 5 6", "write 40 41", &[StaleOverwrite, UnlockedWrite]),
+        (
+            "A renew 7 8; A drop 9 9; A release 10 11",
+            "A renew 200 201; A drop 9 9; A release 202 203",
+            &[GrantOverlap, RegrantWhileHolding],
+        ),
+    ];
+    for (right, wrong, expected) in defects {
+        let report = audit(&correct.replace(right, wrong));
+        let found = report.properties.iter().filter(|it| it.verdict != NotSeen);
+        let found: Vec<_> = found.map(|it| (it.property, it.verdict)).collect();
+        let expected: Vec<_> = expected.iter().map(|it| (*it, Violated)).collect();
+        assert_eq!(found, expected, "{wrong}");
+    }
+}
+
+#[test]
+fn properties_without_their_fields_are_not_asked() {
+    let report = audit("A acquire 0 1; A release 2 3");
+    let asked = report.properties.iter().filter(|it| it.verdict != NotAsked);
+    let asked: Vec<_> = asked.map(|it| it.property).collect();
+    assert_eq!(asked, [BeliefOverlap]);
+}
+
+#[test]
+fn a_lease_is_guaranteed_from_the_start_of_its_call() {
+    let with = |rival| format!("A acquire 0 5 ttl=10; B acquire {rival} ttl=10");
+    assert_verdict(GrantOverlap, Violated, &with("8 9"));
+    assert_verdict(GrantOverlap, NotSeen, &with("8 10"));
+    assert_verdict(GrantOverlap, Violated, &(with("12 13") + "; A renew 6 7"));
+    for result in ["unknown", "refused"] {
+        let renewal = format!("; A renew 6 7 result={result}");
+        assert_verdict(GrantOverlap, NotSeen, &(with("12 13") + &renewal));
+    }
+    let forever = "A acquire 0 1 ttl=forever; B acquire 900 901 ttl=forever";
+    assert_verdict(GrantOverlap, Violated, forever);
+}
+
+#[test]
+fn any_release_ends_the_claim_when_it_starts() {
+    for result in ["ok", "refused", "unknown"] {
+        let calls = format!(
+            "A acquire 0 1 ttl=99; A release 5 20 result={result};
+             B acquire 2 6 ttl=99; B release 30 31"
+        );
+        assert_verdict(GrantOverlap, NotSeen, &calls);
+        assert_verdict(BeliefOverlap, NotSeen, &calls);
+    }
+}
+
+#[test]
+fn locks_and_data_are_judged_separately() {
+    let calls = "A acquire 0 1 ttl=99 lock=x token=1; B acquire 2 3 ttl=99 lock=y token=1;
+        A write 4 5 lock=x based-on=0; B write 4 5 lock=y based-on=0";
+    let results = audit(calls).properties;
+    assert!(results.iter().all(|it| it.verdict >= NotSeen));
+    let keys = "A write 0 1 data=x based-on=0; B write 2 3 data=y based-on=0";
+    assert_verdict(LostUpdate, NotSeen, keys);
+}
+
+#[test]
+fn three_leases_may_not_fit_although_each_pair_does() {
+    let report = audit("A acquire 0 6 ttl=5; B acquire 0 6 ttl=5; C acquire 0 6 ttl=5");
+    assert_eq!(report.property(GrantOverlap).verdict, NotSeen);
+    assert!(!report.has_legal_order);
+}
+
+#[test]
+fn a_belief_without_an_end_lasts_until_the_last_line() {
+    let crashed = "A acquire 0 1; A read 2 3; B acquire 10 11; B release 12 13";
+    assert_verdict(BeliefOverlap, NotSeen, crashed);
+    let with = |line| format!("{crashed}; {line}");
+    assert_verdict(BeliefOverlap, Violated, &with("A read 20 21"));
+    assert_verdict(BeliefOverlap, NotSeen, &with("A lost 9 9; A read 20 21"));
+    assert_verdict(
+        BeliefOverlap,
+        NotSeen,
+        &with("A acquire 20 21; A release 22 23"),
+    );
+    let warning = "grants without a `release` or `lost`: 1, first at log:1";
+    assert_eq!(audit(crashed).warnings, [warning]);
+}
+
+#[test]
+fn skew_makes_a_violation_possible_unless_one_clock_shows_it() {
+    let calls = |host| format!("A acquire 0 1 ttl=20 host=a; B acquire 11 12 ttl=20 host={host}");
+    assert_skewed(GrantOverlap, 7, Violated, &calls("b"));
+    assert_skewed(GrantOverlap, 8, Possible, &calls("b"));
+    assert_skewed(GrantOverlap, 8, Violated, &calls("a"));
+    let report = try_audit(&calls("b"), Some(0)).unwrap();
+    assert_eq!(report.property(GrantOverlap).findings[0].skew, Some(8 * MS));
+
+    let error = try_audit(&calls("b"), None).unwrap_err().to_string();
+    assert!(error.starts_with("log:2: ") && error.contains("--skew"));
+    let moved = try_audit("A acquire 0 1 host=a; A release 2 3 host=b", Some(1));
+    assert!(moved.unwrap_err().message.contains("its own `client`"));
+}
+
+#[test]
+fn tokens_are_not_ordered_by_the_arrival_of_replies() {
+    let with = |first| format!("A acquire {first} token=1; B acquire 20 21 token=2");
+    assert_verdict(TokenOrder, NotSeen, &with("0 50"));
+    assert_verdict(TokenOrder, Violated, &with("22 50"));
+    assert_skewed(TokenOrder, 1, Possible, &with("22 50"));
+    assert_verdict(
+        TokenOrder,
+        Violated,
+        "A acquire 0 9 token=1; B acquire 0 9 token=1",
+    );
+    let numbered = "A acquire 0 9 token=2 seq=1; B acquire 0 9 token=1 seq=2";
+    assert_skewed(TokenOrder, 100, Violated, numbered);
+    let reentrant = "A acquire 0 1 token=1; A acquire 2 3 token=1";
+    assert_verdict(TokenOrder, NotSeen, reentrant);
+}
+
+#[test]
+fn a_renewal_retakes_a_lock_only_after_a_rival_has_held_it() {
+    let with =
+        |rival| format!("A acquire 0 1 ttl=10; A renew 50 51; A renew 55 56; B acquire {rival}");
+    let report = audit(&with("20 21 ttl=10"));
+    let result = report.property(RegrantWhileHolding);
+    assert_eq!((result.verdict, result.violations), (Violated, 1));
+    assert_eq!(result.findings[0].events, [0, 3, 1]);
+    assert_verdict(RegrantWhileHolding, NotSeen, &with("20 70 ttl=10"));
+    assert_skewed(RegrantWhileHolding, 19, Possible, &with("20 21 ttl=10"));
+
+    let holding =
+        "A acquire 0 0 ttl=10; A hold 1 1; B acquire 20 20 ttl=10; A acquire 50 50 ttl=10";
+    assert_verdict(RegrantWhileHolding, Violated, holding);
+    assert_verdict(
+        RegrantWhileHolding,
+        NotAsked,
+        &format!("{holding}; A drop 9 9"),
+    );
+}
+
+#[test]
+fn a_hold_is_late_only_after_the_latest_end_of_the_lease() {
+    let with = |rest| format!("A acquire 0 5 ttl=10; {rest}");
+    assert_verdict(HoldAfterExpiry, NotSeen, &with("A hold 14 14"));
+    assert_verdict(HoldAfterExpiry, Violated, &with("A hold 15 15"));
+    let renewed = with("A renew 6 7 result=unknown; A hold 15 15");
+    assert_verdict(HoldAfterExpiry, Possible, &renewed);
+}
+
+#[test]
+fn a_stale_overwrite_needs_a_known_order_of_writes() {
+    let with = |late: &str, early: &str| {
+        format!(
+            "A acquire 0 1 ttl=5; B acquire 10 11 ttl=50; B write 20 25 {early}; A write {late}"
+        )
+    };
+    for (verdict, late, early) in [
+        (NotSeen, "15 19", ""),
+        (Possible, "15 22", ""),
+        (Violated, "26 27", ""),
+        (NotSeen, "26 27 result=refused; A write 2 3", ""),
+        (Possible, "15 16 result=unknown", ""),
+        (Possible, "26 27", "result=unknown"),
+        (
+            Violated,
+            "26 27 result=unknown version=7; C read 40 41 version=7",
+            "",
+        ),
+        (
+            NotSeen,
+            "15 16 result=unknown version=7; C read 17 18 version=7",
+            "",
+        ),
+        (Violated, "15 19 seq=2", "seq=1"),
+        (NotSeen, "26 27 seq=1", "seq=2"),
+        (Violated, "26 27 seq=0", "seq=0"),
+        (NotSeen, "26 27 data=x", "data=y"),
+    ] {
+        assert_verdict(StaleOverwrite, verdict, &with(late, early));
+    }
+    assert_skewed(StaleOverwrite, 1, Possible, &with("26 27", ""));
+    let at_store = with("26 27 host=store", "host=store");
+    assert_skewed(StaleOverwrite, 5, Violated, &at_store);
+}
+
+#[test]
+fn tokens_order_grants_only_while_they_are_in_order() {
+    assert_verdict(
+        StaleOverwrite,
+        Violated,
+        "B write 0 1 token=2; A write 2 3 token=1",
+    );
+    let falling = "A acquire 0 1 token=9; A write 2 3 token=9; A release 4 5;
+        B acquire 6 7 token=1; B write 8 9 token=1";
+    assert_verdict(StaleOverwrite, NotSeen, falling);
+    let old_thread = "A acquire 0 1 token=1; A release 2 3; A acquire 4 5 token=2;
+        A write 6 7 token=2; A write 8 9 token=1";
+    assert_verdict(StaleOverwrite, Violated, old_thread);
+}
+
+#[test]
+fn a_lost_update_needs_two_accepted_writes_and_a_unique_version() {
+    let with = |second| format!("A write 0 1 version=1 based-on=0; {second}");
+    for (verdict, second) in [
+        (Violated, "B write 2 3 version=2 based-on=0"),
+        (Violated, "B write 2 3 version=1 based-on=0"),
+        (NotSeen, "A write 2 3 version=1 based-on=0"),
+        (NotSeen, "B write 2 3 based-on=0 result=refused"),
+        (Possible, "B write 2 3 version=2 based-on=0 result=unknown"),
+        (
+            Violated,
+            "B write 2 3 version=2 based-on=0 result=unknown; C read 4 5 version=2",
+        ),
+        (
+            Possible,
+            "B write 2 3 version=0 based-on=1; C write 4 5 version=1 based-on=0",
+        ),
+    ] {
+        assert_verdict(LostUpdate, verdict, &with(second));
+    }
+}
+
+#[test]
+fn a_write_is_unlocked_after_the_latest_end() {
+    let with = |rest| format!("A acquire 0 5 ttl=10; {rest}");
+    for (verdict, rest) in [
+        (NotSeen, "A write 14 30"),
+        (Violated, "A write 15 16"),
+        (NotSeen, "A renew 8 9; A write 15 16"),
+        (Possible, "A renew 8 9 result=unknown; A write 40 41"),
+        (Violated, "A release 6 7; A write 8 9"),
+        (Possible, "A release 6 7 result=unknown; A write 8 9"),
+        (Possible, "B write 8 9"),
+    ] {
+        assert_verdict(UnlockedWrite, verdict, &with(rest));
+    }
+}
+
+#[test]
+fn a_coarse_clock_gives_no_false_overlap() {
+    for calls in [
+        "A acquire 5 5 ttl=99; A release 5 5",
+        "A acquire 0 1 ttl=99; A release 5 5; A acquire 5 5 ttl=99; A release 5 5",
+        "A acquire 0 1 ttl=99; A release 6 6",
+    ] {
+        let calls = format!("{calls}; B acquire 6 6 ttl=99");
+        assert_verdict(GrantOverlap, NotSeen, &calls);
+    }
+    let again = "A acquire 0 1 ttl=99; A acquire 5 5 ttl=99; A release 5 5; B acquire 6 6 ttl=99";
+    assert_verdict(GrantOverlap, Violated, again);
+}
+
+#[test]
+fn seq_orders_the_events_of_one_instant() {
+    let with = |drop| {
+        format!("A hold 0 0 seq=1; A drop 0 0 seq={drop}; B hold 0 0 seq=3; B drop 0 0 seq=5")
+    };
+    assert_verdict(BeliefOverlap, NotSeen, &with(2));
+    assert_verdict(BeliefOverlap, Violated, &with(4));
+    let stale = format!("{}; B write 0 0 seq=6; A write 0 0 seq=7", with(2));
+    assert_verdict(StaleOverwrite, Violated, &stale);
+}
+
+#[test]
+fn near_misses_are_the_extremes() {
+    let report = audit(
+        "A acquire 0 2 ttl=100; A write 10 12; A renew 70 75; A write 150 160;
+         A write 161 162 result=refused; A release 163 164",
+    );
+    let misses = report.near_misses.iter();
+    let misses: Vec<_> = misses
+        .map(|it| (it.kind, it.value / MS, it.event))
+        .collect();
+    let expected = [
+        (NearMissKind::LeaseLeftAtWrite, 10, 3),
+        (NearMissKind::RenewalSlack, 25, 2),
+        (NearMissKind::LongestGap, 75, 3),
+    ];
+    assert_eq!((&misses[..], report.refused_writes), (&expected[..], 1));
+}
+
+#[test]
+fn all_violations_are_counted_and_the_earliest_are_kept() {
+    let calls: Vec<_> = (0..9)
+        .rev()
+        .map(|it| format!("c{it} acquire {it} {it} ttl=99"))
+        .collect();
+    let report = audit(&calls.join(";"));
+    let result = report.property(GrantOverlap);
+    let culprits: Vec<_> = result.findings.iter().map(|it| it.culprit).collect();
+    assert_eq!((result.violations, culprits), (8, vec![7, 6, 5]));
+}

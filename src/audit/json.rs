@@ -1,0 +1,68 @@
+//! The JSON report of an audit.
+
+use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
+use serde_json::{Value, json};
+
+use super::Audit;
+
+/// Increases when a field is removed or changes meaning.
+const FORMAT: u32 = 1;
+
+/// The report, with a trailing newline.
+#[must_use]
+pub fn report(audit: &Audit) -> String {
+    let report = &audit.report;
+    let properties = report.properties.iter().map(|it| property(audit, it));
+    let near_misses = report.near_misses.iter().map(|it| near_miss(audit, it));
+    let value = json!({
+        "format": FORMAT,
+        "fencepost": env!("CARGO_PKG_VERSION"),
+        "exit_code": audit.conclusion().exit_code(),
+        "files": audit.files,
+        "events": audit.history.len(),
+        "grants": report.grants,
+        "empty_check": audit.empty_check(),
+        "properties": properties.collect::<Value>(),
+        "legal_order": report.has_legal_order,
+        "near_misses": near_misses.collect::<Value>(),
+        "refused_writes": report.refused_writes,
+        "assumptions": report.assumptions,
+        "warnings": report.warnings,
+    });
+    format!("{value:#}\n")
+}
+
+fn property(audit: &Audit, result: &PropertyResult) -> Value {
+    json!({
+        "name": result.property.name(),
+        "verdict": result.verdict.name(),
+        "note": result.property.is_note(),
+        "needs": (result.verdict == Verdict::NotAsked).then(|| result.property.needs()),
+        "violations": result.violations,
+        "possible": result.possible,
+        "findings": result.findings.iter().map(|it| finding(audit, it)).collect::<Value>(),
+    })
+}
+
+fn finding(audit: &Audit, finding: &Finding) -> Value {
+    json!({
+        "message": finding.message,
+        "skew_ns": finding.skew,
+        "at": line(audit, finding.culprit),
+        "lines": finding.events.iter().map(|it| line(audit, *it)).collect::<Value>(),
+    })
+}
+
+fn near_miss(audit: &Audit, miss: &NearMiss) -> Value {
+    let name = match miss.kind {
+        NearMissKind::LeaseLeftAtWrite => "lease-left-at-write",
+        NearMissKind::RenewalSlack => "renewal-slack",
+        NearMissKind::LongestGap => "longest-gap",
+    };
+    json!({"name": name, "value_ns": miss.value, "at": line(audit, miss.event)})
+}
+
+fn line(audit: &Audit, index: usize) -> Value {
+    let place = audit.history.place(index);
+    json!({"file": place.file, "line": place.line, "event": audit.history.event(index)})
+}

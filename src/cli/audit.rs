@@ -1,0 +1,116 @@
+//! `fencepost audit`: checks a recorded history.
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::time::Instant;
+
+use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use fencepost::audit::{Request, ci, json, text};
+use fencepost::report::formats::test_suite::{self, Suite};
+use fencepost::report::sanitise::Sanitised;
+use fencepost_audit::{Error, Property, Unit};
+use fencepost_trace::escape::printable;
+
+use super::output::wants_color;
+use super::outputs::{Format, Outputs, base};
+use super::{CliError, CliResult};
+
+/// Check the logs of a real lock, or a Jepsen history
+///
+/// Reads one history from JSON Lines files with a call on each line, in any order. A property is
+/// violated if every execution that fits the history violates it, and possible if clock skew or an
+/// unknown outcome could explain what the history shows.
+#[derive(Args)]
+#[command(after_help = r#"A history:
+  {"op":"acquire","result":"ok","client":"A","start":0,"end":2,"ttl":500}
+  {"op":"write","result":"ok","client":"A","start":5,"end":8,"based-on":"v1"}
+  {"op":"release","result":"ok","client":"A","start":9,"end":10}
+
+  op      acquire, renew, release, lost, hold, drop, read or write
+  result  ok, refused or unknown
+  Optional: host, lock, data, ttl, token, version, based-on, owner, seq
+
+Examples:
+  fencepost audit logs/*.jsonl --skew 50ms
+  fencepost audit store/latest/history.edn
+
+Exit codes: 0 no violation seen; 1 a property is violated, or nothing was checked; 2 invalid arguments or a bad line; 3 a violation is possible."#)]
+pub(super) struct Audit {
+    /// The files of the history, or - for standard input
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    /// The most by which two clocks differ, such as 50ms; required for several hosts
+    #[arg(long, value_name = "DURATION")]
+    skew: Option<String>,
+    /// The guaranteed lease of grants without a `ttl`, such as 30s, or `forever`
+    #[arg(long, value_name = "DURATION")]
+    ttl: Option<String>,
+    /// The unit of plain numbers: s, ms, us or ns [default: ms; for Jepsen, ns]
+    #[arg(long, value_name = "UNIT")]
+    time_unit: Option<Unit>,
+    /// Report only this property (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = property())]
+    property: Vec<Property>,
+    /// The number of findings to show for each property
+    #[arg(long, value_name = "N", default_value = "3")]
+    examples: NonZeroUsize,
+    #[command(flatten)]
+    outputs: Outputs,
+}
+
+fn property() -> impl TypedValueParser<Value = Property> {
+    let names = PossibleValuesParser::new(Property::ALL.map(Property::name));
+    names.try_map(|name| Property::named(&name).ok_or("not a property"))
+}
+
+impl Audit {
+    pub(super) fn run(self) -> CliResult {
+        self.outputs.check_files(&self.files)?;
+        let request = Request {
+            files: self.files.clone(),
+            unit: self.time_unit,
+            skew: self.skew.clone(),
+            ttl: self.ttl.clone(),
+            properties: self.property.clone(),
+            examples: self.examples.get(),
+        };
+        let began = Instant::now();
+        let audit = request.run().map_err(|error| self.reported(&error))?;
+        self.outputs.write_each(|format, to_file| {
+            Ok(Some(match format {
+                Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
+                    text::report(&audit, color)
+                }),
+                Format::Json => Sanitised::json(&json::report(&audit)),
+                Format::Junit => junit(ci::suite(&audit, began.elapsed()))?,
+                Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),
+            }))
+        })?;
+        Ok(audit.conclusion().exit_code())
+    }
+
+    /// Writes an error to the reports that have a form for it, and returns it.
+    fn reported(&self, error: &Error) -> CliError {
+        let message = format!("error: {}\n", printable(&error.to_string()));
+        let file = self.files[0].display().to_string();
+        let written = self.outputs.write_each(|format, to_file| {
+            Ok(match format {
+                Format::Human => to_file.then(|| Sanitised::plain(&message)),
+                Format::Json => None,
+                Format::Junit => Some(junit(ci::error_suite(&file, error))?),
+                Format::Github => Some(Sanitised::annotations(&ci::error_annotation(
+                    &file,
+                    error,
+                    &base(),
+                ))),
+            })
+        });
+        written.err().unwrap_or(CliError::InvalidInput(message))
+    }
+}
+
+fn junit(suite: Suite) -> Result<Sanitised, CliError> {
+    let xml = test_suite::xml(&[suite]).map_err(|it| CliError::Internal(format!("error: {it}")))?;
+    Ok(Sanitised::plain(&xml))
+}

@@ -1,0 +1,127 @@
+//! `fencepost audit`: its reports and exit codes. The rules are tested in `crates/audit`.
+
+use std::fs::File;
+use std::process::Output;
+
+use serde_json::{Value, json};
+
+use crate::process::{command, fencepost, stderr, stdout};
+
+const EXAMPLE: &str = "docs/examples/paused-holder.jsonl";
+
+/// Audits a file `log.jsonl` with this content.
+fn audit(history: &str, options: &[&str]) -> Output {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("log.jsonl"), history).unwrap();
+    let mut command = command(&["audit", "log.jsonl"]);
+    command
+        .args(options)
+        .current_dir(&directory)
+        .output()
+        .unwrap()
+}
+
+fn example() -> String {
+    std::fs::read_to_string(EXAMPLE).unwrap()
+}
+
+#[test]
+fn the_manual_shows_the_report_of_its_example() {
+    let mut command = command(&["audit", "paused-holder.jsonl"]);
+    let output = command.current_dir("docs/examples").output().unwrap();
+    assert_eq!(output.status.code(), Some(1));
+    let manual = std::fs::read_to_string("docs/audit.md").unwrap();
+    assert!(manual.contains(&example()));
+    assert!(manual.contains(&stdout(&output)), "{}", stdout(&output));
+}
+
+#[test]
+fn the_exit_code_follows_the_strongest_verdict() {
+    for (options, code) in [
+        ("--property grant-overlap --property unlocked-write", 0),
+        ("--property stale-overwrite --skew 374ms", 1),
+        ("--property stale-overwrite --skew 375", 3),
+        ("--property lost-update --skew 1h", 1),
+        ("--property foreign-release", 2),
+        ("--skew soon", 2),
+        ("--skew=-1", 2),
+        ("--format json --out log.jsonl", 2),
+    ] {
+        let output = audit(&example(), &options.split(' ').collect::<Vec<_>>());
+        assert_eq!(output.status.code(), Some(code), "{options}");
+    }
+    let empty = audit("\n", &[]);
+    assert_eq!(empty.status.code(), Some(1));
+    assert!(stdout(&empty).contains("nothing was checked"));
+    assert_eq!(
+        fencepost(&["audit", "missing.jsonl"]).status.code(),
+        Some(2)
+    );
+}
+
+#[test]
+fn json_names_the_lines_of_a_finding() {
+    let mut command = command(&["audit", "-", "--format", "json"]);
+    let output = command
+        .stdin(File::open(EXAMPLE).unwrap())
+        .output()
+        .unwrap();
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!([&report["exit_code"], &report["events"]], [1, 8]);
+    let properties = report["properties"].as_array().unwrap();
+    let stale = properties.iter().find(|it| it["name"] == "stale-overwrite");
+    let finding = &stale.unwrap()["findings"][0];
+    let lines = finding["lines"].as_array().unwrap().iter();
+    assert_eq!(
+        lines.map(|it| it["line"].clone()).collect::<Value>(),
+        json!([1, 3, 5, 7])
+    );
+    assert_eq!(finding["at"]["event"]["version"], "v9");
+    assert_eq!(finding["skew_ns"], 375_000_000);
+}
+
+#[test]
+fn junit_and_annotations_tell_violated_from_possible() {
+    let report = |format| stdout(&audit(&example(), &["--skew", "400ms", "--format", format]));
+    let xml = report("junit");
+    let document = roxmltree::Document::parse(&xml).unwrap();
+    let cases = |tag| {
+        let problems = document.descendants().filter(|it| it.has_tag_name(tag));
+        let names = problems.map(|it| it.parent().unwrap().attribute("name").unwrap());
+        names.collect::<Vec<_>>()
+    };
+    assert_eq!(cases("failure"), ["lost-update"]);
+    assert_eq!(cases("error"), ["belief-overlap", "stale-overwrite"]);
+
+    let annotations = report("github");
+    let places: Vec<_> = annotations
+        .lines()
+        .map(|it| it.split(",col").next().unwrap())
+        .collect();
+    let expected = [
+        "::warning file=log.jsonl,line=3",
+        "::warning file=log.jsonl,line=7",
+        "::error file=log.jsonl,line=7",
+    ];
+    assert_eq!(places, expected);
+}
+
+#[test]
+fn a_bad_line_is_an_error_and_an_annotation() {
+    let output = audit(&(example() + "{\"op\":\"acq"), &["--format", "github"]);
+    assert_eq!(output.status.code(), Some(2));
+    let message = "error: log.jsonl:9: the line is cut off; complete or remove it\n";
+    assert_eq!(stderr(&output), message);
+    assert!(stdout(&output).starts_with("::error file=log.jsonl,line=9,"));
+}
+
+#[test]
+fn names_in_a_history_stay_text() {
+    let history = example().replace("\"A\"", r#""\u001b[2J\n::error::x""#);
+    let text = stdout(&audit(&history, &[]));
+    assert!(text.contains("::error::x"));
+    assert!(
+        !text.contains('\u{1b}') && !text.contains("\n::error"),
+        "{text}"
+    );
+}
