@@ -20,16 +20,16 @@ struct Columns {
 /// Room for every built-in name and verdict.
 const WIDE: Columns = Columns {
     verdict: 22,
-    meaning: 44,
+    meaning: 43,
 };
 
 /// Unless it is `verbose`, a built-in property takes one line.
 pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String {
+    // The verdicts of goals can be longer, and then take a line of their own.
     let words = check.rows().map(|row| row.word().len());
+    let widest = words.fold(NOT_ASKED.len(), usize::max);
     let columns = Columns {
-        meaning: WIDE
-            .meaning
-            .min(WIDE.verdict + words.fold(NOT_ASKED.len(), usize::max) + 2),
+        meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
         ..WIDE
     };
     let line = |row: &PropertyResult| {

@@ -53,7 +53,7 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
 /// For a property that only the rule of older formats requires. Has no full stop.
 pub(crate) fn older_rule(id: PropertyId) -> String {
     format!(
-        "{id} fails `check` only because the file is older than format 4; with `format = 4` it is a note"
+        "{id} is required only because the file is older than format 4; with `format = 4` it is a note"
     )
 }
 

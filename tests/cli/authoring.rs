@@ -81,8 +81,7 @@ fn the_commands_suggested_in_a_new_model_run() {
     for line in commands {
         let arguments: Vec<_> = line.split_whitespace().collect();
         let output = run_in(here.path(), &arguments);
-        // With an override no expectations apply, so the belief overlap fails the check.
-        let expected = i32::from(line.contains("--set"));
+        let expected = i32::from(line.contains("fenced=false"));
         assert_eq!(output.status.code(), Some(expected), "{line}");
         assert_eq!(stderr(&output), "");
     }
@@ -124,9 +123,8 @@ fn new_rejects_invalid_model_names() {
     assert_eq!(check.status.code(), Some(0));
 }
 
-/// States, verdicts and counterexamples are equal, with and without reductions. Statuses are
-/// compared only if the expanded text still names its fencing rule; `cas`, `owner` and `ask` leave
-/// only the store's code.
+/// States, verdicts and counterexamples are equal, with and without reductions, and the same
+/// properties fail the check.
 #[test]
 #[ignore = "exhaustive"]
 fn the_expanded_form_has_the_results_of_the_short_form() {
@@ -137,7 +135,6 @@ fn the_expanded_form_has_the_results_of_the_short_form() {
             let short = [name, "--variant", &variant.name];
             let text = printed(&[&["models"], &short[..], &["--expanded"]].concat());
             assert!(text.contains("[service.") && !text.contains("[[client]]"));
-            let names_its_rule = text.contains("\nfencing = ");
             let file = here.path().join(format!("{name}-{}.toml", variant.name));
             fs::write(&file, text).unwrap();
             for reductions in [&[][..], &["--no-reductions"]] {
@@ -145,9 +142,7 @@ fn the_expanded_form_has_the_results_of_the_short_form() {
                 let long = run(&[&[file.to_str().unwrap()], reductions].concat());
                 let name = format!("{name}, {}", variant.name);
                 assert_same_run(&short, &long, &name);
-                if names_its_rule {
-                    assert_eq!(statuses(&short), statuses(&long), "{name}");
-                }
+                assert_eq!(failures(&short), failures(&long), "{name}");
                 compared += 1;
             }
         }
@@ -155,10 +150,11 @@ fn the_expanded_form_has_the_results_of_the_short_form() {
     assert!(compared > 20, "only {compared}");
 }
 
-/// The status of each property.
-fn statuses(run: &Value) -> Vec<&Value> {
+/// The properties that fail the check.
+fn failures(run: &Value) -> Vec<&Value> {
     let rows = run["properties"].as_array().unwrap().iter();
-    rows.map(|row| &row["standing"]).collect()
+    let failing = rows.filter(|row| row["standing"] == "violated");
+    failing.map(|row| &row["name"]).collect()
 }
 
 fn assert_same_run(short: &Value, long: &Value, name: &str) {

@@ -212,7 +212,7 @@ fn only_commands_and_urls_exceed_eighty_columns() {
     for configuration in configurations {
         let text = stdout(&fencepost(&[&["check"], configuration].concat()));
         for line in text.lines() {
-            let pasted = ["Show it", "Browse it", "then open", "or the timeline"]
+            let pasted = ["Show ", "Browse it", "then open", "or the timeline"]
                 .iter()
                 .any(|at| line.starts_with(at));
             assert!(pasted || line.chars().count() <= 80, "too wide: {line}");

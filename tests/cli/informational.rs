@@ -42,10 +42,15 @@ fn the_catalogue_readme_is_up_to_date() {
 #[test]
 fn models_lists_the_catalogue_as_text() {
     let text = stdout(&["models"]);
-    for (name, _) in catalogue::entries() {
-        assert!(text.contains(&format!("{name}: ")), "{name}");
-    }
-    insta::assert_snapshot!(stdout(&["models", "study-guide", "--format", "human"]));
+    let lines = text.lines().filter(|line| line.starts_with(' '));
+    let listed: Vec<_> = lines
+        .filter_map(|line| line.split_whitespace().next())
+        .collect();
+    let names: Vec<_> = catalogue::entries().iter().map(|(name, _)| *name).collect();
+    assert_eq!(listed, names);
+    let details = stdout(&["models", "study-guide", "--format", "human"]);
+    assert_eq!(stdout(&["models", "study-guide", "--verbose"]), details);
+    insta::assert_snapshot!(details);
 }
 
 #[test]

@@ -22,6 +22,7 @@ mod informational;
 mod limits;
 mod margin;
 mod options;
+mod passing;
 mod readme;
 mod sanitise;
 mod schedules;

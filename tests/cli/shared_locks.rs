@@ -24,7 +24,7 @@ fn an_overlap_names_the_limit_that_it_exceeds() {
         ),
     ] {
         let text = report(&format!(
-            "{model} --variant reported --property grant-overlap"
+            "{model} --variant reported --property grant-overlap --verbose"
         ));
         assert!(text.contains("than their locks allow"), "{text}");
         assert!(text.contains(sentence), "{text}");

@@ -26,7 +26,7 @@ fn reasons_for_skipping_a_property_need_verbose() {
     };
     let (short, verbose) = (check(&[]), check(&["--verbose"]));
     assert!(
-        short.starts_with("t: FAILED (violated: belief-overlap)\n"),
+        short.starts_with("t: passed (tolerated violations: belief-overlap)\n"),
         "{short}"
     );
     assert!(
@@ -52,4 +52,101 @@ fn bounds_and_assumptions_stay_with_their_variants() {
             .expect(&printed)
             .0
     );
+}
+
+#[test]
+fn the_first_command_fits_sixty_lines() {
+    let printed = stdout(&fencepost(&["check", "--fencing", "off"]));
+    assert!(printed.lines().count() <= 60, "{printed}");
+    assert_eq!(printed.matches("── the cheapest").count(), 1);
+    for part in [
+        "\nAssumptions: ",
+        "counterexample to stale-overwrite",
+        "/stateright/#/steps/",
+        " fencepost check --fencing off --property lost-update\n",
+        " fencepost check --fencing off --property belief-overlap\n",
+    ] {
+        assert!(printed.contains(part), "no {part:?} in {printed}");
+    }
+}
+
+#[test]
+fn verbose_and_named_properties_show_every_counterexample() {
+    let check = |options: &[&str]| {
+        stdout(&fencepost(
+            &[&["check", "--fencing", "off"], options].concat(),
+        ))
+    };
+    let verbose = check(&["--verbose"]);
+    let named = check(&["--property", "lost-update", "--property", "stale-overwrite"]);
+    for printed in [&verbose, &named] {
+        assert_eq!(printed.matches("── the cheapest").count(), 2, "{printed}");
+    }
+    for part in [
+        "\nModel: 5 lock servers",
+        "── belief-overlap is violated",
+        "\nor the timeline ",
+    ] {
+        assert!(verbose.contains(part), "no {part:?} in {verbose}");
+    }
+}
+
+#[test]
+fn lost_data_comes_before_overlapping_beliefs() {
+    let model = template::text("t");
+    let older = model.replace("format  = 4", "format = 3");
+    let printed = stdout(&check_text(&older, &["--variant", "unfenced"]));
+    assert!(
+        printed.contains("(violated: stale-overwrite, lost-update,"),
+        "{printed}"
+    );
+    assert!(
+        printed.contains("counterexample to stale-overwrite"),
+        "{printed}"
+    );
+    let printed = stdout(&check_text(&model, &[]));
+    assert!(
+        printed.ends_with("--variant unfenced --property stale-overwrite\n"),
+        "{printed}"
+    );
+}
+
+#[test]
+fn each_variant_says_what_it_means() {
+    let printed = stdout(&check_text(
+        &template::text("t"),
+        &["--property", "double-grant"],
+    ));
+    let line = "\n  unfenced  A pause that outlasts the lease corrupts the value\n";
+    assert!(printed.contains(line), "{printed}");
+}
+
+#[test]
+fn with_several_locks_a_verdict_is_about_each_one() {
+    let model = "name = 'm'
+        service.fs.code = '''
+          state
+            lock: grant per 0..1
+          operation take(i: 0..1)
+            refuse unless lock[i] is nobody
+            lock[i] = caller
+        '''
+        client.process.copies = 2
+        client.process.code = '''
+          i = any n in 0..1
+          if fs.take(i)
+            hold fs.lock[i]
+          wait any
+        '''";
+    for options in [&[][..], &["--verbose"]] {
+        let output = check_text(
+            model,
+            &[&["--property", "belief-overlap"], options].concat(),
+        );
+        let printed = stdout(&output)
+            .split_whitespace()
+            .collect::<Vec<_>>()
+            .join(" ");
+        assert!(printed.contains("of one lock"), "{output:?}");
+    }
 }

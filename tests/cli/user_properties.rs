@@ -88,7 +88,7 @@ pub(crate) fn assert_valid(schema: &str, text: &str) {
 #[test]
 fn one_report_has_all_verdicts_with_values_and_locations() {
     assert_output(
-        &check_text(POOL, &[]),
+        &check_text(POOL, &["--verbose"]),
         1,
         &[
             "pool: FAILED (violated: assertions, exclusive, prompt, reused)",

@@ -1,0 +1,236 @@
+//! `check`, `margin`, `sweep` and `Checker` agree on which violations count.
+
+use fencepost::Checker;
+use fencepost_loader::template;
+use serde_json::Value;
+
+use crate::process::{command, fencepost, stderr, stdout};
+
+/// Runs a subcommand on this model. Returns the exit code, and the output with its lines unwrapped.
+fn run(model: &str, line: &str) -> (i32, String) {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("model.toml"), model).unwrap();
+    let mut arguments: Vec<_> = line.split(' ').chain(["--threads", "1"]).collect();
+    arguments.insert(1, "model.toml");
+    let output = command(&arguments)
+        .current_dir(&directory)
+        .output()
+        .unwrap();
+    let text = stdout(&output) + &stderr(&output);
+    let words: Vec<_> = text.split_whitespace().collect();
+    (output.status.code().unwrap(), words.join(" "))
+}
+
+fn json(model: &str, line: &str) -> Value {
+    let (_, text) = run(model, line);
+    serde_json::from_str(&text).expect(&text)
+}
+
+/// The template without variants: a lease, and a store that checks the tokens of reads and writes.
+fn fenced(top: &str) -> String {
+    let text = template::text("t").replace("ttl    = 5", "ttl    = 3");
+    format!("{top}\n{}", text.split_once("[[variant]]").unwrap().0)
+}
+
+/// The same, but only writes are checked, so an update can be lost.
+fn fenced_writes(top: &str) -> String {
+    fenced(top).replacen(
+        "  if fenced\n    refuse if token < bar\n    bar = token\n",
+        "",
+        1,
+    )
+}
+
+#[track_caller]
+fn assert_all_agree(model: &str, passes: bool) {
+    let (code, text) = run(model, "check");
+    assert_eq!(code, i32::from(!passes), "{text}");
+    let margin = json(model, "margin ttl --from 3 --to 3 --format json");
+    let verdict = if passes { "safe" } else { "violated" };
+    assert_eq!(margin["points"][0]["verdict"], verdict);
+    assert_eq!(margin["as_configured"]["verdict"], verdict);
+    let sweep = json(model, "sweep ttl=3..3 --json -");
+    assert_eq!(sweep["cells"][0]["kind"] == "clean", passes, "{sweep}");
+    let report = Checker::from_toml("model.toml", model).unwrap().run();
+    assert_eq!(report.unwrap().passed(), passes);
+}
+
+#[test]
+fn overlapping_beliefs_are_a_note_only_where_harm_is_checked() {
+    assert_all_agree(&fenced(""), true);
+    let without_data = fenced("").replace("  write value", "  bar = token");
+    assert_all_agree(&without_data, false);
+    assert!(
+        run(&without_data, "check")
+            .1
+            .contains("belief-overlap violated")
+    );
+}
+
+#[test]
+fn require_replaces_the_default() {
+    assert_all_agree(&fenced("require = ['belief-overlap']"), false);
+    assert_all_agree(&fenced_writes(""), false);
+    assert_all_agree(&fenced_writes("require = ['stale-overwrite']"), true);
+    // A holder that releases before its lease expires can take the lock again between two polls of the other client.
+    let (code, text) = run(&fenced("require = ['starvation']"), "check --set ttl=5");
+    assert!(
+        code == 1 && text.contains("FAILED (violated: starvation"),
+        "{text}"
+    );
+}
+
+#[test]
+fn user_properties_and_goals_count_unless_require_leaves_them_out() {
+    for property in [
+        "always = 'not A holds'",
+        "reachable = 'ttl is 0 and A holds'",
+    ] {
+        let model = |top| format!("{}[property.own]\n{property}\n", fenced(top));
+        assert_all_agree(&model(""), false);
+        assert_all_agree(&model("require = ['lost-update']"), true);
+    }
+}
+
+#[test]
+fn a_parameter_called_fencing_matters_only_in_older_files() {
+    let model = fenced_writes("")
+        .replace(
+            "fenced = true",
+            "fencing = { value = 'on', one-of = ['off', 'on'] }",
+        )
+        .replace("if fenced", "if fencing is on");
+    assert_all_agree(&model, false);
+    let (code, text) = run(&model.replace("format  = 4", "format = 3"), "check");
+    assert_eq!(code, 0, "{text}");
+}
+
+#[test]
+fn an_older_file_keeps_its_exit_code_and_learns_why() {
+    let model = fenced("").replace("format  = 4", "");
+    for (line, expected) in [
+        ("check", 1),
+        ("margin ttl --to 3", 0),
+        ("sweep ttl=2..3", 0),
+    ] {
+        let (code, text) = run(&model, line);
+        assert_eq!(code, expected, "{text}");
+        assert!(text.contains("with `format = 4` it is a note"), "{text}");
+    }
+}
+
+#[test]
+fn a_note_needs_no_verdict_and_a_requirement_that_does_not_apply_is_named() {
+    let model = |top| fenced(top).replace("acquire: want\n           retry", "acquire: retry");
+    assert_eq!(run(&model(""), "check").0, 3);
+    let (code, text) = run(&model("require = ['lost-update', 'stale-read']"), "check");
+    assert_eq!(code, 0, "{text}");
+    assert!(
+        text.contains("stale-read not asked required, but no client"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_variant_or_an_override_can_set_require() {
+    let variant = "[[variant]]\nname = 'strict'\nset = { require = ['belief-overlap'] }";
+    assert_eq!(run(&(fenced("") + variant), "check --variant strict").0, 1);
+    let short = [
+        "check",
+        "--fencing",
+        "on",
+        "--set",
+        "require=['lost-update']",
+    ];
+    assert_eq!(fencepost(&short).status.code(), Some(1));
+}
+
+#[test]
+fn an_expanded_short_form_still_tolerates_what_its_rule_does() {
+    for rule in ["on", "cas"] {
+        let expand = ["models", "study-guide", "--expanded", "--fencing", rule];
+        let (code, text) = run(&stdout(&fencepost(&expand)), "check");
+        assert_eq!(code, 0, "{text}");
+    }
+}
+
+#[test]
+fn an_invalid_require_is_one_located_error() {
+    for (model, cause) in [
+        (
+            fenced("require = ['lost-updat']"),
+            "did you mean `lost-update`",
+        ),
+        (fenced("require = 'lost-update'"), "a list of properties"),
+        (fenced("require = ['unlocked-write']"), "cannot be required"),
+        (fenced("require = []"), "no required property applies"),
+        (fenced("require = ['stale-read']"), "has a `serve`"),
+        (
+            fenced("require = ['lost-update']").replace("format  = 4", ""),
+            "needs format 4",
+        ),
+    ] {
+        let (code, text) = run(&model, "check");
+        assert_eq!((code, text.matches("error:").count()), (2, 1), "{text}");
+        assert!(
+            text.contains(cause) && text.contains("model.toml:1:"),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn margin_checks_a_configuration_that_is_none_of_its_values() {
+    let model = include_str!("older/lost-call-taken-for-a-grant.toml");
+    let (code, text) = run(model, "margin network.delay --property belief-overlap");
+    assert_eq!(code, 0, "{text}");
+    assert!(
+        text.contains("violated as configured; safe up to 40 ms"),
+        "{text}"
+    );
+    assert!(
+        text.contains("The check as configured") && text.contains("FAILED"),
+        "{text}"
+    );
+    // One pause of one tick is harmless, but the model allows any length.
+    let unbounded = "margin pause --set fenced=no --set ttl=6 --to 1 --format json";
+    let report = json(
+        &fenced("").replace("pauses = \"any\"", "pauses = { count = 1, length = 'any' }"),
+        unbounded,
+    );
+    assert_eq!(report["summary"], "violated as configured; safe up to 1");
+    assert_eq!(report["as_configured"]["check"]["exit_code"], 1);
+}
+
+#[test]
+fn sweep_and_margin_warn_about_the_missing_annotations_of_an_older_file() {
+    for (model, advice, kind) in [
+        (
+            include_str!("older/healthy-leader.toml"),
+            "with `indefinitely`",
+            "other",
+        ),
+        (
+            include_str!("older/hold-while-in-loop.toml"),
+            "add `want` before",
+            "unknown",
+        ),
+    ] {
+        let sweep = "sweep network.lock.loss=0..0 --property stuck-lock";
+        let margin = "margin network.lock.loss --to 0 --property stuck-lock";
+        for (line, result) in [(sweep, "clean, apart from warnings"), (margin, "safe at 0")] {
+            let (code, text) = run(model, line);
+            assert_eq!(code, 0, "{text}");
+            assert!(
+                text.contains(result) && text.contains("warning: ") && text.contains(advice),
+                "{text}"
+            );
+        }
+        let current = json(
+            &format!("format = 4\n{model}"),
+            &format!("{sweep} --json -"),
+        );
+        assert_eq!(current["cells"][0]["kind"], kind);
+        assert_eq!(current["warnings"], serde_json::json!([]));
+    }
+}
