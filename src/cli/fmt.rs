@@ -7,9 +7,10 @@ use fencepost::report::sanitise::Sanitised;
 use fencepost_language::document::read;
 use fencepost_loader::SpecError;
 use fencepost_loader::formatted::{self, Difference, Formatted};
+use fencepost_trace::escape::printable;
 
 use super::errors::{spec_error, spec_errors};
-use super::output::emit;
+use super::output::{emit, emit_encoded};
 use super::{CliError, CliResult, write};
 
 const STDIN: &str = "-";
@@ -19,7 +20,7 @@ const WOULD_CHANGE: u8 = 1;
 /// Format the code in model files
 ///
 /// Indents blocks by two spaces, aligns labelled statements and trailing comments, puts one space around
-/// operators and after commas, and collapses repeated blank lines. Meaning and comments are preserved.
+/// operators and after commas, and collapses repeated blank lines. Meaning, comments and the encoding are preserved.
 ///
 /// In a model file, only `code` in multi-line strings (''' or """) changes. Short-form models and files
 /// with syntax errors are left unchanged.
@@ -100,11 +101,11 @@ impl Fmt {
             let message = "error: `-` (standard input) cannot be combined with other paths";
             return Err(CliError::InvalidInput(message.to_string()));
         }
-        let text = read::standard_input().map_err(spec_error)?;
+        let (text, encoding) = read::standard_input_and_encoding().map_err(spec_error)?;
         let text = Formatted::of_text(read::STANDARD_INPUT, text).map_err(spec_errors)?;
         let is_formatted = text.before == text.after;
         match (self.check, is_formatted) {
-            (false, _) => emit(unchanged(&text.after)?)?,
+            (false, _) => emit_encoded(&unchanged(&text.after)?, encoding)?,
             (true, true) => {}
             (true, false) => print_difference(&text)?,
         }
@@ -139,13 +140,15 @@ fn format_all(files: &[PathBuf]) -> (Vec<(&Path, Formatted)>, Vec<SpecError>) {
 }
 
 fn replace(texts: &[(&Path, Formatted)]) -> Result<(), CliError> {
-    let new = texts
-        .iter()
-        .map(|(path, text)| (path.to_path_buf(), text.after.clone()));
-    write::replace(&new.collect::<Vec<_>>())?;
+    let encoded = |(path, text): &(&Path, Formatted)| {
+        let (_, encoding) = read::text_and_encoding(path, "the file").map_err(spec_error)?;
+        Ok((path.to_path_buf(), encoding.encode(&text.after)))
+    };
+    let files: Result<Vec<_>, CliError> = texts.iter().map(encoded).collect();
+    write::replace(&files?)?;
     texts
         .iter()
-        .try_for_each(|(_, text)| emit(&format!("{} was reformatted\n", text.origin)))
+        .try_for_each(|(path, _)| emit(&format!("{} was reformatted\n", write::shown(path))))
 }
 
 fn print_difference(text: &Formatted) -> Result<(), CliError> {
@@ -162,5 +165,8 @@ fn print_difference(text: &Formatted) -> Result<(), CliError> {
         .into_iter()
         .filter_map(|(sign, side)| side.map(|side| format!("  {sign} {side}\n")));
     let sides: String = sides.collect();
-    emit(&format!("{}:{line} would change\n{sides}", text.origin))
+    emit(&format!(
+        "{}:{line} would change\n{sides}",
+        printable(&text.origin)
+    ))
 }

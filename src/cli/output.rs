@@ -11,6 +11,7 @@ use std::sync::Mutex;
 use anstream::{AutoStream, ColorChoice};
 use fencepost::report::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
+use fencepost_language::document::encoding::Encoding;
 
 use super::result::{CliError, INVALID_INPUT};
 
@@ -41,6 +42,14 @@ pub(super) fn painted(
 /// Writes to standard output. A broken pipe is ignored so that the exit code still reflects the verdict.
 pub(super) fn emit(text: impl Into<Sanitised>) -> Result<(), CliError> {
     write(text.into().as_str().as_bytes())
+}
+
+/// As [`emit`], for a filter that keeps the encoding of its input. A terminal gets UTF-8.
+pub(super) fn emit_encoded(text: &Sanitised, encoding: Encoding) -> Result<(), CliError> {
+    match std::io::stdout().is_terminal() {
+        true => write(text.as_str().as_bytes()),
+        false => write(&encoding.encode(text.as_str())),
+    }
 }
 
 pub(super) fn emit_picture(bytes: &[u8]) -> Result<(), CliError> {

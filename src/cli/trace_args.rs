@@ -44,6 +44,29 @@ pub(super) struct TraceArgs {
     /// same names are replaced.
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
+
+    /// The reader that ITF traces are written for; they differ in the value of `None`
+    #[arg(long, value_name = "READER", value_enum, default_value_t = ItfDialect::Quint)]
+    itf_dialect: ItfDialect,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum ItfDialect {
+    /// Quint's tools and the `itf` crate
+    Quint,
+    /// Apalache
+    Apalache,
+}
+
+impl ItfDialect {
+    fn apply(self, mut drawn: Vec<files::File>) -> serde_json::Result<Vec<files::File>> {
+        for file in &mut drawn {
+            if self == ItfDialect::Apalache && file.name.ends_with(TraceFormat::Itf.extension()) {
+                file.content = fencepost_trace::itf::for_apalache(&file.content)?;
+            }
+        }
+        Ok(drawn)
+    }
 }
 
 fn formats() -> PossibleValuesParser {
@@ -54,6 +77,7 @@ fn formats() -> PossibleValuesParser {
 pub(super) struct Destinations {
     trace: Option<(TraceFormat, Target)>,
     report: Option<PathBuf>,
+    itf_dialect: ItfDialect,
 }
 
 enum Target {
@@ -82,7 +106,11 @@ impl TraceArgs {
             write::check_directory(directory)?;
         }
         let report = self.report.clone();
-        Ok(Destinations { trace, report })
+        Ok(Destinations {
+            trace,
+            report,
+            itf_dialect: self.itf_dialect,
+        })
     }
 
     fn format(&self) -> Result<Option<TraceFormat>, CliError> {
@@ -108,6 +136,7 @@ impl Destinations {
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
             let drawn = files::in_form(*format, checks, invocation).map_err(internal_error)?;
+            let drawn = self.itf_dialect.apply(drawn).map_err(internal_error)?;
             match target {
                 Target::StandardOutput => print(*format, &drawn)?,
                 Target::File(file, exact_name) => write_files(*format, file, *exact_name, drawn)?,
@@ -116,6 +145,7 @@ impl Destinations {
         if let Some(directory) = &self.report {
             let files =
                 files::everything(checks, conclusion, invocation).map_err(internal_error)?;
+            let files = self.itf_dialect.apply(files).map_err(internal_error)?;
             write::into_directory(directory, &files)?;
         }
         Ok(())
@@ -151,7 +181,7 @@ fn write_files(
     if drawn.is_empty() {
         emit_stderr(&format!(
             "note: there is no counterexample, so {} was not written",
-            file.display()
+            write::shown(file)
         ));
     }
     let stems = stems(format, &drawn);

@@ -22,6 +22,5 @@ pub(super) fn read_all(
 
 fn read(node: &Node, program: &Program) -> Result<ScheduledEvent, SpecError> {
     let (tick, what) = time::entry(node, "an event", "3 store crashes", program)?;
-    let what = what.to_string();
     Ok(ScheduledEvent { tick, what })
 }

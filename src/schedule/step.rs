@@ -53,7 +53,7 @@ fn read(node: &Node, program: &Program, client: ClientId) -> Result<ScheduledSte
     let (tick, name) = time::entry(node, "a step", "16 write", program)?;
     Ok(ScheduledStep {
         tick,
-        step: step(name, node, program, client)?,
+        step: step(&name, node, program, client)?,
     })
 }
 

@@ -1,6 +1,7 @@
 //! Parses the times of a schedule: ticks, or durations since the start in a timed model.
 
 use fencepost_language::document::SpecError;
+use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, must_be};
 use fencepost_language::document::node::Node;
@@ -26,12 +27,12 @@ pub(super) fn read(field: &Field<'_>, min: u16, program: &Program) -> Result<u64
 }
 
 /// Splits an entry such as `"16 write"` or `"1.5 s write"`. The example has a tick.
-pub(super) fn entry<'a>(
-    node: &'a Node,
+pub(super) fn entry(
+    node: &Node,
     noun: &str,
     example: &str,
     program: &Program,
-) -> Result<(u64, &'a str), SpecError> {
+) -> Result<(u64, String), SpecError> {
     let malformed = || {
         let allowed = match program.timing {
             Some(_) => format!(
@@ -42,13 +43,14 @@ pub(super) fn entry<'a>(
         };
         must_be(noun, &allowed, node)
     };
-    let (time, what) = node.text().and_then(first_word).ok_or_else(malformed)?;
+    let text = with_plain_spaces(node.text().unwrap_or_default());
+    let (time, what) = first_word(&text).ok_or_else(malformed)?;
     if program.timing.is_some() {
         let with_space = first_word(what).filter(|it| {
             !duration::has_unit(time) && ["ns", "us", "ms", "s", "m", "h", "d"].contains(&it.0)
         });
         let (unit, what) = with_space.unwrap_or(("", what));
-        return Ok((nanos(&format!("{time}{unit}"), node)?, what));
+        return Ok((nanos(&format!("{time}{unit}"), node)?, what.to_string()));
     }
     let tick: u64 = time
         .parse()
@@ -57,7 +59,7 @@ pub(super) fn entry<'a>(
         let title = format!("a tick must be a whole number from 0 to {MAX_TICK}, not {tick}");
         return Err(SpecError::at(&node.place, title, ""));
     }
-    Ok((tick, what))
+    Ok((tick, what.to_string()))
 }
 
 fn first_word(text: &str) -> Option<(&str, &str)> {

@@ -160,3 +160,44 @@ fn help_is_also_a_command() {
         assert_eq!(stdout(&output), stdout(&run(&directory, option)));
     }
 }
+
+#[cfg(unix)]
+#[test]
+fn a_file_name_stays_on_one_line_in_every_report() {
+    const NAME: &str = "start\n\u{1b}[2Jend.toml";
+    let unreached = "hold\nif no\n      drop\n";
+    let model =
+        MODEL.replace("hold\n", unreached) + "[property.p]\nalways = 'not (worker holds)'\n";
+    let mut texts = Vec::new();
+    for (text, line) in [
+        (&*model, "check -v --report out"),
+        (&model, "check --format junit"),
+        (&model, "check --variant x"),
+        (&model, "check --format json --out out/x/"),
+        (&model, "run"),
+        (&model, "fmt --check"),
+        (&model, "fmt"),
+        ("name = ", "check --format junit"),
+    ] {
+        let directory = directory(&[(NAME, text)]);
+        let gap = if line.ends_with('/') { "" } else { " " };
+        let output = run(&directory, &format!("{line}{gap}{NAME}"));
+        texts.push((line.to_string(), stdout(&output) + &stderr(&output)));
+        for name in ["out/p.txt", "out/index.html"]
+            .iter()
+            .filter(|_| line.ends_with(" out"))
+        {
+            let text = fs::read_to_string(directory.path().join(name)).unwrap();
+            texts.push((name.to_string(), text));
+        }
+    }
+    for (what, text) in texts {
+        let lines: Vec<_> = text.lines().filter(|it| it.contains("[2Jend")).collect();
+        assert!(!lines.is_empty(), "{what}: {text}");
+        assert!(
+            lines.iter().all(|it| it.contains("start")),
+            "{what}: {text}"
+        );
+        assert!(!text.contains('\u{1b}'), "{what}: {text}");
+    }
+}

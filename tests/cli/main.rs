@@ -17,6 +17,7 @@ mod ci_output;
 mod compatibility;
 mod coverage;
 mod empty_checks;
+mod encodings;
 mod explore;
 mod informational;
 mod limits;

@@ -262,8 +262,8 @@ fn invalid_variants_and_expectations_are_reported() {
             "\"resource.fencing\" = \"on\"",
             "\"resource.fence\" = \"on\""
         ),
-        ("\"resource.fencing\" = \"on\"", "resource.fencing = \"on\""),
-        ("\"resource.fencing\" = \"on\"", "lock.ttl = 3"),
+        ("\"resource.fencing\" = \"on\"", "resource.fence = \"on\""),
+        ("\"resource.fencing\" = \"on\"", "lock = 3"),
         ("\"resource.fencing\" = \"on\"", "\"client.C.rounds\" = 1"),
         (
             "\"resource.fencing\" = \"on\"",

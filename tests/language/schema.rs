@@ -69,6 +69,8 @@ fn valid() -> String {
         r#""client.*.rounds" = 1"#,
         r#""client.A.pausable" = true"#,
         r#""adversary.pauses.length" = 3"#,
+        "lock.ttl = 9",
+        "client.B.attempts = 7",
     ];
     let pauses = r#"pauses = { count = 1, length = "any" }"#;
     VALID
@@ -83,6 +85,8 @@ fn the_schema_and_the_parser_reject_the_same_values() {
         (r#"name    = "valid""#, r#"name    = "Not Kebab""#),
         (r#"name    = "valid""#, r#"nam     = "valid""#),
         (r#"summary = "One server, two clients""#, r#"summary = " ""#),
+        ("lock.ttl = 9", "lock.ttl = 0"),
+        ("client.B.attempts = 7", "client.B.attempt = 7"),
         ("servers = 3", "servers = 0"),
         ("servers = 3", "servers = 65"),
         ("servers = 3", "servers = 2.5"),

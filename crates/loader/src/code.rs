@@ -85,7 +85,11 @@ fn verbatim(string: &Location) -> Option<Range<usize>> {
     let written = &string.text().content[span.clone()];
     let quotes = ["'''", "\"\"\"", "'", "\""]
         .into_iter()
-        .find(|quotes| written.starts_with(quotes))?;
+        .find(|quotes| written.starts_with(quotes));
+    // The value of `--set` needs no quotes.
+    let Some(quotes) = quotes else {
+        return Some(span);
+    };
     let content = written
         .strip_prefix(quotes)
         .and_then(|rest| rest.strip_suffix(quotes))?;

@@ -1,6 +1,7 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
 use fencepost_language::document::SpecError;
+use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Value;
@@ -107,7 +108,7 @@ fn error(what: impl Into<String>) -> EvalError {
 
 /// Words, numbers and signs. A hyphen between letters belongs to a word.
 fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
-    let characters: Vec<char> = text.chars().collect();
+    let characters: Vec<char> = with_plain_spaces(text).chars().collect();
     let mut tokens = Vec::new();
     let mut place = 0;
     while let Some(&first) = characters.get(place) {

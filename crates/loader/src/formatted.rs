@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
+use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read, toml};
 
@@ -55,7 +56,7 @@ impl Formatted {
     /// Reads a file: a model file if its name ends with `.toml`, otherwise code.
     ///
     /// # Errors
-    /// If it cannot be read, is longer than 1 MiB or not UTF-8, or cannot be parsed.
+    /// If it cannot be read, is longer than 1 MiB or not text, or cannot be parsed.
     pub fn read(path: &Path) -> Result<Formatted, Vec<SpecError>> {
         let is_model = has_extension(path, "toml");
         let what = match is_model {
@@ -238,6 +239,7 @@ fn has_code(path: &Path) -> bool {
 }
 
 fn begins_table_with_code(line: &str) -> bool {
+    let line = with_plain_spaces(line);
     let line = line.trim_start_matches(['[', ' ']);
     let word = line.split(['.', ']', ' ', '=']).next();
     word.is_some_and(|word| WITH_CODE.contains(&word))
@@ -250,7 +252,8 @@ fn begins_code(line: &str) -> bool {
 }
 
 fn has_extension(path: &Path, extension: &str) -> bool {
-    path.extension().is_some_and(|it| it == extension)
+    path.extension()
+        .is_some_and(|it| it.eq_ignore_ascii_case(extension))
 }
 
 #[cfg(test)]

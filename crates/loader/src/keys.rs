@@ -62,7 +62,8 @@ pub(super) const CLIENT: &[Key] = &[
     key("pace", r#""any""#),
 ];
 
-const CODE: &[Key] = &[
+/// The keys that supply code. A table has one of them.
+pub(super) const CODE: &[Key] = &[
     key("code", "'''…'''"),
     key("file", r#""my.lock""#),
     key("use", r#""library/store""#),

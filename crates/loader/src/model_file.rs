@@ -5,12 +5,14 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use fencepost_language::document::duration::NEEDS_STEP;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{
     Errors, Override, Quantity, SourceText, SpecError, file_kind, read, toml,
 };
 use fencepost_language::program::Program;
+use fencepost_language::program::timing::STEP_KEY;
 
 use super::code::ParseCache;
 use super::file_format::FileFormat;
@@ -57,7 +59,7 @@ impl ModelFile {
     /// Reads a model file and the code files it includes.
     ///
     /// # Errors
-    /// If the file is unreadable, longer than 1 MiB, not UTF-8, or invalid.
+    /// If the file is unreadable, longer than 1 MiB, neither UTF-8 nor UTF-16, or invalid.
     pub fn read(path: &Path) -> Result<ModelFile, Vec<SpecError>> {
         let text = read::text(path, "the model file").map_err(|error| vec![error])?;
         let directory = path.parent().unwrap_or(Path::new(""));
@@ -79,10 +81,10 @@ impl ModelFile {
             format: FileFormat::of(&document).map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
-        if let Err(failures) = builder.as_written(&document) {
+        if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {
             errors.extend(failures);
         }
-        let model = |root: &Node| builder.model(root);
+        let model = |root: &Node| with_any_step(root, |root| builder.model(root));
         let variants = variant::take_all(&mut document, &model, &mut errors);
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
@@ -155,25 +157,35 @@ impl ModelFile {
         Ok(Settings::of(&self.changed(variant, overrides)?))
     }
 
-    /// The file itself is valid, so errors are attributed to the first override that breaks it.
+    /// Attributes errors to the first override that breaks the model, unless it only lacks `time.step`.
     fn attribute_errors(
         &self,
         errors: Vec<SpecError>,
         variant: Option<&str>,
         overrides: &[Override],
     ) -> Vec<SpecError> {
-        let is_wrong = |change: &usize| {
-            let document = self.changed(variant, &overrides[..=*change]);
-            document.is_ok_and(|document| self.builder.model(&document).is_err())
+        let errors_with = |count: usize| {
+            let document = self.changed(variant, &overrides[..count]).ok()?;
+            self.builder.model(&document).err()
         };
-        match (0..overrides.len()).find(is_wrong) {
-            Some(change) => {
-                let place = &overrides[change].entry().node.place;
-                let errors = errors.into_iter();
-                errors.map(|error| error.because_of(place)).collect()
+        let is_cause = |change: &usize| {
+            // A later override may supply the step.
+            errors_with(change + 1).is_some_and(|it| needs_step(&errors) || !needs_step(&it))
+        };
+        let is_incomplete = needs_step(&errors) && errors_with(0).is_some();
+        let cause = (0..overrides.len())
+            .find(is_cause)
+            .filter(|_| !is_incomplete);
+        let attributed = errors.iter().cloned().map(|error| {
+            let flag = "or pass `--set time.step=10ms`";
+            let help = error.suggests(NEEDS_STEP).then_some(flag);
+            match cause {
+                Some(change) => error.because_of(&overrides[change].entry().node.place),
+                None => error,
             }
-            None => errors,
-        }
+            .help(help)
+        });
+        attributed.collect()
     }
 
     /// The program of a schedule: the model first, then what the schedule sets, then the overrides in
@@ -233,7 +245,7 @@ impl ModelFile {
 
     /// Resolves a sweep axis: a numeric key, an alias or a parameter.
     pub fn quantity(&self, word: &str) -> Option<Quantity> {
-        if self.is_short() || word == fencepost_language::program::timing::STEP_KEY {
+        if self.is_short() || word == STEP_KEY {
             return Quantity::named(word);
         }
         let key = match word {
@@ -286,6 +298,24 @@ impl ModelFile {
             self.variant(name)?.apply(&mut document)?;
         }
         overridden(document, overrides)
+    }
+}
+
+fn needs_step(errors: &[SpecError]) -> bool {
+    errors.iter().any(|error| error.suggests(NEEDS_STEP))
+}
+
+/// Validates a document that may leave `time.step` to a variant, a schedule or the command line.
+fn with_any_step(
+    root: &Node,
+    build: impl Fn(&Node) -> Result<Model, Vec<SpecError>>,
+) -> Result<Model, Vec<SpecError>> {
+    match build(root) {
+        Err(errors) if needs_step(&errors) => {
+            let timed = overridden(root.clone(), &[Override::new(STEP_KEY, "1ns")]);
+            timed.ok().and_then(|it| build(&it).ok()).ok_or(errors)
+        }
+        built => built,
     }
 }
 

@@ -1,8 +1,9 @@
 //! Applies variant settings and `--set` overrides to long-form documents.
 //!
 //! A key names a parameter (`ttl`), or a setting of a service (`lock.servers`), a client
-//! (`client.*.pace`), the adversary, the network or the clocks. `resource.fencing`, set by
-//! `--fencing`, maps to the `fencing` parameter of the file or of the only service that has one.
+//! (`client.*.pace`), a node, a property, the adversary, the network or the clocks.
+//! `resource.fencing`, set by `--fencing`, maps to the `fencing` parameter of the file or of the
+//! only service that has one.
 
 use std::ops::RangeInclusive;
 
@@ -10,6 +11,7 @@ use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::keys::names;
 use fencepost_language::document::node::{Entry, Node, Table, Value};
+use fencepost_language::document::overrides::format_is_fixed;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
 use super::library::Component;
@@ -38,6 +40,24 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
             put_parameter(root, name, entry.clone())
         }
         [key] if names(keys::TOP).any(|known| known == key) => put(root, &[], key, &entry),
+        ["format"] => Err(format_is_fixed(&entry.key_place)),
+        [name, "value"] | ["parameter", name, "value"] if parameter(root, name).is_some() => {
+            put_parameter(root, name, entry.clone())
+        }
+        [name, "one-of"] | ["parameter", name, "one-of"] if parameter(root, name).is_some() => {
+            put(root, &["parameter", name], "one-of", &entry)
+        }
+        [table @ ("service" | "client" | "node"), name, key]
+            if is_code(key) && has(root, table, name) =>
+        {
+            put_code(root, [table, name], key, &entry)
+        }
+        [name, key] if is_code(key) && has(root, "service", name) => {
+            put_code(root, ["service", name], key, &entry)
+        }
+        ["property", name, key] if has(root, "property", name) => {
+            put(root, &["property", name], key, &entry)
+        }
         ["client", client_name, key] => put_client(root, client_name, key, &entry),
         ["service", service, key] | [service, key] if has_key(root, service, key) => {
             put(root, &["service", service], key, &entry)
@@ -64,9 +84,13 @@ pub(super) fn settable(root: &Node) -> Vec<String> {
             .map(move |key| format!("client.{name}.{key}"))
     });
     let pauses = ["", ".count", ".length", ".of"].map(|key| format!("adversary.pauses{key}"));
+    let deadlines = entries(root, "property")
+        .filter(|property| property.node.entry("within").is_some())
+        .map(|property| format!("property.{}.within", property.key));
     parameters
         .chain(services)
         .chain(clients)
+        .chain(deadlines)
         .chain(pauses)
         .collect()
 }
@@ -134,6 +158,25 @@ fn numeric_component_keys(node: &Node) -> impl Iterator<Item = &'static str> + u
 fn entries<'a>(root: &'a Node, table: &str) -> impl Iterator<Item = &'a Entry> + use<'a> {
     let table = root.entry(table).and_then(|entry| entry.node.table());
     table.into_iter().flat_map(|table| &table.entries)
+}
+
+fn has(root: &Node, table: &str, name: &str) -> bool {
+    entries(root, table).any(|entry| entry.key == name)
+}
+
+fn is_code(key: &str) -> bool {
+    names(keys::CODE).any(|known| known == key)
+}
+
+/// Replaces the code, whichever of its keys the file uses.
+fn put_code(root: &mut Node, path: [&str; 2], key: &str, entry: &Entry) -> Result<(), SpecError> {
+    let owner = path
+        .iter()
+        .try_fold(&mut *root, |node, key| node.table_mut()?.get_mut(key));
+    if let Some(table) = owner.and_then(Node::table_mut) {
+        table.entries.retain(|entry| !is_code(&entry.key));
+    }
+    put(root, &path, key, entry)
 }
 
 fn parameter<'a>(root: &'a Node, name: &str) -> Option<&'a Entry> {

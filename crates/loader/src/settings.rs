@@ -73,6 +73,7 @@ impl Settings {
                     (count - 1).to_string()
                 }
                 ("copies" | "format", _) => return None,
+                _ if key.starts_with("property.") => return None,
                 (_, Ok(number @ 2..)) => (number / 2).to_string(),
                 ("pauses", _) if value != "\"none\"" => "none".to_string(),
                 _ => return None,

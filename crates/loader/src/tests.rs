@@ -387,7 +387,7 @@ fn unknown_override_keys_get_suggestions() {
             "servers=7",
             "did you mean `store.servers` or `lock.servers`?",
         ),
-        ("lock.code=7", "this model has no key `lock.code` to set"),
+        ("lock.cost=7", "this model has no key `lock.cost` to set"),
         ("worker.crash=1", "did you mean `adversary.worker.crash`?"),
         (
             "dealy=1",

@@ -29,6 +29,28 @@ pub fn draw(trace: &Trace, metadata: &Metadata) -> String {
     format!("{document:#}\n")
 }
 
+/// Rewrites a trace from [`draw`] for Apalache.
+///
+/// No `None` suits all readers. Quint and the `itf` crate use the empty tuple, for which Apalache has no type.
+///
+/// # Errors
+/// If the text is not JSON.
+pub fn for_apalache(trace: &str) -> serde_json::Result<String> {
+    fn rewrite(value: &mut Value) {
+        match value {
+            Value::Object(fields) if fields.get("tag").is_some_and(|tag| tag == "None") => {
+                fields.insert("value".to_string(), json!("U_OF_UNIT"));
+            }
+            Value::Object(fields) => fields.values_mut().for_each(rewrite),
+            Value::Array(items) => items.iter_mut().for_each(rewrite),
+            _ => {}
+        }
+    }
+    let mut document = serde_json::from_str(trace)?;
+    rewrite(&mut document);
+    Ok(format!("{document:#}\n"))
+}
+
 fn time_variable(trace: &Trace) -> &'static str {
     trace
         .program()

@@ -2,6 +2,7 @@
 //! are tested in `tests/output/browser`.
 
 mod itf_reader;
+mod itf_types;
 mod names;
 mod schema;
 

@@ -9,7 +9,8 @@ pub type Nanos = i64;
 pub const MAX_DURATION: Nanos = 365 * 24 * 3600 * 1_000_000_000;
 
 /// The fix for a unit in a model that counts ticks.
-pub const NEEDS_STEP: &str = "set the longest time that a step takes: `[time]` with `step = \"10ms\"`, or `--set time.step=10ms`";
+pub const NEEDS_STEP: &str =
+    "set the longest time that a step takes: `[time]` with `step = \"10ms\"`";
 
 const UNITS: &str = "the units are ns, us, ms, s, m, h and d";
 

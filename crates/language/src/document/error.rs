@@ -10,7 +10,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 
-use super::text::{Location, SourceText, harmless};
+use super::text::{Location, SourceText, harmless, harmless_line};
 
 /// An error in a model file, an override or a model name.
 ///
@@ -90,6 +90,12 @@ impl SpecError {
         self
     }
 
+    /// Whether this is one of its suggested fixes.
+    #[must_use]
+    pub fn suggests(&self, help: &str) -> bool {
+        self.0.help.iter().any(|it| it == help)
+    }
+
     /// The one-line message.
     #[must_use]
     pub fn title(&self) -> &str {
@@ -144,7 +150,12 @@ impl SpecError {
             );
         title
             .elements(self.snippets())
-            .elements(details.path.iter().map(|path| Origin::path(harmless(path))))
+            .elements(
+                details
+                    .path
+                    .iter()
+                    .map(|path| Origin::path(harmless_line(path))),
+            )
             .elements(messages)
     }
 
@@ -184,7 +195,7 @@ fn annotation(
 ) -> Option<(&Arc<SourceText>, Annotation<'_>)> {
     let (place, label) = primary.as_ref()?;
     let annotation = kind.span(place.span());
-    let label = Some(harmless(label)).filter(|label| !label.is_empty());
+    let label = Some(harmless_line(label)).filter(|label| !label.is_empty());
     Some((place.text(), annotation.label(label)))
 }
 
@@ -193,7 +204,7 @@ fn snippet<'a>(
     annotations: impl IntoIterator<Item = Annotation<'a>>,
 ) -> Element<'a> {
     Snippet::source(harmless(&text.content))
-        .path(harmless(&text.origin))
+        .path(harmless_line(&text.origin))
         .annotations(annotations)
         .into()
 }

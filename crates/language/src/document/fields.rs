@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 
 use super::SpecError;
+use super::characters::with_plain_spaces;
 use super::keys::{Key, names};
 use super::node::{Entry, Node, Table, Value};
 use super::text::Location;
@@ -194,7 +195,7 @@ impl<'a> Field<'a> {
     /// One of these words, ignoring case.
     pub fn choice<T: Copy>(&self, choices: &[(&'static str, T)]) -> Result<T, SpecError> {
         let words = || choices.iter().map(|(word, _)| *word);
-        let text = self.node.text().unwrap_or_default();
+        let text = &with_plain_spaces(self.node.text().unwrap_or_default());
         match choices
             .iter()
             .find(|(word, _)| word.eq_ignore_ascii_case(text.trim()))

@@ -3,8 +3,10 @@
 //! [`toml`] parses [`text`] into a tree of [`node`]s, [`overrides`] edits the tree, and [`fields`]
 //! reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
+pub mod characters;
 pub mod client;
 pub mod duration;
+pub mod encoding;
 mod error;
 mod errors;
 pub mod fields;
@@ -16,6 +18,7 @@ pub mod quantity;
 pub mod read;
 pub mod text;
 pub mod toml;
+mod toml_tokens;
 pub mod wording;
 
 pub use error::SpecError;

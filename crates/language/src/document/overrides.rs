@@ -1,5 +1,6 @@
 //! Parses `--set KEY=VALUE` overrides and applies them to short-form documents.
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use super::fields::Field;
@@ -244,6 +245,7 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
         )
         .note(format!("a client has {}", listed(keys_of("client"), "and")))
         .help(["name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for all"]),
+        ["format"] => format_is_fixed(place),
         ["variant", ..] => SpecError::at(
             place,
             "a variant cannot be changed",
@@ -260,7 +262,7 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
                 "not the key of one value",
             )
             .note(format!("`{table}` has {}", listed(&keys, "and")))
-            .help([one_value(entry, &format!("{table}.{key}"))])
+            .help([format!("name one value: `{table}.{key}`")])
         }
         [table, ..] if !keys_of(table).is_empty() && parts.len() > 1 => {
             let keys = keys_of(table);
@@ -278,12 +280,15 @@ fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
     }
 }
 
-fn one_value(entry: &Entry, key: &str) -> String {
-    if entry.key_place.is_argument() {
-        format!("name one value: `{key}`")
-    } else {
-        format!("name one value, with the whole key in quotes: `\"{key}\" = …`")
-    }
+/// The error for an override of `format`.
+#[must_use]
+pub fn format_is_fixed(place: &Location) -> SpecError {
+    SpecError::at(
+        place,
+        "`format` cannot be overridden",
+        "it describes the whole file",
+    )
+    .help(["change it at the top of the file"])
 }
 
 fn no_such_key(root: &Node, entry: &Entry, note: &str) -> SpecError {
@@ -329,9 +334,50 @@ fn settable_for(clients: &[String]) -> Vec<String> {
         .collect()
 }
 
-/// The dotted keys and values of a `set`.
+/// The dotted keys and values of a `set`, in source order. `lock.ttl = 3` means `"lock.ttl" = 3`.
+///
+/// # Errors
+/// If it is not a table, or has a key in both spellings.
 pub fn settings(field: &Field<'_>) -> Result<Vec<Entry>, SpecError> {
     let table = field.node.table();
     let table = table.ok_or_else(|| field.must_be("a table of keys and values"))?;
-    Ok(table.entries.clone())
+    let mut entries = Vec::new();
+    flatten(table, "", &mut entries);
+    entries.sort_by_key(|entry| entry.key_place.span().start);
+    let mut places = HashMap::new();
+    for entry in &entries {
+        if let Some(first) = places.insert(&entry.key, &entry.key_place) {
+            let title = format!("{} is set twice", quoted(&entry.key));
+            let error = SpecError::at(&entry.key_place, title, "set again");
+            return Err(error.beside(first, "set here"));
+        }
+    }
+    Ok(entries)
+}
+
+fn flatten(table: &Table, prefix: &str, entries: &mut Vec<Entry>) {
+    for entry in &table.entries {
+        let key = format!("{prefix}{}", entry.key);
+        match entry.node.table() {
+            Some(inner) if !inner.entries.is_empty() && !is_one_value(&key, entry) => {
+                flatten(inner, &format!("{key}."), entries);
+            }
+            _ => entries.push(Entry {
+                key,
+                ..entry.clone()
+            }),
+        }
+    }
+}
+
+/// Whether a table replaces the value of `key`, like `{ count = 1, length = 14 }`, or only groups further keys.
+fn is_one_value(key: &str, entry: &Entry) -> bool {
+    let place = &entry.node.place;
+    let is_inline = place.text().content[place.span()].starts_with('{');
+    let is_choice = entry.node.entry("value").is_some();
+    let is_section = matches!(
+        key.split('.').collect::<Vec<_>>()[..],
+        [_] | ["client" | "service" | "node" | "property", _]
+    );
+    !is_section && (is_inline || entry.key.contains('.')) || is_inline && is_choice
 }

@@ -1,10 +1,11 @@
-//! Reads files and standard input, with a size limit and UTF-8 validation.
+//! Reads files and standard input, in UTF-8 or UTF-16, with a size limit.
 
 use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
 use super::SpecError;
+use super::encoding::{DecodeError, Encoding, decode};
 use super::text::{Location, SourceText};
 
 /// Keeps a wrong path, such as a disk image, from exhausting memory.
@@ -16,8 +17,16 @@ pub const STANDARD_INPUT: &str = "standard input";
 /// Reads a whole file; `what` is what messages call it, "the model file" or the like.
 ///
 /// # Errors
-/// If the file cannot be read, is longer than 1 MiB, or is not UTF-8.
+/// If the file cannot be read, is longer than 1 MiB, or is neither UTF-8 nor UTF-16.
 pub fn text(path: &Path, what: &str) -> Result<String, SpecError> {
+    text_and_encoding(path, what).map(|(text, _)| text)
+}
+
+/// As [`text`], for a file that will be written back.
+///
+/// # Errors
+/// As [`text`].
+pub fn text_and_encoding(path: &Path, what: &str) -> Result<(String, Encoding), SpecError> {
     text_of(File::open(path), &path.display().to_string(), what)
 }
 
@@ -26,12 +35,32 @@ pub fn text(path: &Path, what: &str) -> Result<String, SpecError> {
 /// # Errors
 /// As [`text`].
 pub fn standard_input() -> Result<String, SpecError> {
+    standard_input_and_encoding().map(|(text, _)| text)
+}
+
+/// As [`standard_input`], for a filter.
+///
+/// # Errors
+/// As [`text`].
+pub fn standard_input_and_encoding() -> Result<(String, Encoding), SpecError> {
     text_of(Ok(io::stdin()), STANDARD_INPUT, "the text")
 }
 
-fn text_of(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<String, SpecError> {
+fn text_of(
+    from: io::Result<impl Read>,
+    origin: &str,
+    what: &str,
+) -> Result<(String, Encoding), SpecError> {
     let bytes = bytes(from, origin, what)?;
-    String::from_utf8(bytes).map_err(|error| not_utf8(origin, what, &error))
+    decode(&bytes).map_err(|error| {
+        let whole = |cause| SpecError::new(format!("{what} is {cause}")).in_file(origin);
+        let error = match error {
+            DecodeError::Utf8(offset) => not_utf8(origin, what, &bytes, offset),
+            DecodeError::Utf16 => whole("not valid UTF-16"),
+            DecodeError::Utf32 => whole("UTF-32"),
+        };
+        error.help(["save it as UTF-8"])
+    })
 }
 
 fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8>, SpecError> {
@@ -52,9 +81,7 @@ fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8
 }
 
 /// Points at the first invalid byte.
-fn not_utf8(origin: &str, what: &str, error: &std::string::FromUtf8Error) -> SpecError {
-    let good = error.utf8_error().valid_up_to();
-    let bytes = error.as_bytes();
+fn not_utf8(origin: &str, what: &str, bytes: &[u8], good: usize) -> SpecError {
     let text = SourceText::file(origin, String::from_utf8_lossy(bytes));
     let byte = bytes.get(good).copied().unwrap_or_default();
     let length = char::REPLACEMENT_CHARACTER.len_utf8();
@@ -82,6 +109,6 @@ mod tests {
             "{error}"
         );
         let max = io::repeat(b'a').take(MAX_FILE_BYTES);
-        assert_eq!(text_of(Ok(max), "x", "the text").unwrap().len(), 1 << 20);
+        assert_eq!(text_of(Ok(max), "x", "the text").unwrap().0.len(), 1 << 20);
     }
 }

@@ -122,6 +122,11 @@ pub fn harmless(content: &str) -> String {
     harmless
 }
 
+/// As [`harmless`], for a name that must stay on one line.
+pub(super) fn harmless_line(name: &str) -> String {
+    harmless(&name.replace(['\n', '\t'], "?"))
+}
+
 /// Whether a character is unsafe to display: controls, line separators, and bidirectional or
 /// invisible formatting other than joiners.
 pub fn is_harmful(character: char) -> bool {

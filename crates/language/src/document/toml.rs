@@ -8,13 +8,15 @@ use toml::de::{DeTable, DeValue, Error};
 use super::SpecError;
 use super::node::{Entry, Node, Table, Value};
 use super::text::{Location, SourceText};
+use super::toml_tokens::{Invalid, normalised};
 
 /// The tree of a whole model file.
 ///
 /// # Errors
 /// If the text is not TOML.
 pub fn parse(text: &Arc<SourceText>) -> Result<Node, SpecError> {
-    let spanned = DeTable::parse(&text.content).map_err(|error| syntax(text, 0, &error))?;
+    let content = normalised(&text.content);
+    let spanned = DeTable::parse(&content).map_err(|error| syntax(text, 0, &content, &error))?;
     let converter = Converter { text, offset: 0 };
     Ok(converter.node(spanned.span(), DeValue::Table(spanned.into_inner())))
 }
@@ -24,13 +26,22 @@ pub fn parse(text: &Arc<SourceText>) -> Result<Node, SpecError> {
 /// # Errors
 /// If it is not TOML.
 pub fn parse_value(text: &Arc<SourceText>, offset: usize) -> Result<Node, SpecError> {
+    let content = normalised(&text.content[offset..]);
     let spanned =
-        DeValue::parse(&text.content[offset..]).map_err(|error| syntax(text, offset, &error))?;
+        DeValue::parse(&content).map_err(|error| syntax(text, offset, &content, &error))?;
     let converter = Converter { text, offset };
     Ok(converter.node(spanned.span(), spanned.into_inner()))
 }
 
-fn syntax(text: &Arc<SourceText>, offset: usize, error: &Error) -> SpecError {
+fn syntax(text: &Arc<SourceText>, offset: usize, content: &str, error: &Error) -> SpecError {
+    let invalid = Invalid {
+        source: text,
+        offset,
+        text: content,
+    };
+    if let Some(cause) = invalid.cause() {
+        return cause;
+    }
     let span = error.span().unwrap_or(0..0);
     let place = Location::new(text, span.start + offset..span.end + offset);
     let help = opens_text(&text.content[..place.span().start]);

@@ -1,7 +1,7 @@
 //! Text helpers for messages: quoting, plurals, lists, and spelling suggestions by
 //! Damerau–Levenshtein distance.
 
-use super::text::harmless;
+use super::text::{harmless, harmless_line};
 
 const MAX_QUOTE_LEN: usize = 40;
 
@@ -38,10 +38,10 @@ pub fn grouped(number: usize) -> String {
     parts.join(",")
 }
 
-/// Shell-quotes an argument.
+/// Shell-quotes an argument for a message, on one line.
 pub fn for_a_shell(argument: &str) -> String {
     let quoted = shlex::try_quote(argument);
-    quoted.as_deref().unwrap_or(argument).to_string()
+    harmless_line(quoted.as_deref().unwrap_or(argument))
 }
 
 /// "`a`, `b` or `c`", with this conjunction.

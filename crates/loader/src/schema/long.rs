@@ -301,8 +301,7 @@ fn of_variant(key: &str) -> Value {
         "summary" => described(words(), "What is different, in one line."),
         "set" => described(
             json!({ "type": "object" }),
-            "The overrides: parameters, and other keys with their whole dotted name in \
-             quotes.",
+            "The overrides: parameters, and other keys with their whole dotted name.",
         ),
         "expect" => described(expectations(true), "The expected verdict of each property."),
         _ => Value::Bool(true),

@@ -168,10 +168,7 @@ fn of_variant(key: &str) -> Value {
     match key {
         "name" => described(kebab_case(), "The name of the variant."),
         "summary" => described(words(), "What is different, in one line."),
-        "set" => described(
-            settings(),
-            "The overrides, each with its whole dotted key in quotes.",
-        ),
+        "set" => described(settings(), "The overrides, each with its whole dotted key."),
         "expect" => described(
             expectations(false),
             "The expected verdict of each property.",
@@ -184,8 +181,8 @@ fn settings() -> Value {
     let mut fixed: Map<_, _> = names(keys::MODEL)
         .map(|key| (key.to_string(), of_model(key)))
         .collect();
-    let mut put = |table: &str, keys: &[Key], of: fn(&str) -> Value| {
-        fixed.extend(names(keys).map(|key| (format!("{table}.{key}"), of(key))));
+    let mut put = |path: &str, keys: &[Key], of: fn(&str) -> Value| {
+        fixed.extend(names(keys).map(|key| (format!("{path}.{key}"), of(key))));
     };
     put("time", keys::TIME, |_| step());
     put("lock", keys::LOCK, of_lock);
@@ -197,6 +194,21 @@ fn settings() -> Value {
     let of_clients: Map<_, _> = names(keys::CLIENT)
         .map(|key| (format!(r"^client\.(\*|{name})\.{key}$"), of_client(key)))
         .collect();
+    // Without quotes, a dotted key is a nested table.
+    let pauses =
+        |key: &str| json!({ "anyOf": [of_adversary(key), table(keys::PAUSES, &[], of_pauses)] });
+    let clients = json!({
+        "type": "object",
+        "additionalProperties": table(keys::CLIENT, &[], of_client),
+    });
+    let nested = [
+        ("time", table(keys::TIME, &[], |_| step())),
+        ("lock", table(keys::LOCK, &[], of_lock)),
+        ("resource", table(keys::RESOURCE, &[], of_resource)),
+        ("adversary", table(keys::ADVERSARY, &[], pauses)),
+        ("client", clients),
+    ];
+    fixed.extend(nested.map(|(key, schema)| (key.to_string(), schema)));
     json!({
         "type": "object",
         "properties": fixed,

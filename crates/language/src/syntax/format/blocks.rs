@@ -55,16 +55,16 @@ struct Names {
 
 impl Names {
     fn add(&mut self, lexemes: &[Lexeme]) {
-        let (name, colon, rest) = (&lexemes[0].span, &lexemes[1].span, &lexemes[2].span);
-        let written = rest.start - name.start;
+        let (name, colon, rest) = (&lexemes[0], &lexemes[1], &lexemes[2]);
+        let written = rest.column - name.column;
         self.original_width = match self.needed {
             0 => Some(written),
             _ => self
                 .original_width
                 .filter(|original_width| *original_width == written),
         };
-        self.needed = self.needed.max(name.len() + ": ".len());
-        self.has_gap |= rest.start - colon.end > 1;
+        self.needed = self.needed.max(name.span.len() + ": ".len());
+        self.has_gap |= rest.column - colon.column > ": ".len();
     }
 }
 

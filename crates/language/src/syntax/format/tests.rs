@@ -49,7 +49,7 @@ fn spaces_between_tokens_are_normalised() {
             "x = lock.take from(n)within(d)",
             "x = lock.take from (n) within (d)",
         ),
-        ("x = 99999999999999999999", "x = 99999999999999999999"),
+        ("x = 999999999999", "x = 999999999999"),
         ("x = 007", "x = 007"),
     ];
     for (written, expected) in cases {

@@ -45,7 +45,7 @@ pub(super) fn trees<'a>(lines: &'a [Line], errors: &mut Vec<Diagnostic>) -> Vec<
 /// `pieces` are the label, its colon and the first statement; `indent` is the label's indentation, and
 /// `below` are the deeper lines that follow. They need not be aligned with the first statement.
 pub(crate) fn label_body_indent(indent: usize, lexemes: &[Lexeme], below: &[Line]) -> usize {
-    let column = indent + (lexemes[2].span.start - lexemes[0].span.start);
+    let column = indent + (lexemes[2].column - lexemes[0].column);
     let Some(next) = below.first() else {
         return column;
     };

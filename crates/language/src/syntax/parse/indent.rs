@@ -5,8 +5,8 @@ const TAB_WIDTH: usize = 8;
 
 /// The column that follows this start of a line.
 pub(crate) fn width(prefix: &str) -> usize {
-    prefix.bytes().fold(0, |column, byte| match byte {
-        b'\t' => (column + 1).next_multiple_of(TAB_WIDTH),
+    prefix.chars().fold(0, |column, character| match character {
+        '\t' => (column + 1).next_multiple_of(TAB_WIDTH),
         _ => column + 1,
     })
 }
@@ -23,7 +23,7 @@ impl<'a> Levels<'a> {
         let mut is_consistent = true;
         while let Some(open) = self.0.last() {
             let order = width(open).cmp(&column);
-            is_consistent &= order == open.len().cmp(&indent.len());
+            is_consistent &= order == open.chars().count().cmp(&indent.chars().count());
             if order.is_lt() {
                 break;
             }

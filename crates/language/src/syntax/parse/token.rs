@@ -1,12 +1,16 @@
 //! The lexer: splits code into non-empty lines of tokens with their indentation, dropping comments.
 
+use std::collections::HashSet;
+
 use winnow::ascii::digit1;
 use winnow::combinator::{alt, repeat};
 use winnow::prelude::*;
 use winnow::token::{one_of, take_while};
 
 use super::indent::{Levels, width};
+use crate::document::characters::{invisible, is_space, is_typographic_quote};
 use crate::document::duration;
+use crate::document::wording::quoted;
 use crate::syntax::ast::Span;
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
@@ -25,6 +29,8 @@ pub(crate) enum Token {
 pub(crate) struct Lexeme {
     pub(crate) token: Token,
     pub(crate) span: Span,
+    /// The number of characters before it in its line.
+    pub(crate) column: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -46,10 +52,11 @@ pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
     let mut lines = Vec::new();
     let mut errors = Vec::new();
     let mut levels = Levels::default();
+    let mut reported = HashSet::new();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
         let content = line.trim_end_matches(['\n', '\r']);
-        if let Some(line) = self::line(content, start, &mut errors) {
+        if let Some(line) = self::line(content, start, &mut errors, &mut reported) {
             let first = &line.lexemes[0].span;
             if !levels.enter(indentation(content)) {
                 errors.push(mixed_indentation(first.clone()));
@@ -62,7 +69,7 @@ pub(crate) fn lines(text: &str) -> (Vec<Line>, Vec<Diagnostic>) {
 }
 
 fn indentation(content: &str) -> &str {
-    &content[..content.len() - content.trim_start_matches([' ', '\t']).len()]
+    &content[..content.len() - content.trim_start_matches(is_space).len()]
 }
 
 fn mixed_indentation(span: Span) -> Diagnostic {
@@ -74,16 +81,25 @@ fn mixed_indentation(span: Span) -> Diagnostic {
     .help(["indent this line and those above it with only tabs or only spaces".to_string()])
 }
 
-fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Line> {
+/// `reported` has the titles of errors that one mistake repeats, such as pasted quotes. Each is reported once.
+fn line(
+    content: &str,
+    start: usize,
+    errors: &mut Vec<Diagnostic>,
+    reported: &mut HashSet<String>,
+) -> Option<Line> {
     let indent = indentation(content);
     let mut lexemes = Vec::new();
     let mut rest = content;
+    let (mut at, mut column) = (start, 0);
     loop {
-        rest = rest.trim_start_matches([' ', '\t']);
+        rest = rest.trim_start_matches(is_space);
         if rest.is_empty() || rest.starts_with('#') {
             break;
         }
-        let at = start + content.len() - rest.len();
+        let position = content.len() - rest.len();
+        column += content[at - start..position].chars().count();
+        at = start + position;
         if rest.starts_with("//") {
             let comment =
                 Diagnostic::new(at..at + 2, "`//` does not start a comment", "unexpected");
@@ -100,21 +116,29 @@ fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Lin
             lexemes.extend(words.iter().map(|word| Lexeme {
                 token: Token::Word((*word).to_string()),
                 span: span.clone(),
+                column,
             }));
             rest = &rest[symbol.len()..];
             continue;
         }
         match token.parse_next(&mut rest) {
             Ok(token) => {
-                let end = start + content.len() - rest.len();
+                let end = content.len() - rest.len();
+                let (span, written) = (at..start + end, &content[position..end]);
+                let error = invalid_token(&token, written, span.clone());
+                errors.extend(error.filter(|it| reported.insert(it.title.clone())));
                 lexemes.push(Lexeme {
                     token,
-                    span: at..end,
+                    span,
+                    column,
                 });
             }
             Err(_) => {
                 let wrong = rest.chars().next().unwrap_or(' ');
-                errors.push(unexpected_character(wrong, at));
+                let error = unexpected_character(wrong, at);
+                if wrong.is_ascii() || reported.insert(error.title.clone()) {
+                    errors.push(error);
+                }
                 rest = &rest[wrong.len_utf8()..];
             }
         }
@@ -126,9 +150,27 @@ fn line(content: &str, start: usize, errors: &mut Vec<Diagnostic>) -> Option<Lin
     })
 }
 
+/// Such a token is kept, so that the rest of its line causes no further errors.
+fn invalid_token(token: &Token, written: &str, span: Span) -> Option<Diagnostic> {
+    let (cause, note) = match token {
+        Token::Number(_) if written.parse::<i64>().is_err() => {
+            ("is too large", "numbers go from -30000 to 30000")
+        }
+        Token::Word(word) if !word.is_ascii() => (
+            "has a letter that is not ASCII",
+            "a name has the letters A to Z and a to z, digits, `_` and `-`",
+        ),
+        _ => return None,
+    };
+    Some(Diagnostic::new(span, format!("{} {cause}", quoted(written)), "").note(note))
+}
+
 fn unexpected_character(wrong: char, at: usize) -> Diagnostic {
     let span = at..at + wrong.len_utf8();
-    if wrong == '"' || wrong == '\'' {
+    if let Some((title, help)) = invisible(wrong) {
+        return Diagnostic::new(span, title, "unexpected").help([help.to_string()]);
+    }
+    if wrong == '"' || wrong == '\'' || is_typographic_quote(wrong) {
         return Diagnostic::new(span, "a quotation mark", "unexpected")
             .note("the language has no strings; write words without quotes");
     }
@@ -150,9 +192,9 @@ fn token(input: &mut &str) -> ModalResult<Token> {
 }
 
 fn word(input: &mut &str) -> ModalResult<Token> {
-    let is_inner = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let is_inner = |c: char| c.is_alphanumeric() || c == '_';
     let more = ('-', take_while(1.., is_inner));
-    let first = one_of(|c: char| c.is_ascii_alphabetic() || c == '_');
+    let first = one_of(|c: char| c.is_alphabetic() || c == '_');
     let word = (
         first,
         take_while(0.., is_inner),
@@ -170,7 +212,7 @@ fn number(input: &mut &str) -> ModalResult<Token> {
         *input = rest;
         return Ok(Token::Duration(literal.to_string()));
     }
-    // Overflow saturates, and every later range check rejects the result.
+    // The caller reports an overflow.
     digit1
         .map(|digits: &str| Token::Number(digits.parse().unwrap_or(i64::MAX)))
         .parse_next(input)
