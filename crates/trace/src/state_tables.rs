@@ -149,12 +149,8 @@ impl Trace {
         vec![
             does.join("; "),
             token.map_or("–".to_string(), |token| token.to_string()),
-            if memory.is_empty() {
-                "–".to_string()
-            } else {
-                memory.join(", ")
-            },
-            more.join(", "),
+            listed(&memory),
+            listed(&more),
         ]
     }
 
@@ -170,6 +166,13 @@ impl Trace {
             Some(None) => format!("PAUSED; {thread_status}"),
             None => thread_status,
         }
+    }
+}
+
+fn listed(values: &[String]) -> String {
+    match values {
+        [] => "–".to_string(),
+        _ => values.join(", "),
     }
 }
 

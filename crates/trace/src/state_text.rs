@@ -200,15 +200,20 @@ fn client_rows(trace: &Trace, before: &Frame, now: &Frame) -> Vec<Row> {
     let program = trace.program();
     let mut rows = Vec::new();
     for (id, client) in (0..).zip(&program.clients) {
+        let has_threads = client.threads.len() > 1;
         for thread in client.threads.clone() {
             let cells = |frame| {
-                let status = vec![thread_status(trace, frame, thread)];
-                [status, variables::of_thread(trace, frame, thread)].concat()
+                let mut cells = vec![thread_status(trace, frame, thread)];
+                cells.extend(variables::of_thread(trace, frame, thread));
+                if !has_threads {
+                    cells.extend(variables::of_client(trace, frame, id));
+                }
+                cells
             };
             let name = phrase::thread(program, thread);
             rows.push(Row::new(name, cells(now), &[cells(before)]));
         }
-        if !variables::of_client(trace, now, id).is_empty() {
+        if has_threads && !variables::of_client(trace, now, id).is_empty() {
             // The first column is that of the threads' status.
             let cells =
                 |frame| [vec![String::new()], variables::of_client(trace, frame, id)].concat();

@@ -42,15 +42,12 @@ pub(super) fn label(state: &State) -> String {
         })
 }
 
-/// The state's variables, followed by the explanation of each counterexample that ends in it.
+/// The explanation of each counterexample that ends in the state, then its variables.
 pub(super) fn text(state: &State) -> String {
     let choices = state.choices();
-    let mut text = state.describe(true);
-    if state.content.product.world.program.timing.is_some() {
-        text += "\nOnly some delays are offered, so stateright's search proves nothing.\n";
-    }
+    let mut text = String::new();
     for finding in state.content.ending_at(&choices) {
-        text += &format!("\n{}: {}\n", finding.property, finding.verdict);
+        text += &format!("{}: {}\n", finding.property, finding.verdict);
         let loop_from = finding.path.as_ref().and_then(|path| path.loop_from);
         match loop_from.map(|from| choices.len() - from) {
             None | Some(0) => {}
@@ -58,6 +55,11 @@ pub(super) fn text(state: &State) -> String {
             Some(count) => text += &format!("The last {count} actions repeat forever.\n"),
         }
         text.extend(finding.explanation.iter().map(|why| format!("{why}\n")));
+        text += "\n";
+    }
+    text += &state.describe(true);
+    if state.content.product.world.program.timing.is_some() {
+        text += "\nOnly some delays are offered, so stateright's search proves nothing.\n";
     }
     text
 }

@@ -103,7 +103,8 @@ fn assert_contains(text: &str, wanted: &str) {
 #[test]
 #[ignore = "needs Chromium: apt-get install chromium"]
 fn the_study_guide_shows_its_pause_and_the_line_of_each_step() {
-    in_each_page("study-guide", "stale-overwrite", |chrome, page| {
+    let model = "study-guide --variant unfenced";
+    in_each_page(model, "stale-overwrite", |chrome, page| {
         assert!(chrome.holds("document.querySelector('[data-lane=A] [data-bar=paused]')"));
         assert!(!chrome.holds("document.querySelector('[data-lane=B] [data-bar=paused]')"));
         if page == "timeline" {
@@ -187,7 +188,7 @@ fn a_long_timed_counterexample_with_messages_fits() {
 fn a_user_property_is_named_in_the_drawing() {
     let model = "user-properties --variant grants-while-held";
     in_each_page(model, "one-holder", |chrome, _| {
-        assert_contains(&texts(chrome, "[data-row]").replace('-', " "), "one holder");
+        assert_contains(&texts(chrome, "[data-row]"), "violates one-holder");
     });
 }
 

@@ -43,7 +43,7 @@ fn the_violation_is_named_and_highlighted() {
     ));
     let texts = text_of(&picture).join("\n");
     for wanted in [
-        "stale overwrite",
+        "violates stale-overwrite",
         "paused",
         "A [0, 10)",
         "⋮ 7 ticks",

@@ -153,7 +153,10 @@ impl Figures {
             Stage::ReplyLost => (true, Fate::Lost),
         };
         if let (Stage::Executed(response), Fate::Arrives) = (call.stage, fate) {
-            let writes = rows.all[row].is_write && !call.callee(program).can_write.is_empty();
+            let can_write = &call.callee(program).can_write;
+            let writes = rows.trace.steps[tracked.position].seen.iter().any(
+                |it| matches!(it, Observation::Wrote { data, .. } if can_write.contains(data)),
+            );
             let symbol = match response {
                 Response::No => Symbol::Refused,
                 _ if writes => Symbol::Write,

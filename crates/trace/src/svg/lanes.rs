@@ -9,13 +9,15 @@ use super::paint::{Canvas, Colour, LINE, length, lines_height, text_width};
 use super::rows::Rows;
 use super::spans::{self, Span};
 use crate::phrase;
+use crate::timeline::cell::width;
 
 /// The width that the lanes share, unless that makes them too narrow or too wide.
 const ROOM: f64 = 300.0;
 const NARROWEST: f64 = 34.0;
 const WIDEST: f64 = 64.0;
-/// Longer names are broken, in characters.
+/// Names wrap at this many characters, and words are broken at [`WORD`].
 const NAME: usize = 10;
+const WORD: usize = 16;
 /// The space between two names, and above and below them.
 const PADDING: f64 = 8.0;
 
@@ -187,7 +189,8 @@ fn servers(actors: &[Actor]) -> Vec<ServerId> {
 }
 
 fn wrapped(name: &str) -> Vec<String> {
-    let lines = textwrap::wrap(name, NAME).into_iter();
+    let longest = name.split([' ', '-']).map(width).max().unwrap_or(0);
+    let lines = textwrap::wrap(name, (longest + 1).clamp(NAME, WORD)).into_iter();
     lines.map(String::from).collect()
 }
 

@@ -1,12 +1,12 @@
 //! The rows of a diagram: which steps each stands for, its text, and its y range in pixels.
 
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::paint::{LINE, lines_height};
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
-use crate::timeline::rows::{Line, unmarked};
+use crate::timeline::rows::Line;
 use crate::{Trace, clocks, phrase, time, timeline};
 
 /// The space above and below a row's text.
@@ -105,14 +105,11 @@ impl<'a> Rows<'a> {
             let name = phrase::name(program, *client);
             texts.push(Text::about(&name, text));
         }
-        let mut verdicts = Vec::new();
         for (service, Cell(cell)) in (0..).zip(&row.services) {
             let mut parts = Vec::new();
             for (text, style) in cell {
                 match style {
-                    TextStyle::Violation | TextStyle::Note => {
-                        verdicts.push(Text::new(unmarked(text), *style));
-                    }
+                    TextStyle::Violation | TextStyle::Note => {}
                     TextStyle::Idle => texts.push(Text::new(format!("⋮ {text}"), *style)),
                     _ => parts.push(text.as_str()),
                 }
@@ -122,7 +119,10 @@ impl<'a> Rows<'a> {
                 texts.push(Text::about(&name, &parts.join("; ")));
             }
         }
-        texts.extend(verdicts);
+        if row.is_marked {
+            let violated = self.trace.steps[row.position].violated.iter();
+            texts.extend(violated.map(|it| Text::verdict(PropertyInfo::of(program, it))));
+        }
         if !skewed.is_empty() && !self.is_folded(index) && self.time_label(index).is_some() {
             let shown = clocks::shown(program, &self.trace.steps[row.position].after);
             let reading = |clock: &usize| {
@@ -158,6 +158,15 @@ impl Text {
             subject: format!("{name}:"),
             ..Text::new(format!(" {text}"), TextStyle::Plain)
         }
+    }
+
+    fn verdict(property: PropertyInfo<'_>) -> Text {
+        let (verb, style) = match property {
+            it if it.is_goal() => ("reaches", TextStyle::Note),
+            it if it.has_examples() => ("note:", TextStyle::Note),
+            _ => ("violates", TextStyle::Violation),
+        };
+        Text::new(format!("{verb} {}", property.name()), style)
     }
 
     fn wrapped(&self, columns: usize) -> impl Iterator<Item = Text> {

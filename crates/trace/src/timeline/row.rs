@@ -1,7 +1,6 @@
 //! The contents of one timeline row, independent of the output format.
 
 use fencepost_language::program::{ClientId, Machine, Program, ServiceId};
-use fencepost_semantics::interpreter::Observation;
 
 use super::cell::{Cell, TextStyle};
 use crate::narrate::network::Delivery;
@@ -17,8 +16,6 @@ pub(crate) struct Row {
     pub folded: Option<u64>,
     /// Whether it stands for repeated steps, which take the time `folded`.
     pub is_repetition: bool,
-    /// Whether a write is accepted in it.
-    pub is_write: bool,
     /// Whether a client sends a message that arrives later.
     pub is_send: bool,
     /// Whether it is only a denied request for a lock.
@@ -56,13 +53,7 @@ impl Row {
     /// The row of a step, without text.
     pub(crate) fn at(trace: &Trace, position: usize) -> Row {
         let step = &trace.steps[position];
-        Row {
-            is_write: step
-                .seen
-                .iter()
-                .any(|it| matches!(it, Observation::Wrote { .. })),
-            ..Row::new(trace.program(), position, step.seen_at(), &step.after)
-        }
+        Row::new(trace.program(), position, step.seen_at(), &step.after)
     }
 
     /// Appends to a client's lane.
