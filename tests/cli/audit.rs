@@ -82,7 +82,7 @@ fn json_names_the_lines_of_a_finding() {
 
 #[test]
 fn junit_and_annotations_tell_violated_from_possible() {
-    let report = |format| stdout(&audit(&example(), &["--skew", "400ms", "--format", format]));
+    let report = |format| stdout(&audit(&example(), &["--skew", "500ms", "--format", format]));
     let xml = report("junit");
     let document = roxmltree::Document::parse(&xml).unwrap();
     let cases = |tag| {

@@ -234,10 +234,10 @@ impl Client<'_, '_> {
         let keeps_token = record.token() == own_token.map(|it| it.0);
         let is_renewal = match self.lock.has_holds && self.belief.is_some() {
             true => keeps_token || record.token().is_none(),
-            false => keeps_token && own_token.is_some() && self.is_open && self.is_unexpired(id),
+            false => keeps_token && own_token.is_some() && self.is_unexpired(id),
         };
         let is_ok = record.result == Outcome::Ok;
-        if let Some(grant) = self.grant.filter(|_| is_renewal) {
+        if let Some(grant) = self.grant.filter(|_| self.is_open && is_renewal) {
             if is_ok {
                 self.add_lease(id, grant);
             }
