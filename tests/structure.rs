@@ -25,6 +25,7 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         "tests",
         "tests.rs",
         "test-support",
+        "crates/harness",
         "crates/replay",
         "property/fixtures.rs",
         "src/catalogue.rs",

@@ -21,7 +21,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: rustup component add rustfmt clippy
-      - name: Lints, tests and replay on real servers
+      - name: Lints, tests, and real clients and servers
         run: bash .ci/run
 
   oldest-rust:

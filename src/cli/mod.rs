@@ -27,6 +27,8 @@ mod shrink;
 mod study;
 mod sweep;
 mod sweep_progress;
+mod test;
+mod test_progress;
 mod trace_args;
 mod write;
 
@@ -61,6 +63,7 @@ struct Cli {
 #[derive(Subcommand)]
 enum Action {
     Check(check::Check),
+    Test(test::Test),
     Audit(audit::Audit),
     Explore(explore::Explore),
     Sweep(sweep::Sweep),
@@ -98,6 +101,7 @@ pub(crate) fn main() -> ExitCode {
     };
     let outcome = std::panic::catch_unwind(|| match subcommand {
         Action::Check(check) => check.run(),
+        Action::Test(test) => test.run(),
         Action::Audit(audit) => audit.run(),
         Action::Explore(explore) => explore.run(),
         Action::Sweep(sweep) => sweep.run(),

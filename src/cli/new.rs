@@ -1,25 +1,30 @@
-//! `fencepost new`: creates a model file from the template. Never overwrites a file.
+//! `fencepost new`: creates a model file or a worker from a template. Never overwrites a file.
 
 use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
+use fencepost_harness::Template;
 use fencepost_loader::template;
 
 use super::output::emit;
 use super::{CliError, CliResult};
 
-/// Create a model file from a template
+/// Create a model file, or a worker for `test`, from a template
 ///
 /// The template is a small, commented model of a lock and a store. It passes `check` as generated.
 #[derive(Args)]
 #[command(after_help = "Examples:
-  fencepost new my-lock                writes my-lock.toml
-  fencepost check my-lock.toml")]
+  fencepost new my-lock                   writes my-lock.toml
+  fencepost check my-lock.toml
+  fencepost new worker --worker python    writes worker.py")]
 pub(super) struct New {
     /// Model name: lower-case letters, digits and single hyphens
     #[arg(value_name = "NAME", value_parser = name)]
     name: String,
+    /// Write a worker for `fencepost test` in this language, instead of a model
+    #[arg(long, value_name = "LANGUAGE")]
+    worker: Option<Template>,
 }
 
 fn name(text: &str) -> Result<String, String> {
@@ -41,8 +46,19 @@ fn name(text: &str) -> Result<String, String> {
 
 impl New {
     pub(super) fn run(&self) -> CliResult {
-        let path = PathBuf::from(format!("{}.toml", self.name));
+        let extension = self.worker.map_or("toml", Template::extension);
+        let path = PathBuf::from(format!("{}.{extension}", self.name));
         let shown = path.display();
+        let (text, next_steps) = match self.worker {
+            Some(worker) => (
+                worker.text().to_owned(),
+                worker.next_steps(&shown.to_string()),
+            ),
+            None => (
+                template::text(&self.name),
+                format!("Check it:  fencepost check {shown}\n"),
+            ),
+        };
         let mut file = std::fs::File::create_new(&path).map_err(|error| {
             let reason = match error.kind() {
                 std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
@@ -50,13 +66,9 @@ impl New {
             };
             CliError::InvalidInput(format!("error: {shown} cannot be written: {reason}"))
         })?;
-        file.write_all(template::text(&self.name).as_bytes())
-            .map_err(|error| {
-                CliError::InvalidInput(format!("error: {shown} cannot be written: {error}"))
-            })?;
-        emit(&format!(
-            "Created {shown}\n\nCheck it:  fencepost check {shown}\n"
-        ))
-        .map(|()| 0)
+        file.write_all(text.as_bytes()).map_err(|error| {
+            CliError::InvalidInput(format!("error: {shown} cannot be written: {error}"))
+        })?;
+        emit(&format!("Created {shown}\n\n{next_steps}")).map(|()| 0)
     }
 }

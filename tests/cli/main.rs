@@ -25,6 +25,7 @@ mod margin;
 mod options;
 mod passing;
 mod readme;
+mod real_clients;
 mod sanitise;
 mod schedules;
 mod shared_locks;

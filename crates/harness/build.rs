@@ -1,0 +1,33 @@
+//! Compiles the virtual clock, `preload/clock.c`, for the targets that can preload it.
+
+use std::env;
+use std::path::PathBuf;
+
+fn main() {
+    println!("cargo::rerun-if-changed=preload/clock.c");
+    println!("cargo::rustc-check-cfg=cfg(virtual_time)");
+    let target = |key: &str| env::var(format!("CARGO_CFG_TARGET_{key}")).unwrap_or_default();
+    let is_supported = target("OS") == "linux"
+        && target("ENV") == "gnu"
+        && target("POINTER_WIDTH") == "64"
+        && ["x86_64", "aarch64"].contains(&target("ARCH").as_str());
+    if !is_supported {
+        return;
+    }
+    let directory = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
+    let mut build = cc::Build::new();
+    let compiler = build.opt_level(2).debug(false).pic(true).get_compiler();
+    let status = compiler
+        .to_command()
+        .args(["-shared", "preload/clock.c", "-o"])
+        .arg(directory.join("clock.so"))
+        .args(["-ldl", "-lpthread"])
+        .status();
+    // An old glibc lacks some of the functions. The other commands do not need them.
+    match status.is_ok_and(|it| it.success()) {
+        true => println!("cargo::rustc-cfg=virtual_time"),
+        false => println!(
+            "cargo::warning=preload/clock.c does not compile, so `fencepost test` will not run"
+        ),
+    }
+}

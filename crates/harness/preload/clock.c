@@ -1,0 +1,454 @@
+/* The virtual clock: a library that is preloaded into workers and servers. All unsafe code of the harness is here.
+ *
+ * The time is a word in a file that the harness shares with the process (src/simulation/clock.rs has the other side).
+ * A timed wait publishes its deadline in that file and blocks without a timeout. When the deadline has come, the
+ * harness marks the timer as expired and interrupts the thread with a signal. */
+
+#undef _FORTIFY_SOURCE
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <poll.h>
+#include <pthread.h>
+#include <sched.h>
+#include <semaphore.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/epoll.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/random.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <time.h>
+#include <unistd.h>
+
+#define MICROSECOND INT64_C(1000)
+#define MILLISECOND INT64_C(1000000)
+#define SECOND INT64_C(1000000000)
+#define REALTIME_ORIGIN (1800000000 * SECOND)
+#define MONOTONIC_ORIGIN (100000 * SECOND)
+/* Longer times are cut to this many seconds, so that sums of nanoseconds fit in 64 bits. */
+#define NEVER INT64_C(4000000000)
+#define WAKE_SIGNAL SIGSTKFLT
+#define PORTS 10
+#define TIMERS 128
+
+struct timer {
+    _Atomic int64_t thread; /* 0 if the slot is free */
+    int64_t deadline;
+    int64_t is_alarm; /* expires with SIGALRM, and nobody waits for it */
+    /* The timeout that glibc is given, and reads again after a signal. The harness sets it to zero on expiry. */
+    struct timespec timeout;
+};
+
+struct page {
+    _Atomic int64_t now;
+    _Atomic uint64_t random_state; /* 0 leaves randomness real */
+    int64_t death_signal;
+    int64_t is_server;
+    int64_t refused_port;
+    int64_t ran_out_of_timers;
+    int64_t ports[PORTS];
+    struct timer timers[TIMERS];
+};
+
+static struct page *shared_page;
+
+/* Allocators read the clock before constructors run, so this maps the page on first use, and does not allocate. */
+static struct page *page(void) {
+    if (shared_page == NULL) {
+        const char *path = getenv("FENCEPOST_CLOCK");
+        long file = path == NULL ? -1 : syscall(SYS_openat, AT_FDCWD, path, O_RDWR);
+        if (file >= 0) {
+            void *memory = mmap(NULL, sizeof(struct page), PROT_READ | PROT_WRITE, MAP_SHARED, (int)file, 0);
+            syscall(SYS_close, file);
+            shared_page = memory == MAP_FAILED ? NULL : memory;
+        }
+    }
+    return shared_page;
+}
+
+static void die_with_parent(void) {
+    prctl(PR_SET_PDEATHSIG, page()->death_signal);
+}
+
+__attribute__((constructor)) static void attach(void) {
+    if (page() != NULL) {
+        die_with_parent();
+        pthread_atfork(NULL, NULL, die_with_parent);
+    }
+}
+
+static void *next_definition(const char *name) {
+    /* Condition variables have an older version, which dlsym prefers before glibc 2.36. */
+    void *function = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+    return function != NULL ? function : dlsym(RTLD_NEXT, name);
+}
+
+/* Declares `real`, the function that this one replaces. */
+#define REAL(name)                                                                                                     \
+    static __typeof__(name) *_Atomic real;                                                                             \
+    if (real == NULL) {                                                                                                \
+        real = (__typeof__(name) *)next_definition(#name);                                                             \
+    }
+
+/* Reading the time */
+
+static int64_t nanoseconds(const struct timespec *time) {
+    return time->tv_sec >= NEVER ? NEVER * SECOND : time->tv_sec * SECOND + time->tv_nsec;
+}
+
+static int64_t nanoseconds_of_timeval(const struct timeval *time) {
+    return nanoseconds(&(struct timespec){time->tv_sec, time->tv_usec * MICROSECOND});
+}
+
+static struct timeval timeval_of(int64_t time) {
+    return (struct timeval){time / SECOND, time % SECOND / MICROSECOND};
+}
+
+static int64_t origin(clockid_t clock) {
+    bool is_realtime = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
+    return is_realtime ? REALTIME_ORIGIN : MONOTONIC_ORIGIN;
+}
+
+/* The time until an absolute deadline. A condition variable does not tell its clock, but the origins are far apart. */
+static int64_t time_until(const struct timespec *deadline) {
+    int64_t time = nanoseconds(deadline);
+    return time - (time > REALTIME_ORIGIN / 2 ? REALTIME_ORIGIN : MONOTONIC_ORIGIN) - page()->now;
+}
+
+int clock_gettime(clockid_t clock, struct timespec *time) {
+    if (page() == NULL || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) {
+        return (int)syscall(SYS_clock_gettime, clock, time);
+    }
+    int64_t now = origin(clock) + page()->now;
+    *time = (struct timespec){now / SECOND, now % SECOND};
+    return 0;
+}
+
+int gettimeofday(struct timeval *restrict time, void *restrict zone) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    *time = timeval_of(nanoseconds(&now));
+    if (zone != NULL) {
+        *(struct timezone *)zone = (struct timezone){0, 0};
+    }
+    return 0;
+}
+
+time_t time(time_t *result) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (result != NULL) {
+        *result = now.tv_sec;
+    }
+    return now.tv_sec;
+}
+
+/* Timers */
+
+static struct timer *claim_timer(int64_t thread, int64_t duration, bool is_alarm) {
+    for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
+        int64_t nobody = 0;
+        if (atomic_compare_exchange_strong(&timer->thread, &nobody, thread)) {
+            timer->deadline = page()->now + duration;
+            timer->is_alarm = is_alarm;
+            timer->timeout = (struct timespec){NEVER, 0};
+            return timer;
+        }
+    }
+    page()->ran_out_of_timers = true;
+    abort();
+}
+
+static void interrupt_wait(int signal) {
+    (void)signal;
+}
+
+/* Runtimes reset handlers and block signals as they like, so each wait sets up its signal again. */
+static struct timer *start_timer(int64_t duration) {
+    sigaction(WAKE_SIGNAL, &(struct sigaction){.sa_handler = interrupt_wait}, NULL);
+    sigset_t signals;
+    sigemptyset(&signals);
+    sigaddset(&signals, WAKE_SIGNAL);
+    pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+    return claim_timer(syscall(SYS_gettid), duration, false);
+}
+
+/* Returns whether the timer has expired. */
+static bool stop_timer(struct timer *timer) {
+    bool has_expired = *(volatile time_t *)&timer->timeout.tv_sec == 0;
+    timer->thread = 0;
+    return has_expired;
+}
+
+static const sigset_t *allow_wake_signal(const sigset_t *mask, sigset_t *copy) {
+    if (mask == NULL) {
+        return NULL;
+    }
+    *copy = *mask;
+    sigdelset(copy, WAKE_SIGNAL);
+    return copy;
+}
+
+/* Sleeping */
+
+int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, struct timespec *remaining) {
+    REAL(clock_nanosleep)
+    if (page() == NULL) {
+        return real(clock, flags, time, remaining);
+    }
+    int64_t duration = flags & TIMER_ABSTIME ? time_until(time) : nanoseconds(time);
+    /* A server's short sleep waits for another of its threads, as at a JVM's safepoint, and not for the clock. */
+    if (duration <= 0 || (page()->is_server && duration < MILLISECOND)) {
+        sched_yield();
+        return 0;
+    }
+    int64_t deadline = page()->now + duration;
+    struct timer *timer = start_timer(duration);
+    pause();
+    if (stop_timer(timer) || deadline <= page()->now) {
+        return 0;
+    }
+    if (remaining != NULL && !(flags & TIMER_ABSTIME)) {
+        int64_t left = deadline - page()->now;
+        *remaining = (struct timespec){left / SECOND, left % SECOND};
+    }
+    return EINTR;
+}
+
+int nanosleep(const struct timespec *duration, struct timespec *remaining) {
+    int error = clock_nanosleep(CLOCK_MONOTONIC, 0, duration, remaining);
+    if (error != 0) {
+        errno = error;
+        return -1;
+    }
+    return 0;
+}
+
+int usleep(useconds_t microseconds) {
+    int64_t duration = microseconds * MICROSECOND;
+    return nanosleep(&(struct timespec){duration / SECOND, duration % SECOND}, NULL);
+}
+
+unsigned sleep(unsigned seconds) {
+    struct timespec remaining = {0, 0};
+    return nanosleep(&(struct timespec){seconds, 0}, &remaining) == 0 ? 0 : (unsigned)remaining.tv_sec;
+}
+
+/* Waiting for file descriptors */
+
+static struct timespec *timespec_of_milliseconds(int milliseconds, struct timespec *time) {
+    *time = (struct timespec){milliseconds / 1000, milliseconds % 1000 * MILLISECOND};
+    return milliseconds < 0 ? NULL : time;
+}
+
+static bool is_timed(const struct timespec *timeout) {
+    return page() != NULL && timeout != NULL && nanoseconds(timeout) > 0;
+}
+
+int ppoll(struct pollfd *files, nfds_t count, const struct timespec *timeout, const sigset_t *mask) {
+    REAL(ppoll)
+    if (!is_timed(timeout)) {
+        return real(files, count, timeout, mask);
+    }
+    sigset_t copy;
+    struct timer *timer = start_timer(nanoseconds(timeout));
+    int result = real(files, count, NULL, allow_wake_signal(mask, &copy));
+    return stop_timer(timer) && result < 0 ? 0 : result;
+}
+
+int poll(struct pollfd *files, nfds_t count, int milliseconds) {
+    struct timespec timeout;
+    return ppoll(files, count, timespec_of_milliseconds(milliseconds, &timeout), NULL);
+}
+
+/* What `poll` becomes in a program that is compiled with _FORTIFY_SOURCE. */
+int __poll_chk(struct pollfd *files, nfds_t count, int milliseconds, size_t size) {
+    if (size / sizeof *files < count) {
+        abort();
+    }
+    return poll(files, count, milliseconds);
+}
+
+int epoll_pwait(int epoll, struct epoll_event *events, int count, int milliseconds, const sigset_t *mask) {
+    REAL(epoll_pwait)
+    if (page() == NULL || milliseconds <= 0) {
+        return real(epoll, events, count, milliseconds, mask);
+    }
+    sigset_t copy;
+    struct timer *timer = start_timer(milliseconds * MILLISECOND);
+    int result = real(epoll, events, count, -1, allow_wake_signal(mask, &copy));
+    return stop_timer(timer) && result < 0 ? 0 : result;
+}
+
+int epoll_wait(int epoll, struct epoll_event *events, int count, int milliseconds) {
+    return epoll_pwait(epoll, events, count, milliseconds, NULL);
+}
+
+int pselect(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *restrict errors,
+            const struct timespec *restrict timeout, const sigset_t *restrict mask) {
+    REAL(pselect)
+    if (!is_timed(timeout)) {
+        return real(count, reads, writes, errors, timeout, mask);
+    }
+    sigset_t copy;
+    struct timer *timer = start_timer(nanoseconds(timeout));
+    int result = real(count, reads, writes, errors, NULL, allow_wake_signal(mask, &copy));
+    /* An interrupted call leaves the sets as they were; one without a wait clears them. */
+    return stop_timer(timer) && result < 0 ? real(count, reads, writes, errors, &(struct timespec){0, 0}, mask) : result;
+}
+
+int select(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *restrict errors,
+           struct timeval *restrict timeout) {
+    REAL(select)
+    if (page() == NULL || timeout == NULL) {
+        return real(count, reads, writes, errors, timeout);
+    }
+    int64_t duration = nanoseconds_of_timeval(timeout);
+    int64_t deadline = page()->now + duration;
+    int result = pselect(count, reads, writes, errors, &(struct timespec){duration / SECOND, duration % SECOND}, NULL);
+    *timeout = timeval_of(deadline > page()->now ? deadline - page()->now : 0);
+    return result;
+}
+
+/* Waiting for other threads */
+
+static const struct timespec long_ago;
+
+/* Makes `call`, whose absolute timeout is the variable `deadline`. Returns its result at once if there is no virtual
+ * wait, and otherwise declares `result` and `has_expired`. */
+#define WAIT_UNTIL_DEADLINE(call)                                                                                      \
+    if (page() == NULL) {                                                                                              \
+        return call;                                                                                                   \
+    }                                                                                                                  \
+    if (time_until(deadline) <= 0) {                                                                                   \
+        deadline = &long_ago;                                                                                          \
+        return call;                                                                                                   \
+    }                                                                                                                  \
+    struct timer *timer = start_timer(time_until(deadline));                                                           \
+    deadline = &timer->timeout;                                                                                        \
+    int result = call;                                                                                                 \
+    bool has_expired = stop_timer(timer);
+
+int pthread_cond_timedwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex,
+                           const struct timespec *restrict deadline) {
+    REAL(pthread_cond_timedwait)
+    WAIT_UNTIL_DEADLINE(real(condition, mutex, deadline))
+    return has_expired ? ETIMEDOUT : result;
+}
+
+int pthread_cond_clockwait(pthread_cond_t *restrict condition, pthread_mutex_t *restrict mutex, clockid_t clock,
+                           const struct timespec *restrict deadline) {
+    REAL(pthread_cond_clockwait)
+    WAIT_UNTIL_DEADLINE(real(condition, mutex, clock, deadline))
+    return has_expired ? ETIMEDOUT : result;
+}
+
+int sem_clockwait(sem_t *restrict semaphore, clockid_t clock, const struct timespec *restrict deadline) {
+    REAL(sem_clockwait)
+    WAIT_UNTIL_DEADLINE(real(semaphore, clock, deadline))
+    if (has_expired && result != 0) {
+        errno = ETIMEDOUT;
+    }
+    return result;
+}
+
+int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict deadline) {
+    return sem_clockwait(semaphore, CLOCK_REALTIME, deadline);
+}
+
+/* Alarms. One that repeats stays real. */
+
+int setitimer(__itimer_which_t which, const struct itimerval *restrict value, struct itimerval *restrict previous) {
+    REAL(setitimer)
+    if (page() == NULL || which != ITIMER_REAL || value == NULL || timerisset(&value->it_interval)) {
+        return real(which, value, previous);
+    }
+    int result = real(which, &(struct itimerval){{0, 0}, {0, 0}}, previous);
+    int64_t process = getpid();
+    for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
+        if (timer->thread == process && timer->is_alarm) {
+            if (previous != NULL && timer->deadline > page()->now) {
+                previous->it_value = timeval_of(timer->deadline - page()->now);
+            }
+            timer->thread = 0;
+        }
+    }
+    if (timerisset(&value->it_value)) {
+        claim_timer(process, nanoseconds_of_timeval(&value->it_value), true);
+    }
+    return result;
+}
+
+unsigned alarm(unsigned seconds) {
+    struct itimerval previous = {{0, 0}, {0, 0}};
+    setitimer(ITIMER_REAL, &(struct itimerval){{0, 0}, {seconds, 0}}, &previous);
+    return (unsigned)previous.it_value.tv_sec + (previous.it_value.tv_usec > 0);
+}
+
+/* Connections */
+
+static bool is_given_port(int64_t port) {
+    for (int index = 0; index < PORTS; index++) {
+        if (page()->ports[index] == port) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A worker may connect only to the harness: one that used a default port would run each schedule on somebody's data. */
+int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
+    REAL(connect)
+    const struct sockaddr *address = argument.__sockaddr__;
+    int type = 0;
+    getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
+    if (page() == NULL || type != SOCK_STREAM || (address->sa_family != AF_INET && address->sa_family != AF_INET6)) {
+        return real(socket, argument, length);
+    }
+    const struct sockaddr_in *v4 = argument.__sockaddr_in__;
+    const struct sockaddr_in6 *v6 = argument.__sockaddr_in6__;
+    bool is_v4 = address->sa_family == AF_INET;
+    int64_t port = ntohs(is_v4 ? v4->sin_port : v6->sin6_port);
+    bool is_loopback = is_v4 ? v4->sin_addr.s_addr == htonl(INADDR_LOOPBACK)
+                             : IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr) && v6->sin6_addr.s6_addr32[3] == htonl(INADDR_LOOPBACK);
+    if (!page()->is_server && !(is_loopback && is_given_port(port))) {
+        if (!is_given_port(port)) {
+            page()->refused_port = port;
+        }
+        errno = ECONNREFUSED;
+        return -1;
+    }
+    /* Nagle's algorithm would hold back a second write until a timer of the kernel sends an acknowledgement. */
+    setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    return real(socket, argument, length);
+}
+
+/* Randomness: SplitMix64, so that tokens and jitter are the same in each run. */
+
+ssize_t getrandom(void *buffer, size_t length, unsigned flags) {
+    if (page() == NULL || page()->random_state == 0) {
+        return syscall(SYS_getrandom, buffer, length, flags);
+    }
+    for (size_t index = 0; index < length; index++) {
+        uint64_t bits = atomic_fetch_add(&page()->random_state, UINT64_C(0x9e3779b97f4a7c15));
+        bits = (bits ^ (bits >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
+        bits = (bits ^ (bits >> 27)) * UINT64_C(0x94d049bb133111eb);
+        ((unsigned char *)buffer)[index] = (unsigned char)(bits >> 56);
+    }
+    return (ssize_t)length;
+}
+
+int getentropy(void *buffer, size_t length) {
+    return getrandom(buffer, length, 0) < 0 ? -1 : 0;
+}

@@ -1,0 +1,38 @@
+//! The reasons for which a test cannot go on.
+
+use std::fmt;
+
+/// A result with this crate's [`Error`].
+pub type Result<T, E = Error> = std::result::Result<T, E>;
+
+/// Why a test or a server stopped early.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Error {
+    /// Bad input, a worker that breaks its contract, or a server that fails. The message has no prefix.
+    Failed(String),
+    /// The stop flag was set.
+    Interrupted,
+}
+
+impl Error {
+    pub(crate) fn new(message: impl fmt::Display) -> Error {
+        Error::Failed(message.to_string())
+    }
+}
+
+impl fmt::Display for Error {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Error::Failed(message) => out.write_str(message),
+            Error::Interrupted => out.write_str("interrupted"),
+        }
+    }
+}
+
+impl std::error::Error for Error {}
+
+impl From<std::io::Error> for Error {
+    fn from(error: std::io::Error) -> Error {
+        Error::new(error)
+    }
+}

@@ -1,0 +1,109 @@
+//! The expectations file: the findings with which a test passes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::path::Path;
+
+use toml::de::{DeTable, DeValue};
+
+use crate::error::{Error, Result};
+use crate::property::Property;
+use crate::schedule::Schedule;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Expected {
+    NotFound,
+    Violated,
+    /// Violated with exactly these kinds of fault.
+    ViolatedBy(BTreeSet<String>),
+}
+
+/// What is expected of each property, and the line that says so.
+pub(crate) type Expectations = BTreeMap<Property, (Expected, usize)>;
+
+pub(crate) fn read(path: &Path) -> Result<Expectations> {
+    let shown = path.display();
+    let text = std::fs::read_to_string(path)
+        .map_err(|error| Error::new(format!("{shown} cannot be read: {error}")))?;
+    parse(&text).map_err(|(line, message)| Error::new(format!("{shown}:{line}: {message}")))
+}
+
+fn parse(text: &str) -> Result<Expectations, (usize, String)> {
+    let line = |span: Range<usize>| {
+        text.bytes()
+            .take(span.start)
+            .filter(|it| *it == b'\n')
+            .count()
+            + 1
+    };
+    let table = DeTable::parse(text)
+        .map_err(|error| (error.span().map_or(1, line), error.message().to_owned()))?;
+    let entries = table.get_ref().iter().map(|(key, value)| {
+        let line = line(key.span());
+        let property = Property::all()
+            .find(|it| it.name() == key.get_ref())
+            .ok_or_else(|| {
+                let names: Vec<_> = Property::all().map(Property::name).collect();
+                (
+                    line,
+                    format!(
+                        "`{}` is not a property; use one of {}",
+                        key.get_ref(),
+                        names.join(", ")
+                    ),
+                )
+            })?;
+        let expected = expected(value.get_ref()).map_err(|message| (line, message))?;
+        Ok((property, (expected, line)))
+    });
+    entries.collect()
+}
+
+fn expected(value: &DeValue<'_>) -> Result<Expected, String> {
+    let usage = || {
+        r#"write "violated", "not found", or the kinds of fault that violate it, as in ["pause", "delay"]"#.to_owned()
+    };
+    match value {
+        DeValue::String(text) if text == "violated" => Ok(Expected::Violated),
+        DeValue::String(text) if text == "not found" => Ok(Expected::NotFound),
+        DeValue::Array(items) if !items.is_empty() => {
+            let kinds = items.iter().map(|item| {
+                let kinds = item.get_ref().as_str().ok_or_else(usage)?;
+                Schedule::check_kinds(kinds).map(|()| kinds.to_owned())
+            });
+            kinds.collect::<Result<_, _>>().map(Expected::ViolatedBy)
+        }
+        _ => Err(usage()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_expectation_keeps_its_line() {
+        let read =
+            parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"pause+crash\"]").unwrap();
+        let kinds = ["none", "pause+crash"].map(str::to_owned).into();
+        assert_eq!(read[&Property::StuckLock], (Expected::NotFound, 1));
+        assert_eq!(read[&Property::WorkDone], (Expected::ViolatedBy(kinds), 3));
+    }
+
+    #[test]
+    fn a_mistake_is_reported_with_its_line() {
+        for (text, message) in [
+            ("\nstuck = \"violated\"", "is not a property"),
+            ("\nstuck-lock = \"proved\"", "not found"),
+            ("\nstuck-lock = []", "kinds of fault"),
+            ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
+            ("\nstuck-lock", "="),
+        ] {
+            let error = parse(text).unwrap_err();
+            assert!(
+                error.0 == 2 && error.1.contains(message),
+                "{text}: {error:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,90 @@
+//! What a search has found, before it is judged against expectations.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_audit::{Event, Property as Audited};
+
+use crate::property::{Cause, Property};
+use crate::schedule::{Millis, Schedule};
+
+/// A line of a timeline.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Step {
+    pub(crate) time: Millis,
+    /// `None` for what servers and time do.
+    pub(crate) worker: Option<usize>,
+    pub(crate) text: String,
+    /// For a request: what it shares with its repetitions, such as further polls.
+    pub(crate) pattern: Option<String>,
+}
+
+/// A violation in a schedule that has shown it twice.
+#[derive(Clone, Debug)]
+pub(crate) struct Example {
+    pub(crate) schedule: Schedule,
+    pub(crate) message: String,
+    /// Up to the violation.
+    pub(crate) timeline: Vec<Step>,
+}
+
+/// What the runs without rivals and faults have shown about the workers.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Traits {
+    /// The key whose owner has the grant. Without one, nothing is known about grants.
+    pub(crate) lock_key: Option<Vec<u8>>,
+    /// Whether a long holder extends its lease.
+    pub(crate) renews: bool,
+    pub(crate) has_tokens: bool,
+    /// The workers that write.
+    pub(crate) writers: BTreeSet<usize>,
+}
+
+impl Traits {
+    /// Why a property cannot be judged, if it cannot.
+    pub(crate) fn obstacle(&self, property: Property) -> Option<&'static str> {
+        let grants = (self.lock_key.is_none()).then_some("no Redis key shows who has the lock");
+        let writes = (self.writers.is_empty()).then_some("no worker writes `data`");
+        match property {
+            Property::Audited(Audited::BeliefOverlap) | Property::StuckLock => None,
+            Property::Audited(Audited::TokenOrder) => {
+                (!self.has_tokens).then_some("`hold` has no token")
+            }
+            Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate)
+            | Property::WorkDone => writes,
+            Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
+            Property::Audited(_) | Property::BeliefWithoutEnd => grants,
+        }
+    }
+}
+
+/// The whole run of `--schedule`.
+#[derive(Clone, Debug)]
+pub(crate) struct SingleRun {
+    pub(crate) timeline: Vec<Step>,
+    pub(crate) history: Vec<Event<'static>>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Findings {
+    pub(crate) server: String,
+    pub(crate) traits: Traits,
+    /// For each property and cause, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
+    pub(crate) examples: BTreeMap<(Property, Cause), BTreeMap<String, Example>>,
+    /// Violations that did not recur when their schedule ran again.
+    pub(crate) unconfirmed: BTreeMap<Property, Schedule>,
+    /// The number of schedules that were run, by their number of faults.
+    pub(crate) schedules: [usize; 3],
+    /// A digest of the schedules and of the order of their steps.
+    pub(crate) digest: u64,
+    /// Schedules with two faults that the budget left out.
+    pub(crate) over_budget: usize,
+    /// Schedules that did not repeat the steps before their last fault.
+    pub(crate) diverged: Vec<Schedule>,
+    /// Schedules that reached the limit of steps before their horizon.
+    pub(crate) cut_short: Vec<Schedule>,
+    /// Workers that ended without holding, although nothing failed.
+    pub(crate) gave_up: BTreeSet<usize>,
+    /// Whether a timeout or Ctrl-C ended the search.
+    pub(crate) was_stopped: bool,
+    pub(crate) single_run: Option<SingleRun>,
+}

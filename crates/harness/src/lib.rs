@@ -1,0 +1,78 @@
+//! `fencepost test`: runs unmodified lock clients against real servers, under schedules of faults and in virtual time.
+//!
+//! `docs/test.md` is the manual. `simulation` runs and judges the schedules, `report` decides and words the result,
+//! and [`server`] starts the servers.
+
+#![cfg_attr(
+    not(virtual_time),
+    allow(dead_code, reason = "without a virtual clock, nothing is run")
+)]
+
+mod error;
+mod expectations;
+mod findings;
+mod options;
+mod property;
+mod report;
+mod schedule;
+#[cfg(unix)]
+pub mod server;
+#[cfg(virtual_time)]
+mod simulation;
+mod template;
+
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+pub use error::{Error, Result};
+pub use options::Options;
+pub use report::{Case, Report, Status};
+pub use template::Template;
+
+/// How far a test is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Progress {
+    /// The schedules that have run.
+    pub done: usize,
+    /// Those known so far. It grows, because a run shows where the next faults can go.
+    pub planned: usize,
+    /// The properties that are violated so far.
+    pub violated: usize,
+}
+
+/// Runs a test. Setting `stop` ends it early, with the findings so far. No process outlives the call.
+///
+/// # Errors
+/// If the options or the expectations are invalid, a server does not start, or a worker breaks its contract.
+pub fn run(
+    options: &Options,
+    stop: &Arc<AtomicBool>,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Report> {
+    options.validate()?;
+    let expectations = options
+        .expect
+        .as_deref()
+        .map(expectations::read)
+        .transpose()?;
+    Ok(Report {
+        findings: search(options, stop, progress)?,
+        options: options.clone(),
+        expectations: expectations.unwrap_or_default(),
+    })
+}
+
+#[cfg(virtual_time)]
+use simulation::search;
+
+#[cfg(not(virtual_time))]
+fn search(
+    _: &Options,
+    _: &Arc<AtomicBool>,
+    _: &mut dyn FnMut(Progress),
+) -> Result<findings::Findings> {
+    Err(Error::new(
+        "`fencepost test` needs Linux with glibc 2.30 or later on x86-64 or AArch64, because it preloads a virtual clock \
+         and reads /proc; run it in a container such as `rust:1-bookworm`",
+    ))
+}

@@ -1,0 +1,204 @@
+//! The arguments of `fencepost test`.
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::{Args, ValueEnum, value_parser};
+
+use crate::error::{Error, Result};
+use crate::schedule::{Kind, Millis, Schedule, Work, Workload, name_of};
+
+const DEFAULT_LEASE: Millis = 2000;
+const DEFAULT_HORIZON: u64 = 6;
+
+/// The kind of server that grants the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum ServerKind {
+    Redis,
+    Zookeeper,
+    #[value(alias = "postgresql")]
+    Postgres,
+}
+
+/// What to run, and under which schedules.
+#[derive(Args, Clone, Debug)]
+#[command(about = None, long_about = None)]
+pub struct Options {
+    /// The lock server to start
+    #[arg(long, value_enum, default_value = "redis", help_heading = "Servers")]
+    pub(crate) server: ServerKind,
+
+    /// Number of independent Redis servers; a lock needs a majority
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = "Servers")]
+    pub(crate) nodes: u8,
+
+    /// The lease that workers are told to use; work and faults are measured in leases
+    #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = "Workers")]
+    pub(crate) lease: Millis,
+
+    /// Number of workers [default: 2]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=3), help_heading = "Workers")]
+    workers: Option<u8>,
+
+    /// The work of A, or of each worker: short, long or endless, as in `long,short` (repeatable) [default: all three]
+    #[arg(long, value_name = "WORK", help_heading = "Workers")]
+    workload: Vec<Workload>,
+
+    /// Start a Python worker faster: run its leading imports once, and fork it for each schedule
+    #[arg(long, help_heading = "Workers")]
+    pub(crate) fork: bool,
+
+    /// Seed of the workers' random numbers
+    #[arg(long, value_name = "N", default_value_t = 1, help_heading = "Workers")]
+    pub(crate) seed: u16,
+
+    /// Most faults in one schedule
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(0..=2), help_heading = "Schedules")]
+    pub(crate) faults: u8,
+
+    /// Kinds of fault to try, separated by commas [default: all but restart-empty]
+    #[arg(
+        long,
+        value_name = "KIND",
+        value_enum,
+        value_delimiter = ',',
+        help_heading = "Schedules"
+    )]
+    kinds: Vec<Kind>,
+
+    /// Most schedules with two faults; they are a repeatable sample of all
+    #[arg(
+        long,
+        value_name = "SCHEDULES",
+        default_value = "1000",
+        help_heading = "Schedules"
+    )]
+    pub(crate) budget: NonZeroUsize,
+
+    /// How many leases a run goes on after its last fault or progress
+    #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = "Schedules")]
+    pub(crate) horizon: u64,
+
+    /// Run only this schedule, as in `short,short/A:3:pause`, and print its whole timeline
+    #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "budget", "expect"], help_heading = "Schedules")]
+    pub(crate) schedule: Option<Schedule>,
+
+    /// Schedules to run at once; the result does not depend on it [default: the number of cores, at most 8]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=64), help_heading = "Schedules")]
+    threads: Option<u8>,
+
+    /// Stop after this real time, as in `90s` or `5m`, and report what was found
+    #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
+    pub(crate) timeout: Option<Duration>,
+
+    /// Pass only if the findings are those that this TOML file lists
+    #[arg(long, value_name = "FILE")]
+    pub expect: Option<PathBuf>,
+
+    /// The command that starts one worker
+    #[arg(last = true, required = true, value_name = "COMMAND")]
+    pub command: Vec<String>,
+}
+
+fn lease(text: &str) -> Result<Millis, String> {
+    let duration = humantime::parse_duration(text).map_err(|error| error.to_string())?;
+    let whole = Millis::try_from(duration.as_millis()).ok();
+    whole
+        .filter(|it| Duration::from_millis(*it) == duration && (100..=600_000).contains(it))
+        .ok_or_else(|| "a lease is from 100ms to 10m, in whole milliseconds".to_owned())
+}
+
+/// A bare number is seconds, as in the other commands.
+fn timeout(text: &str) -> Result<Duration, String> {
+    let seconds = text.parse().map(Duration::from_secs);
+    seconds.or_else(|_| humantime::parse_duration(text).map_err(|error| error.to_string()))
+}
+
+impl Options {
+    /// Rejects combinations that clap cannot.
+    pub(crate) fn validate(&self) -> Result<()> {
+        if self.nodes > 1 && self.server != ServerKind::Redis {
+            return Err(Error::new("only Redis can have several --nodes"));
+        }
+        if self.fork && self.script_position().is_none() {
+            return Err(Error::new(
+                "--fork needs a Python script, as in `fencepost test --fork -- python worker.py`",
+            ));
+        }
+        let mut lengths = self.workload.iter().map(|it| it.0.len());
+        match self.workers {
+            Some(workers) if lengths.any(|it| it > 1 && it != usize::from(workers)) => Err(
+                Error::new(format!("a --workload does not have {workers} --workers")),
+            ),
+            _ => Ok(()),
+        }
+    }
+
+    /// Where the command names a Python script.
+    pub(crate) fn script_position(&self) -> Option<usize> {
+        let position = self.command.iter().position(|it| it.ends_with(".py"));
+        position.filter(|it| *it > 0)
+    }
+
+    pub(crate) fn workloads(&self) -> Vec<Workload> {
+        if let Some(schedule) = &self.schedule {
+            return vec![schedule.workload.clone()];
+        }
+        let of = |holder| Workload::of(holder, self.workers.unwrap_or(2).into());
+        let mut workloads: Vec<_> = match self.workload.is_empty() {
+            true => Work::value_variants().iter().copied().map(of).collect(),
+            false => (self.workload.iter())
+                .map(|it| {
+                    if it.0.len() == 1 {
+                        of(it.0[0])
+                    } else {
+                        it.clone()
+                    }
+                })
+                .collect(),
+        };
+        workloads.sort();
+        workloads.dedup();
+        workloads
+    }
+
+    pub(crate) fn most_workers(&self) -> usize {
+        let workloads = self.workloads();
+        workloads.iter().map(|it| it.0.len()).max().unwrap_or(1)
+    }
+
+    pub(crate) fn tries(&self, kind: Kind) -> bool {
+        self.kinds.contains(&kind) || self.kinds.is_empty() && kind != Kind::RestartEmpty
+    }
+
+    pub(crate) fn threads(&self) -> usize {
+        let cores = || std::thread::available_parallelism().map_or(1, |it| it.get().min(8));
+        self.threads.map_or_else(cores, usize::from)
+    }
+
+    /// The command that runs one schedule again.
+    pub(crate) fn repeat_command(&self, schedule: &Schedule) -> String {
+        let settings = [
+            (self.server != ServerKind::Redis)
+                .then(|| format!("--server {}", name_of(&self.server))),
+            (self.nodes != 1).then(|| format!("--nodes {}", self.nodes)),
+            (self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
+            (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
+            (self.seed != 1).then(|| format!("--seed {}", self.seed)),
+            self.fork.then(|| "--fork".to_owned()),
+        ];
+        let settings: String = settings
+            .iter()
+            .flatten()
+            .map(|it| format!("{it} "))
+            .collect();
+        let command = self.quoted_command();
+        format!("fencepost test {settings}--schedule {schedule} -- {command}")
+    }
+
+    pub(crate) fn quoted_command(&self) -> String {
+        let words = self.command.iter().map(String::as_str);
+        shlex::try_join(words).unwrap_or_else(|_| self.command.join(" "))
+    }
+}

@@ -1,0 +1,207 @@
+//! Private servers on loopback ports, for `fencepost test` and `fencepost-replay`.
+
+pub mod postgres;
+pub mod redis;
+pub mod zookeeper;
+
+use std::fs::{self, File, Permissions};
+use std::net::{Ipv4Addr, TcpListener};
+use std::os::unix::fs::{PermissionsExt, chown};
+use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+pub use nix::sys::signal::Signal;
+use nix::sys::signal::kill;
+use nix::unistd::{Pid, Uid, User};
+use tempfile::TempDir;
+
+use crate::error::{Error, Result};
+
+const START_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+
+/// A server process in its own temporary directory. Dropping it stops the process and removes the directory.
+pub struct Server {
+    directory: TempDir,
+    /// The user to run as, if we are root.
+    user: Option<User>,
+    process: Option<Child>,
+    stop_signal: Signal,
+    interrupt: Arc<AtomicBool>,
+}
+
+impl Server {
+    /// Creates the directory. Setting `interrupt` ends a wait for the server to start.
+    pub fn new(stop_signal: Signal, interrupt: Arc<AtomicBool>) -> Result<Server> {
+        let server = Server {
+            directory: private_directory()?,
+            user: Uid::effective().is_root().then(nobody).transpose()?,
+            process: None,
+            stop_signal,
+            interrupt,
+        };
+        server.give_to_server_user(server.directory.path())?;
+        Ok(server)
+    }
+
+    fn give_to_server_user(&self, path: &Path) -> Result<()> {
+        chown(path, self.user.as_ref().map(|user| user.uid.as_raw()), None).map_err(Error::new)
+    }
+
+    /// The server's working directory.
+    pub fn directory(&self) -> &Path {
+        self.directory.path()
+    }
+
+    /// The process id, once the server has started.
+    pub fn id(&self) -> Option<u32> {
+        self.process.as_ref().map(Child::id)
+    }
+
+    pub(crate) fn write_file(&self, name: &str, content: impl AsRef<[u8]>) -> Result<PathBuf> {
+        let path = self.directory.path().join(name);
+        fs::write(&path, content)?;
+        self.give_to_server_user(&path)?;
+        Ok(path)
+    }
+
+    /// Runs a preparatory command to completion.
+    fn prepare(&self, command: Command) -> Result<()> {
+        match self.spawn(command)?.wait()?.success() {
+            true => Ok(()),
+            false => Err(self.start_failure()),
+        }
+    }
+
+    /// Starts the server and waits for `ready` in its log. Probing the port instead could reach another process.
+    pub fn start(&mut self, command: Command, ready: &str) -> Result<()> {
+        self.stop();
+        self.process = Some(self.spawn(command)?);
+        let deadline = Instant::now() + START_TIMEOUT;
+        while !self.log().contains(ready) {
+            if self.interrupt.load(Ordering::Relaxed) {
+                return Err(Error::Interrupted);
+            }
+            let is_running = matches!(self.process.as_mut().map(Child::try_wait), Some(Ok(None)));
+            if !is_running || Instant::now() > deadline {
+                return Err(self.start_failure());
+            }
+            std::thread::sleep(POLL_INTERVAL);
+        }
+        Ok(())
+    }
+
+    /// Stops the process and waits for it.
+    pub fn stop(&mut self) {
+        // The id of a process that was already reaped may have been reused.
+        if let Some(mut process) = self.process.take()
+            && let Ok(None) = process.try_wait()
+        {
+            let _ = kill(Pid::from_raw(process.id().cast_signed()), self.stop_signal);
+            let _ = process.wait();
+        }
+    }
+
+    /// The word that follows `marker` in the log.
+    pub fn logged_version(&self, marker: &str) -> String {
+        let log = self.log();
+        let rest = log.split_once(marker).map(|(_, rest)| rest);
+        let version = rest.and_then(|rest| rest.split([' ', ',', '-', '\n']).next());
+        version.unwrap_or("(unknown version)").to_owned()
+    }
+
+    fn spawn(&self, mut command: Command) -> Result<Child> {
+        let log = File::create(self.directory.path().join("log"))?;
+        if let Some(user) = &self.user {
+            command.uid(user.uid.as_raw()).gid(user.gid.as_raw());
+        }
+        // Variables such as PGDATA and ETCD_* could point a server at the user's data.
+        let variables: Vec<_> = command
+            .get_envs()
+            .filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned())))
+            .collect();
+        command
+            .env_clear()
+            .envs(variables)
+            .env("LC_ALL", "C")
+            .current_dir(&self.directory)
+            .stdin(Stdio::null())
+            .stdout(log.try_clone()?)
+            .stderr(log)
+            .spawn()
+            .map_err(|error| {
+                Error::new(format!(
+                    "cannot run {}: {error}",
+                    command.get_program().display()
+                ))
+            })
+    }
+
+    fn log(&self) -> String {
+        match fs::read(self.directory.path().join("log")) {
+            Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
+            Err(error) => format!("cannot read the log: {error}"),
+        }
+    }
+
+    fn start_failure(&self) -> Error {
+        Error::new(format!("a server did not start. Its log:\n{}", self.log()))
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.stop();
+    }
+}
+
+pub(crate) fn private_directory() -> Result<TempDir> {
+    let parent = std::path::absolute(std::env::temp_dir())?;
+    tempfile::Builder::new()
+        .prefix("fencepost-")
+        .permissions(Permissions::from_mode(0o700))
+        .tempdir_in(parent)
+        .map_err(|error| Error::new(format!("cannot create a directory; check TMPDIR: {error}")))
+}
+
+fn nobody() -> Result<User> {
+    let user = User::from_name("nobody").map_err(Error::new)?;
+    user.ok_or_else(|| {
+        Error::new("there is no user `nobody` for the servers; do not run this as root")
+    })
+}
+
+/// A command whose arguments are separated by spaces.
+pub fn command(program: &Path, arguments: &str) -> Command {
+    let mut command = Command::new(program);
+    command.args(arguments.split_whitespace());
+    command
+}
+
+/// Finds a program on `PATH`, or else in `directories`.
+pub fn find_program(name: &str, directories: &[PathBuf], package: &str) -> Result<PathBuf> {
+    std::env::split_paths(&std::env::var_os("PATH").unwrap_or_default())
+        .chain(directories.iter().cloned())
+        .filter_map(|directory| std::path::absolute(directory.join(name)).ok())
+        .find(|path| path.is_file())
+        .ok_or_else(|| {
+            Error::new(format!(
+                "`{name}` is not on PATH; on Debian, install the package `{package}`"
+            ))
+        })
+}
+
+/// Distinct loopback ports that are free now.
+pub fn free_ports<const N: usize>() -> Result<[u16; N]> {
+    let (mut ports, mut listeners) = ([0; N], Vec::new());
+    for port in &mut ports {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+        *port = listener.local_addr()?.port();
+        listeners.push(listener);
+    }
+    Ok(ports)
+}

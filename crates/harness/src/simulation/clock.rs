@@ -1,0 +1,179 @@
+//! The harness's side of the virtual clock: the file that it shares with `preload/clock.c`.
+//!
+//! Linux keeps a file's reads and writes coherent with its mappings, so this side needs no mapping of its own.
+
+use std::fs::File;
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+
+pub(super) const LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/clock.so"));
+pub(super) const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
+
+const WORD: usize = 8;
+const NANOSECONDS: u64 = 1_000_000;
+
+// The words of `struct page`.
+const NOW: usize = 0;
+const RANDOM_STATE: usize = 1;
+const DEATH_SIGNAL: usize = 2;
+const IS_SERVER: usize = 3;
+const REFUSED_PORT: usize = 4;
+const RAN_OUT_OF_TIMERS: usize = 5;
+const FIRST_PORT: usize = 6;
+const FIRST_TIMER: usize = 16;
+const TIMERS: usize = 128;
+
+// The words of `struct timer`.
+const THREAD: usize = 0;
+const DEADLINE: usize = 1;
+const IS_ALARM: usize = 2;
+const TIMEOUT: usize = 3;
+const TIMER_WORDS: usize = 5;
+
+/// A timed wait or an alarm. Timers are ordered by deadline, then by the age of their threads.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Timer {
+    pub(super) deadline: Millis,
+    pub(super) thread: Pid,
+    is_alarm: bool,
+    first_word: usize,
+}
+
+/// The clock of one process and its descendants.
+pub(super) struct Clock {
+    file: File,
+    path: PathBuf,
+    library: PathBuf,
+}
+
+impl Clock {
+    /// `path` is a file of [`SIZE`] zeros, and `library` has the bytes of [`LIBRARY`].
+    pub(super) fn open(path: PathBuf, library: PathBuf, death_signal: Signal) -> Result<Clock> {
+        if library.to_string_lossy().contains([' ', ':', '"', '\\']) {
+            return Err(Error::new(
+                "LD_PRELOAD cannot name a file in TMPDIR; choose one without spaces, colons or quotes",
+            ));
+        }
+        let file = File::options().read(true).write(true).open(&path)?;
+        let clock = Clock {
+            file,
+            path,
+            library,
+        };
+        clock.write(DEATH_SIGNAL, death_signal as u64)?;
+        Ok(clock)
+    }
+
+    fn write(&self, word: usize, value: u64) -> Result<()> {
+        let offset = (word * WORD) as u64;
+        Ok(self.file.write_all_at(&value.to_ne_bytes(), offset)?)
+    }
+
+    fn read(&self) -> Result<[u8; SIZE]> {
+        let mut page = [0; SIZE];
+        self.file.read_exact_at(&mut page, 0)?;
+        Ok(page)
+    }
+
+    pub(super) fn attach(&self, command: &mut Command) {
+        command
+            .env("LD_PRELOAD", &self.library)
+            .env("FENCEPOST_CLOCK", &self.path);
+    }
+
+    /// Whether the process has loaded the library. True if it has ended, or hides its mappings.
+    pub(super) fn is_attached(&self, process: Pid) -> bool {
+        let maps = std::fs::read_to_string(format!("/proc/{process}/maps")).unwrap_or_default();
+        let name = self.path.file_name().map(Path::new);
+        maps.is_empty()
+            || name.is_some_and(|it| maps.lines().any(|line| Path::new(line).ends_with(it)))
+    }
+
+    pub(super) fn mark_as_server(&self) -> Result<()> {
+        self.write(IS_SERVER, 1)
+    }
+
+    pub(super) fn allow_ports(&self, ports: &[u16]) -> Result<()> {
+        let mut words = (FIRST_PORT..FIRST_TIMER).zip(ports);
+        words.try_for_each(|(word, port)| self.write(word, (*port).into()))
+    }
+
+    /// The last port that a worker tried to connect to and was not given.
+    pub(super) fn refused_port(&self) -> Option<u64> {
+        let page = self.read().ok()?;
+        Some(word(&page, REFUSED_PORT)).filter(|port| *port != 0)
+    }
+
+    pub(super) fn set(&self, now: Millis) -> Result<()> {
+        self.write(NOW, now * NANOSECONDS)
+    }
+
+    pub(super) fn seed(&self, seed: u32) -> Result<()> {
+        self.write(RANDOM_STATE, seed.into())
+    }
+
+    /// Frees all timers, after their process has ended.
+    pub(super) fn clear_timers(&self) -> Result<()> {
+        let zeros = [0; TIMERS * TIMER_WORDS * WORD];
+        Ok(self
+            .file
+            .write_all_at(&zeros, (FIRST_TIMER * WORD) as u64)?)
+    }
+
+    /// The timers of `threads`, which are all asleep. Frees those of threads that have ended.
+    pub(super) fn timers(&self, threads: &[Pid]) -> Result<Vec<Timer>> {
+        let page = self.read()?;
+        if word(&page, RAN_OUT_OF_TIMERS) != 0 {
+            return Err(Error::new(format!(
+                "more than {TIMERS} threads of a process wait with a timeout"
+            )));
+        }
+        let mut timers = Vec::new();
+        for first_word in (FIRST_TIMER..SIZE / WORD).step_by(TIMER_WORDS) {
+            let thread = word(&page, first_word + THREAD);
+            if thread == 0 {
+                continue;
+            }
+            match threads
+                .iter()
+                .find(|it| u64::try_from(it.as_raw()) == Ok(thread))
+            {
+                None => self.write(first_word + THREAD, 0)?,
+                // It has expired, but its thread still waits for the mutex of a condition variable.
+                Some(_) if word(&page, first_word + TIMEOUT) == 0 => {}
+                Some(&thread) => timers.push(Timer {
+                    deadline: word(&page, first_word + DEADLINE).div_ceil(NANOSECONDS),
+                    thread,
+                    is_alarm: word(&page, first_word + IS_ALARM) != 0,
+                    first_word,
+                }),
+            }
+        }
+        Ok(timers)
+    }
+
+    /// Ends a wait, and returns whether it was due. A signal that is sent to a thread's id goes to that thread.
+    pub(super) fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
+        let Some(timer) = timer.filter(|it| it.deadline <= now) else {
+            return Ok(false);
+        };
+        let (word, signal) = match timer.is_alarm {
+            true => (THREAD, Signal::SIGALRM),
+            false => (TIMEOUT, Signal::SIGSTKFLT),
+        };
+        self.write(timer.first_word + word, 0)?;
+        let _ = kill(timer.thread, signal); // A thread that has just been killed needs no signal.
+        Ok(true)
+    }
+}
+
+fn word(page: &[u8; SIZE], index: usize) -> u64 {
+    u64::from_ne_bytes(page.as_chunks().0[index])
+}

@@ -1,0 +1,119 @@
+//! The faults that are in effect, and what they hold back.
+
+use super::proxy::Connection;
+use super::record::Record;
+use crate::schedule::{Fault, Kind, Millis, Trigger};
+
+struct Active {
+    fault: Fault,
+    connection: usize,
+    ends: Millis,
+    /// Whether its worker held the lock when it began.
+    struck_holder: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Faults(Vec<Active>);
+
+/// What a timeline says when a fault begins at request `number`.
+pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
+    let text = match kind {
+        Kind::Pause => format!("pauses before sending #{number}"),
+        Kind::PauseReply => format!("pauses after sending #{number}"),
+        Kind::Slow | Kind::Delay => format!("#{number} is delayed"),
+        Kind::DelayReply => format!("the reply to #{number} is delayed"),
+        Kind::LoseRequest => format!("the connection breaks before #{number} arrives"),
+        Kind::LoseReply => format!("the connection breaks before the reply to #{number} arrives"),
+        Kind::Reset => format!("its connections to the lock servers break at #{number}"),
+        Kind::Partition => format!("is cut off from the lock servers at #{number}"),
+        Kind::Isolate => format!("is cut off from the lock servers at #{number}, for ever"),
+        Kind::Crash => format!("crashes before sending #{number}"),
+        Kind::Restart => format!("{server} restarts with its data at #{number}"),
+        Kind::RestartEmpty => format!("{server} restarts without its data at #{number}"),
+    };
+    format!("FAULT: {text}")
+}
+
+impl Faults {
+    pub(super) fn begin(&mut self, fault: Fault, connection: usize, ends: Millis, record: &Record) {
+        let struck_holder = record.workers[fault.worker].holds;
+        self.0.push(Active {
+            fault,
+            connection,
+            ends,
+            struck_holder,
+        });
+    }
+
+    pub(super) fn next_end(&self) -> Option<Millis> {
+        self.0.iter().map(|it| it.ends).min()
+    }
+
+    /// Ends the faults whose time is over.
+    pub(super) fn expire(&mut self, record: &mut Record) {
+        let now = record.now;
+        for Active { fault, .. } in self.0.extract_if(.., |it| it.ends <= now) {
+            let text = match fault.kind {
+                kind if kind.is_pause() => "resumes".to_owned(),
+                kind if kind.is_partition() => "is connected again".to_owned(),
+                Kind::DelayReply => format!("the delay of the reply to #{} ends", fault.request),
+                _ => format!("the delay of #{} ends", fault.request),
+            };
+            record.note(Some(fault.worker), text);
+        }
+    }
+
+    /// Ends the faults of other workers that wait for this event. If `last` could have, the record says so.
+    pub(super) fn trigger(
+        &mut self,
+        trigger: Trigger,
+        rival: usize,
+        last: Option<&Fault>,
+        record: &mut Record,
+    ) {
+        for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
+            let fault = active.fault;
+            // The rival's reads and writes matter to a worker that is about to access the data itself.
+            let matters = trigger == Trigger::Hold || active.struck_holder;
+            if fault.until == Some(trigger) {
+                active.ends = record.now;
+            } else if Some(&fault) == last
+                && fault.until.is_none()
+                && fault.kind.can_end_at_event()
+                && matters
+            {
+                record.triggers.insert(trigger);
+            }
+        }
+    }
+
+    fn of(&self, worker: usize) -> impl Iterator<Item = &Active> {
+        self.0.iter().filter(move |it| it.fault.worker == worker)
+    }
+
+    pub(super) fn is_paused(&self, worker: usize) -> bool {
+        self.of(worker).any(|it| it.fault.kind.is_pause())
+    }
+
+    /// Whether nothing passes in either direction, not even the closing of the connection.
+    pub(super) fn blocks(&self, connection: &Connection) -> bool {
+        let is_cut_off = self
+            .of(connection.worker)
+            .any(|it| it.fault.kind.is_partition());
+        self.is_paused(connection.worker) || is_cut_off && connection.node != 0
+    }
+
+    pub(super) fn holds_request(&self, connection: &Connection) -> bool {
+        self.blocks(connection) || self.delays(connection, &[Kind::Slow, Kind::Delay])
+    }
+
+    pub(super) fn holds_reply(&self, connection: &Connection) -> bool {
+        self.blocks(connection) || self.delays(connection, &[Kind::DelayReply])
+    }
+
+    fn delays(&self, connection: &Connection, kinds: &[Kind]) -> bool {
+        self.0
+            .iter()
+            .any(|it| it.connection == connection.id && kinds.contains(&it.fault.kind))
+    }
+}

@@ -1,0 +1,25 @@
+//! Runs schedules on real processes.
+//!
+//! A [`lane`] has its own servers and workers, all on one virtual [`clock`]. A [`run`] takes one step at a time: it
+//! delivers one message through the [`proxy`] or ends one timer, and then waits for [`quiescence`]. The [`ledger`]
+//! turns what changed into a history, which the [`judge`] audits. [`calibration`] learns what the workers do alone,
+//! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes.
+
+mod calibration;
+mod clock;
+mod faults;
+mod judge;
+mod lane;
+mod ledger;
+mod node;
+mod pool;
+mod proxy;
+mod quiescence;
+mod record;
+mod resp;
+mod run;
+mod search;
+mod worker;
+mod znodes;
+
+pub(crate) use search::search;

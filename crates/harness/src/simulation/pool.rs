@@ -1,0 +1,127 @@
+//! Threads that each own a lane. Results come back in the order of their jobs, whichever lane ran them.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError, Sender};
+use std::sync::{Arc, Mutex};
+use std::time::{Duration, Instant};
+
+use super::lane::Lane;
+use crate::Progress;
+use crate::error::{Error, Result};
+use crate::options::Options;
+
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
+
+type Job = Box<dyn FnOnce(Result<&mut Lane<'_>>) + Send>;
+
+pub(super) struct Pool<'a> {
+    jobs: Sender<Job>,
+    stop: &'a AtomicBool,
+    deadline: Option<Instant>,
+    show_progress: &'a mut dyn FnMut(Progress),
+    pub(super) progress: Progress,
+    /// Whether each finished job counts as a schedule.
+    is_counting: bool,
+}
+
+/// Calls `work` with a pool. All servers and workers have ended when this returns.
+pub(super) fn with_pool<T>(
+    options: &Options,
+    stop: &Arc<AtomicBool>,
+    show_progress: &mut dyn FnMut(Progress),
+    work: impl FnOnce(&mut Pool<'_>) -> T,
+) -> T {
+    let (jobs, queue) = mpsc::channel::<Job>();
+    let queue = Mutex::new(queue);
+    let next_job = || queue.lock().ok()?.recv().ok();
+    let threads = if options.schedule.is_some() {
+        1
+    } else {
+        options.threads()
+    };
+    std::thread::scope(|scope| {
+        for _ in 0..threads {
+            scope.spawn(|| {
+                let mut lane = None;
+                while let Some(job) = next_job() {
+                    let lane = lane.get_or_insert_with(|| Lane::start(options, stop));
+                    job(lane.as_mut().map_err(|error| error.clone()));
+                }
+            });
+        }
+        work(&mut Pool {
+            jobs,
+            stop,
+            deadline: options
+                .timeout
+                .and_then(|it| Instant::now().checked_add(it)),
+            show_progress,
+            progress: Progress::default(),
+            is_counting: false,
+        })
+    })
+}
+
+impl Pool<'_> {
+    /// Like [`Pool::map`], and each item advances the progress.
+    pub(super) fn map_counted<I: Send + 'static, T: Send + 'static>(
+        &mut self,
+        items: Vec<I>,
+        job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
+    ) -> Result<Vec<T>> {
+        self.is_counting = true;
+        let results = self.map(items, job);
+        self.is_counting = false;
+        results
+    }
+
+    /// Runs `job` for each item. After an error no further job starts, and the error of the first item is returned.
+    pub(super) fn map<I: Send + 'static, T: Send + 'static>(
+        &mut self,
+        items: Vec<I>,
+        job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
+    ) -> Result<Vec<T>> {
+        let (sender, receiver) = mpsc::channel();
+        let (count, shared) = (items.len(), Arc::new((job, AtomicBool::new(false))));
+        for (index, item) in items.into_iter().enumerate() {
+            let (sender, shared) = (sender.clone(), Arc::clone(&shared));
+            let job: Job = Box::new(move |lane| {
+                let (job, has_failed) = &*shared;
+                if !has_failed.load(Ordering::Relaxed) {
+                    let result = lane.and_then(|lane| job(lane, &item));
+                    has_failed.fetch_or(result.is_err(), Ordering::Relaxed);
+                    let _ = sender.send((index, result)); // The receiver waits for all senders.
+                }
+            });
+            let _ = self.jobs.send(job); // If all threads have panicked, the count below is short.
+        }
+        drop(sender);
+        let mut results = Vec::new();
+        loop {
+            match receiver.recv_timeout(PROGRESS_INTERVAL) {
+                Ok(result) => {
+                    self.progress.done += usize::from(self.is_counting);
+                    results.push(result);
+                }
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => break,
+            }
+            if self.deadline.is_some_and(|it| it <= Instant::now()) {
+                self.stop.store(true, Ordering::Relaxed);
+            }
+            (self.show_progress)(self.progress);
+        }
+        if self.stop.load(Ordering::Relaxed) {
+            return Err(Error::Interrupted);
+        }
+        results.sort_by_key(|it| it.0);
+        let results = results
+            .into_iter()
+            .map(|it| it.1)
+            .collect::<Result<Vec<_>>>()?;
+        match results.len() == count {
+            true => Ok(results),
+            false => Err(Error::new("a thread of the test has failed")),
+        }
+    }
+}

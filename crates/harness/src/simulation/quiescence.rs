@@ -1,0 +1,148 @@
+//! Finds out from `/proc` when a process and its descendants can do nothing more without input.
+//!
+//! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
+
+use std::fs::{self, File};
+use std::io::Read;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use nix::libc;
+use nix::time::clock_getcpuclockid;
+use nix::unistd::Pid;
+
+use crate::error::{Error, Result};
+
+/// The processor time that one step may take. A worker's start is one step.
+pub(super) const PROCESSOR_LIMIT: Duration = Duration::from_secs(10);
+pub(super) const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
+const SHORTEST_NAP: Duration = Duration::from_micros(50);
+const LONGEST_NAP: Duration = Duration::from_millis(2);
+const NAPS_PER_SCAN: usize = 30;
+
+/// A process and its descendants, at one moment.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Tree {
+    pub(super) processes: Vec<Pid>,
+    pub(super) threads: Vec<Pid>,
+    processor_time: Duration,
+}
+
+impl Tree {
+    pub(super) fn of(root: Pid) -> Tree {
+        let mut tree = Tree::default();
+        let mut unvisited = vec![root];
+        while let Some(process) = unvisited.pop() {
+            tree.processes.push(process);
+            tree.processor_time += processor_time(process);
+            for entry in fs::read_dir(format!("/proc/{process}/task"))
+                .into_iter()
+                .flatten()
+                .flatten()
+            {
+                tree.threads
+                    .extend(ids(&entry.file_name().to_string_lossy()));
+                let children = fs::read_to_string(entry.path().join("children"));
+                unvisited.extend(ids(&children.unwrap_or_default()));
+            }
+        }
+        tree
+    }
+
+    fn running_thread(&self) -> Option<Pid> {
+        // The kernel adds up a thread's time just after it marks the thread as asleep, hence the second pass.
+        let passes = self.threads.len().min(2);
+        (0..passes).find_map(|_| self.threads.iter().copied().find(|it| !is_asleep(*it)))
+    }
+
+    /// Whether no thread has run since the tree was read. One that was seen asleep could have been woken by another,
+    /// before that one fell asleep too.
+    fn has_not_run(&self) -> bool {
+        let times = self.processes.iter().copied().map(processor_time);
+        times.sum::<Duration>() == self.processor_time
+    }
+}
+
+fn ids(text: &str) -> impl Iterator<Item = Pid> {
+    let numbers = text.split_whitespace().filter_map(|it| it.parse().ok());
+    numbers.map(Pid::from_raw)
+}
+
+fn processor_time(process: Pid) -> Duration {
+    let time = clock_getcpuclockid(process).and_then(nix::time::clock_gettime);
+    time.map_or(Duration::ZERO, Duration::from)
+}
+
+/// The letter for a thread's state, unless it has vanished.
+fn state(thread: Pid) -> Option<u8> {
+    let mut status = [0; 64];
+    let file = File::open(format!("/proc/{thread}/task/{thread}/stat"));
+    let length = file.and_then(|mut it| it.read(&mut status)).ok()?;
+    let after_name = status[..length].iter().rposition(|byte| *byte == b')')?;
+    status.get(after_name + 2).copied()
+}
+
+/// A thread that has vanished is not asleep: its end may have woken another.
+fn is_asleep(thread: Pid) -> bool {
+    matches!(state(thread), Some(b'S' | b'T' | b'Z'))
+}
+
+/// Waits until the tree of `root` is quiescent. `None` if it keeps running.
+///
+/// `drain` reads what the processes have written, and returns whether that may have unblocked one.
+pub(super) fn wait(
+    root: Pid,
+    stop: &AtomicBool,
+    mut drain: impl FnMut() -> Result<bool>,
+) -> Result<Option<Tree>> {
+    let (start, mut limit) = (Instant::now(), None);
+    // Lets a process that was just woken run first, if it is on this core.
+    std::thread::yield_now();
+    loop {
+        if stop.load(Ordering::Relaxed) {
+            return Err(Error::Interrupted);
+        }
+        let tree = Tree::of(root);
+        let running = tree.running_thread();
+        let is_quiescent = running.is_none() && tree.has_not_run();
+        if !drain()? && is_quiescent {
+            return Ok(Some(tree));
+        }
+        let limit = *limit.get_or_insert(tree.processor_time + PROCESSOR_LIMIT);
+        if tree.processor_time > limit || start.elapsed() > REAL_TIME_LIMIT {
+            return Ok(None);
+        }
+        // Watching one thread costs far less than reading the tree.
+        for _ in 0..NAPS_PER_SCAN {
+            std::thread::sleep((start.elapsed() / 4).clamp(SHORTEST_NAP, LONGEST_NAP));
+            if running.and_then(state) != Some(b'R') {
+                break;
+            }
+        }
+    }
+}
+
+/// Whether a sleeping thread is in a system call that ends after some real time.
+pub(super) fn has_real_timeout(thread: Pid) -> bool {
+    let call =
+        fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall")).unwrap_or_default();
+    let mut words = call.split_whitespace();
+    let number = words.next().and_then(|it| it.parse::<libc::c_long>().ok());
+    let arguments: Vec<u64> = words
+        .filter_map(|it| u64::from_str_radix(it.trim_start_matches("0x"), 16).ok())
+        .collect();
+    let is_pointer = |index: usize| arguments.get(index).is_some_and(|it| *it != 0);
+    let is_milliseconds = |index: usize| arguments.get(index).is_some_and(|it| it & (1 << 31) == 0);
+    match number {
+        Some(libc::SYS_nanosleep | libc::SYS_clock_nanosleep) => true,
+        Some(libc::SYS_futex | libc::SYS_epoll_pwait2) => is_pointer(3),
+        Some(libc::SYS_ppoll) => is_pointer(2),
+        Some(libc::SYS_pselect6) => is_pointer(4),
+        Some(libc::SYS_epoll_pwait) => is_milliseconds(3),
+        #[cfg(target_arch = "x86_64")]
+        Some(libc::SYS_epoll_wait) => is_milliseconds(3),
+        #[cfg(target_arch = "x86_64")]
+        Some(libc::SYS_poll) => is_milliseconds(2),
+        _ => false,
+    }
+}

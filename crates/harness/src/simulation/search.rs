@@ -1,0 +1,465 @@
+//! Enumerates schedules breadth first, and shrinks and confirms their violations.
+//!
+//! A run shows its requests, which are the places for one more fault. A run with a fault of fixed length also shows
+//! the events that could end that fault early; the schedules for other events would be the same run.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+
+use clap::ValueEnum;
+
+use super::calibration::calibrate;
+use super::judge::{Judge, Violation};
+use super::lane::Lane;
+use super::pool::{Pool, with_pool};
+use super::record::Record;
+use super::run::{Setup, run};
+use crate::Progress;
+use crate::error::{Error, Result};
+use crate::findings::{Example, Findings, SingleRun, Traits};
+use crate::options::Options;
+use crate::property::{Cause, Property};
+use crate::schedule::{Fault, Kind, Schedule, Work, worker_name};
+
+/// Findings are confirmed after each batch, so that a search that is stopped has something to report.
+const BATCH: usize = 16;
+/// How often a schedule runs before it counts as diverged, or a violation as unconfirmed.
+const ATTEMPTS: usize = 3;
+
+/// A schedule to try.
+#[derive(Clone)]
+struct Trial {
+    schedule: Schedule,
+    /// The digest of the steps before its last fault, in the run without that fault.
+    prefix: Option<u64>,
+    /// What is violated even without that fault.
+    inherited: Arc<BTreeSet<(Property, Cause)>>,
+}
+
+struct Outcome {
+    trial: Trial,
+    record: Record,
+    violations: Vec<Violation>,
+}
+
+impl Outcome {
+    fn has_diverged(&self) -> bool {
+        self.record.applied.len() != self.trial.schedule.faults.len()
+            || self
+                .trial
+                .prefix
+                .is_some_and(|it| self.record.applied.last().map(|it| it.prefix) != Some(it))
+    }
+}
+
+pub(crate) fn search(
+    options: &Options,
+    stop: &Arc<AtomicBool>,
+    progress: &mut dyn FnMut(Progress),
+) -> Result<Findings> {
+    let mut findings = Findings::default();
+    let result = with_pool(options, stop, progress, |pool| {
+        (findings.traits, findings.server) = calibrate(pool, options.most_workers())?;
+        let mut search = Search {
+            options,
+            pool,
+            findings: &mut findings,
+        };
+        match &options.schedule {
+            Some(schedule) => search.repeat(schedule),
+            None => search.explore(),
+        }
+    });
+    findings.was_stopped = result == Err(Error::Interrupted);
+    result.or_else(|error| {
+        if findings.was_stopped {
+            Ok(())
+        } else {
+            Err(error)
+        }
+    })?;
+    Ok(findings)
+}
+
+fn run_and_judge(
+    lane: &mut Lane<'_>,
+    traits: &Traits,
+    schedule: &Schedule,
+) -> Result<(Record, Vec<Violation>)> {
+    let options = lane.options;
+    let setup = Setup {
+        schedule,
+        lock_key: traits.lock_key.as_deref(),
+        alone: None,
+    };
+    let record = run(lane, setup).map_err(|error| match error {
+        Error::Failed(message) => Error::new(format!(
+            "{message}\n  Repeat it:  {}",
+            options.repeat_command(schedule)
+        )),
+        Error::Interrupted => error,
+    })?;
+    let violations = Judge {
+        options,
+        traits,
+        schedule,
+        record: &record,
+    }
+    .violations()?;
+    Ok((record, violations))
+}
+
+fn attempt(lane: &mut Lane<'_>, traits: &Traits, trial: &Trial) -> Result<Outcome> {
+    let mut attempts = 0;
+    loop {
+        let (record, violations) = run_and_judge(lane, traits, &trial.schedule)?;
+        let outcome = Outcome {
+            trial: trial.clone(),
+            record,
+            violations,
+        };
+        attempts += 1;
+        if !outcome.has_diverged() || attempts == ATTEMPTS {
+            return Ok(outcome);
+        }
+    }
+}
+
+/// Runs a schedule again, and returns those of the wanted violations that recur.
+fn replay(
+    lane: &mut Lane<'_>,
+    traits: &Traits,
+    schedule: &Schedule,
+    wanted: &[(Property, Cause)],
+) -> Result<Examples> {
+    let (record, violations) = run_and_judge(lane, traits, schedule)?;
+    let has_all_faults = record.applied.len() == schedule.faults.len();
+    let recurring = violations
+        .into_iter()
+        .filter(|it| has_all_faults && wanted.contains(&(it.property, it.cause)));
+    let examples = recurring.map(
+        |Violation {
+             property,
+             cause,
+             message,
+             steps,
+         }| {
+            let timeline = record.steps[..steps].to_vec();
+            (
+                (property, cause),
+                Example {
+                    schedule: schedule.clone(),
+                    message,
+                    timeline,
+                },
+            )
+        },
+    );
+    Ok(examples.collect())
+}
+
+type Examples = BTreeMap<(Property, Cause), Example>;
+
+/// The schedules that lack one fault, or the last of three workers.
+fn smaller(schedule: &Schedule) -> Vec<Schedule> {
+    // The schedule without its last fault has run already.
+    let mut smaller: Vec<_> = (1..schedule.faults.len())
+        .map(|index| {
+            let mut smaller = schedule.clone();
+            smaller.faults.remove(index - 1);
+            smaller
+        })
+        .collect();
+    if schedule.workload.0.len() == 3 && schedule.faults.iter().all(|it| it.worker < 2) {
+        smaller.push(schedule.clone());
+        smaller.last_mut().map(|it| it.workload.0.pop());
+    }
+    smaller
+}
+
+/// Shrinks a schedule for each violation. Every example comes from a run that repeats an earlier one.
+fn confirm(
+    lane: &mut Lane<'_>,
+    traits: &Traits,
+    schedule: &Schedule,
+    wanted: &[(Property, Cause)],
+) -> Result<Examples> {
+    let mut examples = Examples::new();
+    let missing = |examples: &Examples| {
+        wanted
+            .iter()
+            .copied()
+            .filter(|it| !examples.contains_key(it))
+            .collect::<Vec<_>>()
+    };
+    for smaller in smaller(schedule) {
+        let seen: Vec<_> = replay(lane, traits, &smaller, &missing(&examples))?
+            .into_keys()
+            .collect();
+        if !seen.is_empty() {
+            examples.extend(confirm(lane, traits, &smaller, &seen)?);
+        }
+    }
+    for _ in 0..ATTEMPTS {
+        if examples.len() < wanted.len() {
+            examples.extend(replay(lane, traits, schedule, &missing(&examples))?);
+        }
+    }
+    Ok(examples)
+}
+
+fn digest(value: impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Of two examples with the same kinds of fault, the shorter is kept.
+fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
+    (schedule.complexity(), steps)
+}
+
+struct Search<'a, 'b> {
+    options: &'a Options,
+    pool: &'a mut Pool<'b>,
+    findings: &'a mut Findings,
+}
+
+impl Search<'_, '_> {
+    fn try_all(&mut self, trials: Vec<Trial>) -> Result<Vec<Outcome>> {
+        let traits = self.findings.traits.clone();
+        let outcomes = self
+            .pool
+            .map_counted(trials, move |lane, trial| attempt(lane, &traits, trial))?;
+        self.confirm_new_violations(&outcomes)?;
+        for outcome in &outcomes {
+            self.count(outcome);
+        }
+        let violated: BTreeSet<_> = self.findings.examples.keys().map(|it| it.0).collect();
+        self.pool.progress.violated = violated.len();
+        Ok(outcomes)
+    }
+
+    fn count(&mut self, outcome: &Outcome) {
+        let (findings, record, schedule) = (
+            &mut *self.findings,
+            &outcome.record,
+            &outcome.trial.schedule,
+        );
+        findings.schedules[schedule.faults.len().min(2)] += 1;
+        findings.digest = digest((findings.digest, schedule, record.digest()));
+        findings
+            .diverged
+            .extend(outcome.has_diverged().then(|| schedule.clone()));
+        findings
+            .cut_short
+            .extend(record.is_cut_short.then(|| schedule.clone()));
+        if schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short) {
+            let workers = record.workers.iter().enumerate();
+            let ended =
+                workers.filter(|(_, it)| !it.has_held && (it.status.is_some() || it.has_dropped));
+            findings.gave_up.extend(ended.map(|it| it.0));
+        }
+    }
+
+    fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
+        let trial = Trial {
+            schedule: schedule.clone(),
+            prefix: None,
+            inherited: Arc::default(),
+        };
+        let traits = self.findings.traits.clone();
+        for outcome in self.pool.map(vec![trial], move |lane, trial| {
+            attempt(lane, &traits, trial)
+        })? {
+            let record = &outcome.record;
+            let is_applied = |fault: &&Fault| {
+                record
+                    .applied
+                    .iter()
+                    .any(|it| (it.worker, it.request) == (fault.worker, fault.request))
+            };
+            if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
+                let worker = worker_name(fault.worker);
+                return Err(Error::new(format!(
+                    "`{fault}` never happens: {worker} sends fewer requests. `--schedule {}` shows their numbers",
+                    schedule.workload
+                )));
+            }
+            self.count(&outcome);
+            for Violation {
+                property,
+                cause,
+                message,
+                steps,
+            } in outcome.violations
+            {
+                let example = Example {
+                    schedule: schedule.clone(),
+                    message,
+                    timeline: outcome.record.steps[..steps].to_vec(),
+                };
+                self.findings
+                    .examples
+                    .insert((property, cause), [(schedule.kinds(), example)].into());
+            }
+            self.findings.single_run = Some(SingleRun {
+                timeline: outcome.record.steps,
+                history: outcome.record.events,
+            });
+        }
+        Ok(())
+    }
+
+    fn explore(&mut self) -> Result<()> {
+        let workloads = self.options.workloads().into_iter();
+        let trial = |workload| Trial {
+            schedule: Schedule::without_faults(workload),
+            prefix: None,
+            inherited: Arc::default(),
+        };
+        let mut level: VecDeque<_> = workloads.map(trial).collect();
+        for faults in 0..=self.options.faults {
+            let mut budget = usize::MAX;
+            if faults == 2 {
+                budget = self.options.budget.get();
+                level
+                    .make_contiguous()
+                    .sort_by_cached_key(|it| digest(&it.schedule));
+            }
+            let mut next_level = VecDeque::new();
+            while budget > 0 && !level.is_empty() {
+                self.pool.progress.planned = self.pool.progress.done + level.len().min(budget);
+                let batch: Vec<_> = level.drain(..level.len().min(budget).min(BATCH)).collect();
+                budget -= batch.len();
+                for outcome in self.try_all(batch)?.iter().rev() {
+                    ending_early(outcome)
+                        .rev()
+                        .for_each(|it| level.push_front(it));
+                    if faults < self.options.faults {
+                        next_level.extend(self.with_another_fault(outcome));
+                    }
+                }
+            }
+            self.findings.over_budget = level.len();
+            next_level
+                .make_contiguous()
+                .sort_by(|a, b| a.schedule.cmp(&b.schedule));
+            level = next_level;
+        }
+        Ok(())
+    }
+
+    fn with_another_fault(&self, outcome: &Outcome) -> Vec<Trial> {
+        let violated = outcome.violations.iter().map(|it| (it.property, it.cause));
+        let inherited: Arc<BTreeSet<_>> = Arc::new(
+            violated
+                .chain(outcome.trial.inherited.iter().copied())
+                .collect(),
+        );
+        let mut trials = Vec::new();
+        for point in &outcome.record.points {
+            let kinds = Kind::value_variants().iter().copied();
+            for kind in kinds
+                .filter(|it| self.options.tries(*it) && (it.applies_to_data() || !point.is_data))
+            {
+                let mut schedule = outcome.trial.schedule.clone();
+                schedule.faults.push(Fault {
+                    worker: point.worker,
+                    request: point.request,
+                    kind,
+                    until: None,
+                });
+                trials.push(Trial {
+                    schedule,
+                    prefix: Some(point.prefix),
+                    inherited: Arc::clone(&inherited),
+                });
+            }
+        }
+        trials
+    }
+
+    /// Whether the violation would add a kind of fault to the report, or shorten an example.
+    fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
+        let Some(known) = self
+            .findings
+            .examples
+            .get(&(violation.property, violation.cause))
+        else {
+            return true;
+        };
+        let is_explained = |example: &Example| match example.schedule.faults[..] {
+            [only] => schedule.faults.len() > 1 && schedule.has(|it| it == only.kind),
+            _ => false,
+        };
+        let same_kinds = known.get(&schedule.kinds());
+        !known.values().any(is_explained)
+            && same_kinds.is_none_or(|it| {
+                length(schedule, violation.steps) < length(&it.schedule, it.timeline.len())
+            })
+    }
+
+    fn confirm_new_violations(&mut self, outcomes: &[Outcome]) -> Result<()> {
+        let mut shortest = BTreeMap::new();
+        for Outcome {
+            trial, violations, ..
+        } in outcomes
+        {
+            for violation in violations {
+                let group = (violation.property, violation.cause);
+                if !trial.inherited.contains(&group) && self.is_news(&trial.schedule, violation) {
+                    let candidate = (length(&trial.schedule, violation.steps), &trial.schedule);
+                    let best = shortest
+                        .entry((group, trial.schedule.kinds()))
+                        .or_insert_with(|| candidate.clone());
+                    *best = candidate.min(best.clone());
+                }
+            }
+        }
+        let mut wanted: BTreeMap<Schedule, Vec<_>> = BTreeMap::new();
+        for ((group, _), (_, schedule)) in shortest {
+            wanted.entry(schedule.clone()).or_default().push(group);
+        }
+        let (wanted, traits): (Vec<_>, _) =
+            (wanted.into_iter().collect(), self.findings.traits.clone());
+        let confirmed = self
+            .pool
+            .map(wanted.clone(), move |lane, (schedule, groups)| {
+                confirm(lane, &traits, schedule, groups)
+            })?;
+        for ((schedule, groups), examples) in wanted.into_iter().zip(confirmed) {
+            for (property, _) in groups.into_iter().filter(|it| !examples.contains_key(it)) {
+                self.findings
+                    .unconfirmed
+                    .entry(property)
+                    .or_insert_with(|| schedule.clone());
+            }
+            for (group, example) in examples {
+                let known = self.findings.examples.entry(group).or_default();
+                let length = |it: &Example| length(&it.schedule, it.timeline.len());
+                let kinds = example.schedule.kinds();
+                if known
+                    .get(&kinds)
+                    .is_none_or(|it| length(&example) < length(it))
+                {
+                    known.insert(kinds, example);
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The same schedule, with its last fault ending at each event that happened during it.
+fn ending_early(outcome: &Outcome) -> impl DoubleEndedIterator<Item = Trial> {
+    outcome.record.triggers.iter().map(|trigger| {
+        let mut trial = outcome.trial.clone();
+        if let Some(fault) = trial.schedule.faults.last_mut() {
+            fault.until = Some(*trigger);
+        }
+        trial
+    })
+}

@@ -1,0 +1,393 @@
+//! A worker's process: starts it on the virtual clock, waits for it, reads its output, and kills it.
+
+use std::fs;
+use std::io::{self, PipeReader, Read, Write};
+use std::os::fd::OwnedFd;
+use std::os::unix::net::UnixStream;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, ExitStatus, Stdio};
+use std::sync::atomic::AtomicBool;
+
+use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::sys::signal::{Signal, kill, killpg};
+use nix::unistd::Pid;
+
+use super::clock::{self, Clock, Timer};
+use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
+use crate::error::{Error, Result};
+use crate::options::Options;
+use crate::schedule::{Work, worker_name};
+
+const FORK_SERVER: (&str, &str) = (
+    "fork_server.py",
+    include_str!("../../preload/fork_server.py"),
+);
+const NODE_SEED: (&str, &str) = ("seed.cjs", include_str!("../../preload/seed.cjs"));
+const LIBRARY: &str = "clock.so";
+
+const OUTPUT_LIMIT: usize = 4 << 20;
+/// A write to a pipe blocks only if the pipe holds at least this much.
+const PIPE_PAGE: usize = 4096;
+const SHOWN_LINES: usize = 20;
+const SHOWN_WIDTH: usize = 200;
+
+/// Writes the files that workers load.
+pub(super) fn install(directory: &Path) -> Result<()> {
+    fs::write(directory.join(LIBRARY), clock::LIBRARY)?;
+    for (name, text) in [FORK_SERVER, NODE_SEED] {
+        fs::write(directory.join(name), text)?;
+    }
+    Ok(())
+}
+
+/// A running command. Dropping it kills the command and its descendants.
+struct Process {
+    child: Child,
+    stdout: PipeReader,
+    stderr: PipeReader,
+    /// The connection to the fork server, if this is one.
+    control: Option<UnixStream>,
+}
+
+impl Process {
+    fn id(&self) -> Pid {
+        Pid::from_raw(self.child.id().cast_signed())
+    }
+
+    fn kill_descendants(&self) {
+        for process in &Tree::of(self.id()).processes[1..] {
+            let _ = kill(*process, Signal::SIGKILL); // It may have ended.
+        }
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        if let Ok(None) = self.child.try_wait() {
+            self.kill_descendants();
+        }
+        let _ = killpg(self.id(), Signal::SIGKILL);
+        let _ = self.child.wait();
+    }
+}
+
+pub(super) struct Worker<'a> {
+    options: &'a Options,
+    stop: &'a AtomicBool,
+    index: usize,
+    directory: PathBuf,
+    /// The data store's, then those of the lock servers.
+    ports: Vec<u16>,
+    pub(super) clock: Clock,
+    process: Option<Process>,
+    work: Option<Work>,
+    /// Standard output and standard error of this run, as they arrived.
+    output: Vec<u8>,
+    unread: Vec<u8>,
+    pub(super) status: Option<ExitStatus>,
+    pub(super) next_timer: Option<Timer>,
+    /// Whether each step checks that the worker obeys the virtual clock.
+    pub(super) is_examined: bool,
+}
+
+impl<'a> Worker<'a> {
+    pub(super) fn new(
+        options: &'a Options,
+        stop: &'a AtomicBool,
+        index: usize,
+        directory: &Path,
+        ports: Vec<u16>,
+    ) -> Result<Worker<'a>> {
+        let page = directory.join(format!("{}.clock", worker_name(index)));
+        fs::write(&page, [0; clock::SIZE])?;
+        let clock = Clock::open(page, directory.join(LIBRARY), Signal::SIGKILL)?;
+        clock.allow_ports(&ports)?;
+        Ok(Worker {
+            options,
+            stop,
+            index,
+            directory: directory.to_owned(),
+            ports,
+            clock,
+            process: None,
+            work: None,
+            output: Vec::new(),
+            unread: Vec::new(),
+            status: None,
+            next_timer: None,
+            is_examined: false,
+        })
+    }
+
+    /// Never zero, and different for each worker.
+    fn seed(&self) -> u32 {
+        let name = worker_name(self.index).bytes().map(u32::from).sum::<u32>();
+        u32::from(self.options.seed) << 8 | name
+    }
+
+    fn command(&self, work: Work) -> Command {
+        let mut words: Vec<_> = self.options.command.iter().map(PathBuf::from).collect();
+        if let Some(script) = self.options.script_position().filter(|_| self.options.fork) {
+            words.insert(script, self.directory.join(FORK_SERVER.0));
+        }
+        let lock_ports: Vec<_> = self.ports[1..].iter().map(u16::to_string).collect();
+        let mut node_options = std::env::var_os("NODE_OPTIONS").unwrap_or_default();
+        node_options.push(" --require ");
+        node_options.push(self.directory.join(NODE_SEED.0));
+        let mut command = Command::new(&words[0]);
+        command
+            .args(&words[1..])
+            .env("FENCEPOST_NAME", worker_name(self.index))
+            .env("FENCEPOST_PORTS", lock_ports.join(","))
+            .env("FENCEPOST_DATA_PORT", self.ports[0].to_string())
+            .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
+            .env(
+                "FENCEPOST_WORK_MS",
+                work.duration(self.options.lease).to_string(),
+            )
+            .env("FENCEPOST_SEED", self.seed().to_string())
+            .env("NODE_OPTIONS", node_options)
+            // The kernel's queues of io_uring would hide work from the test for quiescence.
+            .env("UV_USE_IO_URING", "0")
+            .env("PYTHONHASHSEED", "0")
+            .env("PYTHONUNBUFFERED", "1")
+            .process_group(0);
+        self.clock.attach(&mut command);
+        command
+    }
+
+    fn spawn(&self, work: Work) -> io::Result<Process> {
+        let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
+        for reader in [&stdout, &stderr] {
+            fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
+        }
+        let (control, stdin) = match self.options.fork {
+            true => {
+                let (ours, theirs) = UnixStream::pair()?;
+                ours.set_nonblocking(true)?;
+                (Some(ours), OwnedFd::from(theirs).into())
+            }
+            false => (None, Stdio::null()),
+        };
+        let mut command = self.command(work);
+        let child = command
+            .stdin(stdin)
+            .stdout(stdout_writer)
+            .stderr(stderr_writer)
+            .spawn()?;
+        Ok(Process {
+            child,
+            stdout,
+            stderr,
+            control,
+        })
+    }
+
+    /// Starts a run. The clock must be set first.
+    pub(super) fn start(&mut self, work: Work) -> Result<()> {
+        // A fork server's imports may have read the environment, so it serves only one length of work.
+        if self.work.replace(work) != Some(work) {
+            self.process = None;
+        }
+        (self.status, self.next_timer) = (None, None);
+        self.output.clear();
+        self.unread.clear();
+        self.clock.clear_timers()?;
+        self.clock.seed(self.seed())?;
+        if self.process.is_none() {
+            self.process = Some(self.spawn(work).map_err(|error| {
+                Error::new(format!("cannot run `{}`: {error}", self.options.command[0]))
+            })?);
+            if self.options.fork {
+                // Each run gets the same random numbers, whatever the imports have used.
+                self.settle()?;
+                self.clock.seed(self.seed())?;
+            }
+        }
+        if let Some(control) = self.process.as_mut().and_then(|it| it.control.as_mut()) {
+            control.write_all(b"\n")?;
+        }
+        Ok(())
+    }
+
+    /// Waits until the worker can do nothing more without input or time.
+    pub(super) fn settle(&mut self) -> Result<()> {
+        let Some(root) = self
+            .process
+            .as_ref()
+            .map(Process::id)
+            .filter(|_| self.status.is_none())
+        else {
+            return Ok(());
+        };
+        let Some(tree) = quiescence::wait(root, self.stop, || self.read_output())? else {
+            return Err(self.error(&format!(
+                "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \
+                 worker runs, so a busy wait never ends; sleep instead",
+                PROCESSOR_LIMIT.as_secs(),
+                REAL_TIME_LIMIT.as_secs()
+            )));
+        };
+        let timers = self.clock.timers(&tree.threads)?;
+        self.next_timer = timers.iter().copied().min();
+        self.read_status()?;
+        if self.is_examined && self.status.is_none() {
+            self.examine(&tree, &timers)?;
+        }
+        Ok(())
+    }
+
+    fn examine(&self, tree: &Tree, timers: &[Timer]) -> Result<()> {
+        let is_virtual = |thread: &Pid| timers.iter().any(|it| it.thread == *thread);
+        // A launcher, such as `uv run`, only waits for its child.
+        let leaves = tree.processes.iter().map(|it| Tree::of(*it));
+        let leaves: Vec<_> = leaves.filter(|it| it.processes.len() == 1).collect();
+        let mut threads = leaves.iter().flat_map(|it| &it.threads);
+        let reason = if !leaves
+            .iter()
+            .all(|it| self.clock.is_attached(it.processes[0]))
+        {
+            "it did not load the preloaded library"
+        } else if threads.any(|it| !is_virtual(it) && quiescence::has_real_timeout(*it)) {
+            "it waits with a timeout that does not go through the C library"
+        } else {
+            return Ok(());
+        };
+        Err(self.error(&format!(
+            "ignores the virtual clock: {reason}. Programs in Go, and those that are linked \
+             statically or with musl, cannot be tested"
+        )))
+    }
+
+    /// Returns whether a pipe may have been full.
+    fn read_output(&mut self) -> Result<bool> {
+        let Some(process) = &mut self.process else {
+            return Ok(false);
+        };
+        // Each read ends with `WouldBlock` or with the end of the pipe, and keeps what came before.
+        let start = self.output.len();
+        let _ = (&process.stdout)
+            .take(OUTPUT_LIMIT as u64)
+            .read_to_end(&mut self.output);
+        self.unread.extend_from_slice(&self.output[start..]);
+        let _ = (&process.stderr)
+            .take(OUTPUT_LIMIT as u64)
+            .read_to_end(&mut self.output);
+        match self.output.len() > OUTPUT_LIMIT {
+            true => Err(self.error(&format!(
+                "printed more than {} MiB in one run",
+                OUTPUT_LIMIT >> 20
+            ))),
+            false => Ok(self.output.len() - start >= PIPE_PAGE),
+        }
+    }
+
+    fn read_status(&mut self) -> Result<()> {
+        let Some(process) = &mut self.process else {
+            return Ok(());
+        };
+        if let Some(status) = process.child.try_wait()? {
+            self.process = None;
+            self.status = Some(status);
+            if self.options.fork {
+                return Err(self.error(&format!("{} before it could be forked", ending(status))));
+            }
+        } else if let Some(control) = &mut process.control {
+            let mut line = Vec::new();
+            let _ = control.read_to_end(&mut line); // Ends with `WouldBlock`.
+            let status = String::from_utf8_lossy(&line).trim().parse().ok();
+            self.status = status.map(ExitStatus::from_raw);
+        }
+        self.next_timer = self.next_timer.filter(|_| self.status.is_none());
+        Ok(())
+    }
+
+    /// The complete lines of standard output since the last call.
+    pub(super) fn take_lines(&mut self) -> Vec<String> {
+        let end = match self.status {
+            Some(_) => self.unread.len(),
+            None => self
+                .unread
+                .iter()
+                .rposition(|it| *it == b'\n')
+                .map_or(0, |it| it + 1),
+        };
+        let bytes: Vec<_> = self.unread.drain(..end).collect();
+        String::from_utf8_lossy(&bytes)
+            .lines()
+            .map(str::to_owned)
+            .collect()
+    }
+
+    pub(super) fn kill(&mut self) -> Result<()> {
+        self.is_examined = false;
+        while self.status.is_none() && self.process.is_some() {
+            match &self.process {
+                Some(process) if process.control.is_some() => {
+                    process.kill_descendants();
+                    self.settle()?;
+                }
+                _ => {
+                    (self.process, self.next_timer) = (None, None);
+                    self.status = Some(ExitStatus::from_raw(Signal::SIGKILL as i32));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The last line of the output that names an error.
+    pub(super) fn last_error(&self) -> Option<String> {
+        let output = String::from_utf8_lossy(&self.output);
+        let mut lines = output.lines().rev().map(str::trim);
+        let line = lines.find(|it| it.contains("Error") || it.contains("Exception"));
+        line.map(shortened)
+    }
+
+    /// An error that says what the worker did, with the end of its output.
+    pub(super) fn error(&self, what: &str) -> Error {
+        let mut message = format!("worker {} {what}", worker_name(self.index));
+        if let Some(port) = self.clock.refused_port() {
+            message += &format!(
+                "\n  It tried to connect to port {port}, and was refused. A worker may connect only to \
+                 127.0.0.1, at the ports in FENCEPOST_PORTS and FENCEPOST_DATA_PORT."
+            );
+        }
+        let output = String::from_utf8_lossy(&self.output);
+        let mut lines: Vec<_> = output
+            .lines()
+            .rev()
+            .take(SHOWN_LINES + 1)
+            .map(shortened)
+            .collect();
+        message += match lines.len() {
+            0 => "\n  It printed nothing.",
+            1..=SHOWN_LINES => "\n  Its output:",
+            _ => "\n  The end of its output:",
+        };
+        lines.truncate(SHOWN_LINES);
+        Error::Failed(
+            lines
+                .iter()
+                .rev()
+                .fold(message, |text, line| text + "\n  | " + line),
+        )
+    }
+}
+
+fn shortened(line: &str) -> String {
+    match line.char_indices().nth(SHOWN_WIDTH) {
+        Some((end, _)) => format!("{}…", &line[..end]),
+        None => line.to_owned(),
+    }
+}
+
+/// How a process ended, as a predicate in the past tense.
+pub(super) fn ending(status: ExitStatus) -> String {
+    match (status.code(), status.signal().map(Signal::try_from)) {
+        (Some(code), _) => format!("exited with code {code}"),
+        (None, Some(Ok(signal))) => format!("was killed by {signal}"),
+        (None, _) => "was killed by a signal".to_owned(),
+    }
+}

@@ -1,0 +1,66 @@
+//! Runs a test in this process, and reads its JSON report.
+
+use std::sync::Arc;
+
+use clap::Parser;
+use fencepost_harness::{Options, Report, Result};
+use serde_json::Value;
+
+#[derive(Parser)]
+struct Arguments {
+    #[command(flatten)]
+    options: Options,
+}
+
+pub(crate) fn worker(name: &str) -> String {
+    format!("{}/tests/workers/{name}", env!("CARGO_MANIFEST_DIR"))
+}
+
+/// `options` are separated by spaces.
+pub(crate) fn run(options: &str, command: &[&str]) -> Result<Report> {
+    let words = ["test"].into_iter().chain(options.split_whitespace());
+    let arguments = Arguments::parse_from(words.chain(["--"]).chain(command.iter().copied()));
+    fencepost_harness::run(&arguments.options, &Arc::default(), &mut |_| {})
+}
+
+/// Tests `seeded.py` with these defects.
+pub(crate) fn seeded(options: &str, defects: &str) -> Report {
+    let script = worker("seeded.py");
+    let command: Vec<_> = ["python3", &script]
+        .into_iter()
+        .chain(defects.split_whitespace())
+        .collect();
+    run(&format!("--fork {options}"), &command).unwrap()
+}
+
+pub(crate) fn json(report: &Report) -> Value {
+    serde_json::from_str(&report.json()).unwrap()
+}
+
+/// The findings of one property.
+pub(crate) fn findings(report: &Report, name: &str) -> Vec<Value> {
+    let properties = json(report)["properties"].as_array().unwrap().clone();
+    let property = properties
+        .into_iter()
+        .find(|it| it["name"] == name)
+        .unwrap();
+    property["findings"].as_array().unwrap().clone()
+}
+
+/// The properties that fail the test, separated by spaces.
+pub(crate) fn failures(report: &Report) -> String {
+    let failed = report
+        .cases()
+        .into_iter()
+        .filter(|it| it.status != fencepost_harness::Status::Passed);
+    failed.map(|it| it.name).collect::<Vec<_>>().join(" ")
+}
+
+pub(crate) fn verdict(report: &Report, name: &str) -> &'static str {
+    report
+        .cases()
+        .iter()
+        .find(|it| it.name == name)
+        .unwrap()
+        .verdict
+}

@@ -1,0 +1,90 @@
+//! Workers that break their contract get an error that says how.
+
+use std::io::ErrorKind;
+use std::net::TcpListener;
+use std::process::Command;
+
+use crate::common::run;
+
+fn assert_refused(command: &[&str], parts: &[&str]) {
+    let error = run("--threads 1", command).unwrap_err().to_string();
+    assert!(
+        parts.iter().all(|it| error.contains(it)) && error.len() < 6000,
+        "{error}"
+    );
+}
+
+fn assert_script_refused(script: &str, parts: &[&str]) {
+    assert_refused(&["python3", "-c", script], parts);
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_that_fails_alone_is_shown_with_its_output() {
+    assert_refused(&["no-such-worker"], &["cannot run `no-such-worker`"]);
+    assert_script_refused("1 / 0", &["A exited with code 1", "| ZeroDivisionError"]);
+    assert_script_refused("print('held')", &["without printing `hold`", "| held"]);
+    assert_script_refused("print('hold')", &["without printing `drop`"]);
+    assert_script_refused("print('hold x')", &["not a whole number"]);
+    assert_script_refused(
+        "import signal; signal.pause()",
+        &["did not print `hold` within 6 leases"],
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_flood_of_output_is_cut_off() {
+    assert_script_refused("while True: print('x' * 9999)", &["more than 4 MiB"]);
+}
+
+#[test]
+#[ignore = "needs Redis and Python, and computes for ten seconds"]
+fn a_busy_wait_is_refused() {
+    let script = "import time\nend = time.time() + 1\nwhile time.time() < end: pass";
+    assert_script_refused(script, &["a busy wait never ends"]);
+}
+
+#[test]
+#[ignore = "needs Redis and a C compiler"]
+fn a_worker_that_bypasses_the_c_library_is_refused() {
+    let directory = tempfile::tempdir().unwrap();
+    let source = "#include <sys/syscall.h>\n#include <unistd.h>\n\
+                  int main(void) { return syscall(SYS_nanosleep, (long[]){100, 0}, 0); }";
+    std::fs::write(directory.path().join("worker.c"), source).unwrap();
+    for (linking, reason) in [("-static", "did not load"), ("-pie", "does not go through")] {
+        let mut compiler = Command::new("cc");
+        compiler
+            .args([linking, "worker.c", "-o", "worker"])
+            .current_dir(&directory);
+        assert!(compiler.status().unwrap().success());
+        let program = directory.path().join("worker");
+        assert_refused(
+            &[program.to_str().unwrap()],
+            &["ignores the virtual clock", reason],
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_cannot_reach_another_port() {
+    let bystander = TcpListener::bind("127.0.0.1:0").unwrap();
+    bystander.set_nonblocking(true).unwrap();
+    let port = bystander.local_addr().unwrap().port();
+    let script = format!("import socket; socket.create_connection(('127.0.0.1', {port}))");
+    assert_script_refused(&script, &[&format!("tried to connect to port {port}")]);
+    assert_eq!(
+        bystander.accept().unwrap_err().kind(),
+        ErrorKind::WouldBlock
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn data_must_grow_by_the_name() {
+    let script = "import os, socket\n\
+                  store = socket.create_connection(('127.0.0.1', int(os.environ['FENCEPOST_DATA_PORT'])))\n\
+                  print('hold'); store.send(b'INCR data\\r\\n'); store.recv(9); print('drop')";
+    assert_script_refused(script, &["did not just append its name"]);
+}

@@ -1,0 +1,15 @@
+//! Tests that start real servers and workers. `.ci/clients` installs what they need, and runs them.
+
+#![cfg(virtual_time)]
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod common;
+
+/// The name by which CI selects these tests.
+#[path = "."]
+mod with_servers {
+    mod contract;
+    mod libraries;
+    mod search;
+    mod seeded_faults;
+}

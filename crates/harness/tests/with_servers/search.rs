@@ -1,0 +1,123 @@
+//! The search: its schedules, their shrinking and replay, and expectations.
+
+use fencepost_harness::Status;
+
+use crate::common::{failures, findings, json, run, seeded, verdict, worker};
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn the_result_does_not_depend_on_the_number_of_threads() {
+    let report = |threads: u8| {
+        seeded(
+            &format!("--workload short --kinds pause,reset --threads {threads}"),
+            "",
+        )
+    };
+    let (one, three) = (report(1), report(3));
+    assert_eq!(json(&one)["schedules"]["diverged"], 0);
+    assert_eq!(one.json(), three.json());
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_majority_of_several_nodes_is_a_grant() {
+    let report = seeded("--nodes 3 --workload short --kinds crash,restart-empty", "");
+    assert_eq!(json(&report)["lock_key"], "job");
+    assert_eq!(
+        verdict(&report, "grant-overlap"),
+        "not found",
+        "{}",
+        report.text()
+    );
+    assert_eq!(
+        verdict(&seeded("--nodes 3 --faults 0", "no-nx"), "grant-overlap"),
+        "violated"
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn findings_lose_the_faults_and_workers_that_they_do_not_need() {
+    let report = seeded(
+        "--workload short,short,short --kinds crash --faults 2 --budget 20",
+        "no-expiry",
+    );
+    let stuck = findings(&report, "stuck-lock");
+    assert_eq!(stuck.len(), 1);
+    assert_eq!(stuck[0]["schedule"], "short,short/A:2:crash");
+    assert!(
+        report.text().contains("20 of at least"),
+        "{}",
+        report.text()
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn waiters_may_block_or_poll_without_sleeping() {
+    for style in ["blocking", "no-sleep"] {
+        let report = seeded("--schedule short,short/A:2:crash", style);
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        assert!(report.text().contains("B  hold"), "{}", report.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_violation_that_does_not_recur_is_unknown() {
+    // B's third start is the first after the calibration. Only then does it ignore the lock.
+    let starts = tempfile::NamedTempFile::new().unwrap();
+    let script = r#"[ $FENCEPOST_NAME = B ] && echo >>"$0" && [ $(wc -l <"$0") = 3 ] && defect=no-nx; exec python3 "$1" $defect"#;
+    let command = [
+        "sh",
+        "-c",
+        script,
+        starts.path().to_str().unwrap(),
+        &worker("seeded.py"),
+    ];
+    let report = run("--workload short --faults 0 --threads 1", &command).unwrap();
+    assert_eq!(
+        verdict(&report, "grant-overlap"),
+        "unknown",
+        "{}",
+        report.text()
+    );
+    assert_eq!(report.status(), Status::Unknown);
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn expectations_fail_when_a_finding_appears_or_disappears() {
+    let options = "--workload short --kinds crash";
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let expecting = |text: &str, defect: &str| {
+        std::fs::write(&file, text).unwrap();
+        failures(&seeded(
+            &format!("{options} --expect {}", file.path().display()),
+            defect,
+        ))
+    };
+    let saved = seeded(options, "no-expiry").expectations().unwrap();
+    assert!(saved.ends_with("stuck-lock = [\"crash\"]\n"), "{saved}");
+    assert_eq!(expecting(&saved, "no-expiry"), "");
+    assert_eq!(expecting(&saved, ""), "stuck-lock");
+    assert_eq!(
+        expecting("stuck-lock = [\"pause\"]", "no-expiry"),
+        "stuck-lock"
+    );
+    assert_eq!(expecting("token-order = \"not found\"", ""), "token-order");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_fault_that_never_happens_is_an_error() {
+    let error = run(
+        "--schedule short,short/A:99:pause",
+        &["python3", &worker("seeded.py")],
+    )
+    .unwrap_err();
+    assert!(
+        error.to_string().contains("`A:99:pause` never happens"),
+        "{error}"
+    );
+}

@@ -1,0 +1,177 @@
+//! `fencepost test`: runs a real lock client under schedules of faults.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use clap::Args;
+use fencepost::report::formats::annotation::{Annotation, Severity};
+use fencepost::report::formats::files::place;
+use fencepost::report::formats::test_suite::{self, Outcome, Problem, Suite};
+use fencepost::report::sanitise::Sanitised;
+use fencepost_harness::{Case, Options, Report, Status};
+
+use super::outputs::{Format, Outputs, base};
+use super::test_progress::Progress;
+use super::{CliError, CliResult, ctrl_c, write};
+
+const STOPPING: &str = "note: stopping; the findings so far will be reported";
+
+/// Test real lock code against a real server, under every schedule with one fault
+///
+/// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
+/// lost messages, partitions, crashes and restarts at each request, and prints the shortest
+/// schedule that violates each property. Needs Linux with glibc.
+#[derive(Args)]
+#[command(after_help = "A worker:
+  connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
+  prints `hold`, or `hold TOKEN`;
+  reads the key `data` of the Redis at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
+  writes the value back with FENCEPOST_NAME appended;
+  prints `drop`, releases the lock, and exits.
+
+Examples:
+  fencepost new worker --worker python
+  fencepost test --fork -- python3 worker.py
+  fencepost test --nodes 3 --expect findings.toml -- node worker.mjs
+
+Exit codes: 0 nothing but notes was found, or just what was expected; 1 a property is violated or an \
+expectation is not met; 2 invalid arguments, a missing server, or a worker that breaks its contract; 3 unknown, \
+because the search was stopped or a violation did not replay.")]
+pub(super) struct Test {
+    #[command(flatten)]
+    options: Options,
+    /// Write the findings to this file, for --expect
+    #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
+    save_expect: Option<PathBuf>,
+    /// Write the run of --schedule to this file, for `fencepost audit`
+    #[arg(long, value_name = "FILE", requires = "schedule")]
+    history: Option<PathBuf>,
+    #[command(flatten)]
+    outputs: Outputs,
+}
+
+impl Test {
+    pub(super) fn run(&self) -> CliResult {
+        self.check_files()?;
+        let (began, stop) = (Instant::now(), Arc::default());
+        ctrl_c::register(Arc::clone(&stop), Some(STOPPING));
+        let mut progress = Progress::new();
+        let result = fencepost_harness::run(&self.options, &stop, &mut |it| progress.show(it));
+        drop(progress);
+        let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
+        self.write_files(&report)?;
+        self.outputs.write_each(|format, _| {
+            Ok(Some(match format {
+                Format::Human => Sanitised::plain(&report.text()),
+                Format::Json => Sanitised::json(&report.json()),
+                Format::Junit => self.junit(&report.cases(), began.elapsed())?,
+                Format::Github => self.annotations(&report.cases()),
+            }))
+        })?;
+        Ok(report.status().exit_code())
+    }
+
+    /// The words of the command that name files, such as the worker's script.
+    fn worker_files(&self) -> impl DoubleEndedIterator<Item = &Path> {
+        let words = self.options.command.iter().map(Path::new);
+        words.filter(|it| it.is_file())
+    }
+
+    fn check_files(&self) -> Result<(), CliError> {
+        let saved: Vec<_> = self.save_expect.iter().chain(&self.history).collect();
+        for file in &saved {
+            if self.worker_files().any(|it| place(it) == place(file)) {
+                return Err(CliError::InvalidInput(format!(
+                    "error: {} is part of the worker; write to another file",
+                    write::shown(file)
+                )));
+            }
+            write::check_file(file)?;
+        }
+        let others = saved.into_iter().chain(&self.options.expect);
+        (self.outputs).check_files(self.worker_files().chain(others.map(PathBuf::as_path)))
+    }
+
+    fn write_files(&self, report: &Report) -> Result<(), CliError> {
+        let expectations = self.save_expect.clone().zip(report.expectations());
+        let history = self.history.clone().zip(report.history());
+        write::replace(&expectations.into_iter().chain(history).collect::<Vec<_>>())
+    }
+
+    /// Writes an error to the reports that have a form for it, and returns it.
+    fn reported(&self, error: &str, time: Duration) -> CliError {
+        let message = format!("error: {error}\n");
+        let cases = [Case {
+            name: "setup",
+            status: Status::Unknown,
+            verdict: "error",
+            summary: error.lines().next().unwrap_or_default().to_owned(),
+            details: error.to_owned(),
+            command: None,
+            line: None,
+        }];
+        let written = self.outputs.write_each(|format, to_file| {
+            Ok(match format {
+                Format::Human => to_file.then(|| Sanitised::plain(&message)),
+                Format::Json => None,
+                Format::Junit => Some(self.junit(&cases, time)?),
+                Format::Github => Some(self.annotations(&cases)),
+            })
+        });
+        written.err().unwrap_or(CliError::InvalidInput(message))
+    }
+
+    fn junit(&self, cases: &[Case], time: Duration) -> Result<Sanitised, CliError> {
+        let name = self.options.command.join(" ");
+        let case = |case: &Case| {
+            let command = case
+                .command
+                .as_ref()
+                .map(|it| format!("\nRepeat it:  {it}\n"));
+            let details = case.details.clone() + &command.unwrap_or_default();
+            let problem = Problem {
+                kind: case.verdict.to_owned(),
+                message: case.summary.clone(),
+                details: Some(details.clone()).filter(|it| !it.is_empty()),
+            };
+            test_suite::Case {
+                class: name.replace('.', "_"),
+                name: case.name.to_owned(),
+                time: None,
+                outcome: match case.status {
+                    Status::Passed => Outcome::Passed(format!("{}\n{details}", case.summary)),
+                    Status::Failed => Outcome::Failure(problem),
+                    Status::Unknown => Outcome::Error(problem),
+                },
+            }
+        };
+        let cases = cases.iter().map(case).collect();
+        match test_suite::xml(&[Suite { name, time, cases }]) {
+            Ok(xml) => Ok(Sanitised::plain(&xml)),
+            Err(error) => Err(CliError::Internal(format!("error: {error}"))),
+        }
+    }
+
+    /// Each goes to the property's line of the expectations, or else to the worker's script.
+    fn annotations(&self, cases: &[Case]) -> Sanitised {
+        let script = self
+            .worker_files()
+            .next_back()
+            .unwrap_or(Path::new(&self.options.command[0]));
+        let annotation = |case: &Case| {
+            let expectation = self.options.expect.as_deref().zip(case.line);
+            let (file, line) = expectation.unwrap_or((script, 1));
+            let annotation = Annotation {
+                severity: Severity::Error,
+                place: (&file.to_string_lossy(), line, 1),
+                title: format!("{}: {}", case.name, case.verdict),
+                message: format!("{}\n\n{}", case.summary, case.details),
+                command: case.command.clone(),
+            };
+            annotation.render(&base())
+        };
+        let failed = cases.iter().filter(|it| it.status != Status::Passed);
+        Sanitised::annotations(&failed.map(annotation).collect::<String>())
+    }
+}

@@ -1,0 +1,188 @@
+//! `fencepost test` as a command. The tests of `crates/harness` cover what it finds.
+
+use crate::process::{command, fencepost, stderr, stdout};
+
+#[test]
+fn new_writes_a_worker_and_says_how_to_test_it() {
+    let directory = tempfile::tempdir().unwrap();
+    for (language, file) in [("python", "job.py"), ("node", "job.mjs")] {
+        let mut new = command(&["new", "job", "--worker", language]);
+        let output = new.current_dir(&directory).output().unwrap();
+        assert!(
+            stdout(&output).contains("fencepost test")
+                && stdout(&output).ends_with(&format!("{file}\n"))
+        );
+        let worker = std::fs::read_to_string(directory.path().join(file)).unwrap();
+        assert!(worker.contains("FENCEPOST_DATA_PORT"));
+    }
+}
+
+#[test]
+fn bad_options_are_refused_before_a_server_starts() {
+    for (options, message) in [
+        ("--schedule A:1:pause", "starts with its workload"),
+        ("--lease 1ms", "from 100ms"),
+        ("--server postgres --nodes 3", "only Redis"),
+        ("--fork", "needs a Python script"),
+        ("--workers 3 --workload long,short", "does not have 3"),
+        ("--expect missing.toml", "missing.toml cannot be read"),
+        ("--history run.jsonl", "--schedule"),
+    ] {
+        let arguments = format!("test {options} -- worker");
+        let output = fencepost(&arguments.split(' ').collect::<Vec<_>>());
+        assert_eq!(output.status.code(), Some(2), "{options}");
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+}
+
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+#[test]
+fn a_missing_server_names_its_package() {
+    let output = command(&["test", "--", "worker"])
+        .env("PATH", "")
+        .output()
+        .unwrap();
+    assert_eq!(output.status.code(), Some(2));
+    assert!(
+        stderr(&output).contains("install the package `redis-server`"),
+        "{}",
+        stderr(&output)
+    );
+}
+
+/// `.ci/clients` selects these by the name of the module.
+#[cfg(all(target_os = "linux", target_env = "gnu"))]
+mod with_servers {
+    use std::fs;
+    use std::os::unix::fs::PermissionsExt;
+    use std::path::Path;
+    use std::process::{Command, Stdio};
+    use std::time::{Duration, Instant};
+
+    use crate::process::{WATCHDOG, command, signal, stdout, wait};
+
+    const WORKER: &str = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/crates/harness/tests/workers/seeded.py"
+    );
+
+    fn test(options: &str, directory: &Path) -> Command {
+        let mut test = command(&["test", "--fork"]);
+        test.args(options.split(' '))
+            .args(["--", "python3", WORKER, "no-expiry"])
+            .current_dir(directory);
+        test
+    }
+
+    #[test]
+    #[ignore = "needs Redis and Python"]
+    fn a_finding_reaches_every_report_and_can_be_expected() {
+        let directory = tempfile::tempdir().unwrap();
+        let run = |options: &str| {
+            test(
+                &format!("--workload short --kinds crash {options}"),
+                directory.path(),
+            )
+            .output()
+            .unwrap()
+        };
+        let read = |name: &str| fs::read_to_string(directory.path().join(name)).unwrap();
+        let output = run(
+            "--format github --format junit --out r.xml --format json --out r.json --save-expect e.toml",
+        );
+        assert_eq!(output.status.code(), Some(1));
+        assert!(
+            stdout(&output).starts_with("::error file=")
+                && stdout(&output).contains("title=stuck-lock")
+        );
+        let xml = read("r.xml");
+        let xml = roxmltree::Document::parse(&xml).unwrap();
+        let failures = xml.descendants().filter(|it| it.has_tag_name("failure"));
+        let failed: Vec<_> = failures
+            .map(|it| it.parent().unwrap().attribute("name").unwrap())
+            .collect();
+        assert_eq!(failed, ["stuck-lock"]);
+        let json: serde_json::Value = serde_json::from_str(&read("r.json")).unwrap();
+        assert_eq!(json["exit_code"], 1);
+        assert_eq!(run("--expect e.toml").status.code(), Some(0));
+    }
+
+    #[test]
+    #[ignore = "needs Redis and Python"]
+    fn audit_finds_the_same_in_a_saved_run() {
+        let directory = tempfile::tempdir().unwrap();
+        let options = "--schedule short,short/A:3:pause --history run.jsonl";
+        let mut sound = command(&["test"]);
+        sound
+            .args(options.split(' '))
+            .args(["--", "python3", WORKER]);
+        assert!(
+            stdout(&sound.current_dir(&directory).output().unwrap())
+                .contains("Failed: stale-overwrite, lost-update")
+        );
+        for (property, code) in [
+            ("stale-overwrite", 1),
+            ("lost-update", 1),
+            ("grant-overlap", 0),
+        ] {
+            let mut audit = command(&["audit", "run.jsonl", "--property", property]);
+            assert_eq!(
+                audit
+                    .current_dir(&directory)
+                    .output()
+                    .unwrap()
+                    .status
+                    .code(),
+                Some(code),
+                "{property}"
+            );
+        }
+    }
+
+    /// The processes that have a clock in this directory.
+    fn processes_in(directory: &Path) -> usize {
+        let maps = fs::read_dir("/proc")
+            .unwrap()
+            .flatten()
+            .filter_map(|it| fs::read_to_string(it.path().join("maps")).ok());
+        maps.filter(|it| it.contains(directory.to_str().unwrap()))
+            .count()
+    }
+
+    fn wait_until(condition: impl Fn() -> bool) {
+        let start = Instant::now();
+        while !condition() {
+            assert!(start.elapsed() < WATCHDOG);
+            std::thread::sleep(Duration::from_millis(20));
+        }
+    }
+
+    #[test]
+    #[ignore = "needs Redis and Python"]
+    fn nothing_outlives_the_command() {
+        for name in ["-INT", "-KILL"] {
+            let directory = tempfile::tempdir().unwrap();
+            fs::set_permissions(&directory, fs::Permissions::from_mode(0o755)).unwrap();
+            let mut test = test("--threads 1 --faults 2", directory.path());
+            let child = test
+                .env("TMPDIR", directory.path())
+                .stdout(Stdio::piped())
+                .stderr(Stdio::piped())
+                .spawn()
+                .unwrap();
+            // Two servers, and a worker with its fork server.
+            wait_until(|| processes_in(directory.path()) >= 4);
+            signal(&child, name);
+            let output = wait(child);
+            wait_until(|| processes_in(directory.path()) == 0);
+            if name == "-INT" {
+                assert!(
+                    stdout(&output).contains("The search was stopped early"),
+                    "{}",
+                    stdout(&output)
+                );
+                assert_eq!(fs::read_dir(&directory).unwrap().count(), 0);
+            }
+        }
+    }
+}
