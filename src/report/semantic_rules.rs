@@ -85,8 +85,8 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
     let is_replicated = program.data.iter().any(|it| it.server > Some(0));
     applying([
         (
-            program.can_write_before_hold() && is_asked(Property::StaleOverwrite),
-            "a write under no grant, as after a release and `want`, is an unlocked write but never a stale one",
+            !program.writes_without_under().is_empty() && is_asked(Property::StaleOverwrite),
+            "a write before the first grant is an unlocked write but never a stale one",
         ),
         (
             program.can_answer_without_writing() && is_asked(Property::FalseRejection),

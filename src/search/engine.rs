@@ -82,6 +82,16 @@ fn run_pass(engine: &dyn inner::Engine, pass: &Pass, limits: &Limits) -> Result<
     };
     match driver::run_pass(engine, pass, limits) {
         Ok(findings) => {
+            if findings.cutoffs.contains(&Cutoff::ForgottenGrant)
+                && let Some(program) = pass.program.with_kept_grants()
+            {
+                let pass = Pass {
+                    program: program.into(),
+                    is_local: true,
+                    ..pass.clone()
+                };
+                return run_pass(engine, &pass, limits);
+            }
             let open = findings.open();
             let is_known = |it: &_| findings.limit().is_some() || !open.contains(*it);
             Ok(Outcome {

@@ -1,6 +1,6 @@
 //! The attempts and the grants of each thread and handler over time. A grant is identified by where it began.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine};
 use fencepost_semantics::interpreter::Observation;
@@ -24,10 +24,6 @@ pub(super) struct Agents<'a> {
     history: &'a History<'a>,
     attempts: Timeline<bool>,
     grants: Timeline<Option<Position>>,
-    /// Those that have sent a release since they took their grant.
-    released: BTreeSet<(Agent, LockId)>,
-    /// Where a client that works in separate rounds ends its grant.
-    ends: Vec<(Position, ClientId, LockId)>,
     /// Where a client gets a lock.
     pub(super) gets: Vec<(Position, ClientId, LockId)>,
 }
@@ -38,8 +34,6 @@ impl<'a> Agents<'a> {
             history,
             attempts: Timeline(BTreeMap::new()),
             grants: Timeline(BTreeMap::new()),
-            released: BTreeSet::new(),
-            ends: Vec::new(),
             gets: Vec::new(),
         }
     }
@@ -54,45 +48,8 @@ impl<'a> Agents<'a> {
         self.grants.before(agent, lock, at)
     }
 
-    /// A client's latest grant before a position, unless it has begun a new round since.
-    pub(super) fn newest(
-        &self,
-        grants: &Grants<'_>,
-        client: ClientId,
-        lock: LockId,
-        at: Position,
-    ) -> Option<Position> {
-        let is_over = |grant: &Position| {
-            self.ends
-                .iter()
-                .any(|it| (it.1, it.2) == (client, lock) && (*grant..at).contains(&it.0))
-        };
-        grants.latest(lock, client, at).filter(|it| !is_over(it))
-    }
-
-    /// After a release by a client that works in separate rounds, leaves all its agents under no grant.
-    fn end_round(&mut self, client: ClientId, lock: LockId, at: Position) -> bool {
-        let program = self.history.program;
-        let ends = program.has_separate_rounds(client, lock)
-            && Agent::all_of(program, client).any(|it| self.released.contains(&(it, lock)));
-        Agent::all_of(program, client)
-            .filter(|_| ends)
-            .for_each(|it| self.take(it, lock, at, None));
-        ends
-    }
-
-    /// As [`Agents::take`], when a thread starts. A round does not begin there.
-    fn start(&mut self, agent: Agent, lock: LockId, at: Position, grant: Option<Position>) {
-        let program = self.history.program;
-        let keeps_release = program.has_separate_rounds(agent.client(program), lock)
-            && self.released.contains(&(agent, lock));
-        self.take(agent, lock, at, grant);
-        self.released.extend(keeps_release.then_some((agent, lock)));
-    }
-
     fn take(&mut self, agent: Agent, lock: LockId, at: Position, grant: Option<Position>) {
         self.grants.0.insert((agent, lock, at), grant);
-        self.released.remove(&(agent, lock));
     }
 
     /// Follows the record at a position for one lock. `grants` must include that record.
@@ -108,20 +65,16 @@ impl<'a> Agents<'a> {
 
     fn begin_grant(&mut self, grants: &Grants<'_>, client: ClientId, lock: LockId, at: Position) {
         let history = self.history;
-        let has_ended = self.end_round(client, lock, at);
-        let continued = self
-            .newest(grants, client, lock, at)
-            .filter(|_| !has_ended)
-            .filter(|last| {
-                let is_between = |it: Position| *last < it && it < at;
-                !grants
-                    .begun
-                    .iter()
-                    .any(|it| it.1 == lock && is_between(it.0))
-                    && !history
-                        .seen()
-                        .any(|it| is_between(it.0) && *it.1 == Observation::Dropped(client, lock))
-            });
+        let continued = grants.latest(lock, client, at).filter(|last| {
+            let is_between = |it: Position| *last < it && it < at;
+            !grants
+                .begun
+                .iter()
+                .any(|it| it.1 == lock && is_between(it.0))
+                && !history
+                    .seen()
+                    .any(|it| is_between(it.0) && *it.1 == Observation::Dropped(client, lock))
+        });
         for agent in Agent::all_of(history.program, client) {
             if history.issuer(at) == Some(agent)
                 || self.has_attempt(agent, lock, at)
@@ -158,7 +111,7 @@ impl<'a> Agents<'a> {
                 for client in program.inhabitants(node) {
                     for agent in Agent::all_of(program, client) {
                         self.attempts.0.insert((agent, lock, at), false);
-                        self.start(agent, lock, at, self.newest(grants, client, lock, at));
+                        self.take(agent, lock, at, grants.latest(lock, client, at));
                     }
                 }
             }
@@ -168,22 +121,10 @@ impl<'a> Agents<'a> {
 
     fn follow_signal(&mut self, grants: &Grants<'_>, lock: LockId, at: Position, signal: &Signal) {
         let program = self.history.program;
-        let newest: Vec<_> = self
-            .history
-            .clients()
-            .map(|it| self.newest(grants, it, lock, at))
-            .collect();
-        let newest = |client: ClientId| newest[usize::from(client)];
+        let newest = |client: ClientId| grants.latest(lock, client, at);
         match *signal {
             Signal::Wants(agent, it) if it == lock => {
                 self.attempts.0.insert((agent, lock, at), true);
-                let client = agent.client(program);
-                if self.released.contains(&(agent, lock)) && !grants.holds(lock, client, at) {
-                    if self.end_round(client, lock, at) {
-                        self.ends.push((at, client, lock));
-                    }
-                    self.take(agent, lock, at, None);
-                }
             }
             Signal::Drops(agent, it) if it == lock => {
                 self.attempts.0.insert((agent, lock, at), false);
@@ -209,19 +150,12 @@ impl<'a> Agents<'a> {
             Signal::HandlerBegins(client) => {
                 self.take(Agent::Handler(client), lock, at, newest(client));
             }
-            Signal::Starts(starter, thread) => self.start(
+            Signal::Starts(starter, thread) => self.take(
                 Agent::Thread(thread),
                 lock,
                 at,
                 self.grant(starter, lock, at),
             ),
-            Signal::Calls(agent, service, operation) => {
-                let code =
-                    program.services[usize::from(service)].operations[usize::from(operation)].code;
-                if program.is_release(code, lock) && newest(agent.client(program)).is_some() {
-                    self.released.insert((agent, lock));
-                }
-            }
             _ => {}
         }
     }

@@ -215,7 +215,9 @@ impl<'a> Grants<'a> {
         let under = history
             .issuer(at)
             .and_then(|it| agents.grant(it, lock, sent));
-        let has_missed_grant = under.is_some() && under < self.latest(lock, client, sent);
+        let has_missed_grant = under.is_some()
+            && under < self.latest(lock, client, sent)
+            && !history.program.uses_lock_in_one_thread(client, lock);
         let Some(release) = history.records[at].message else {
             return has_missed_grant;
         };
@@ -396,7 +398,7 @@ impl<'a> Grants<'a> {
             else {
                 continue;
             };
-            let grant = self.agents.newest(self, client, lock, at);
+            let grant = self.latest(lock, client, at);
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
             let hold = (self.action(lock, client, at, grant), token);

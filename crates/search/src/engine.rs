@@ -109,6 +109,8 @@ pub enum Restart {
     InexactRanks(ClassId),
     /// A proof may depend on merged notices.
     MergedNotices,
+    /// A client may have used a grant that was assumed to be dead.
+    ForgottenGrant,
 }
 
 /// Why a search has no findings.

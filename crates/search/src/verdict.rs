@@ -104,6 +104,10 @@ impl Findings {
                 property,
                 Property::StaleOverwrite | Property::FalseRejection
             ),
+            Cutoff::ForgottenGrant => matches!(
+                property,
+                Property::StaleOverwrite | Property::FalseRejection | Property::TokenOrder
+            ),
             Cutoff::Jobs => property == Property::DuplicateEffect,
             Cutoff::ReplicaSnapshot | Cutoff::ReplicaRead => {
                 matches!(property, Property::LostUpdate | Property::StaleRead)

@@ -89,11 +89,6 @@ impl Program {
         self.assigned_locks(code, |to| to != Some(&Expr::Caller))
     }
 
-    /// Whether an operation is a release of a lock: it can clear it, and cannot grant it.
-    pub fn is_release(&self, operation: CodeId, lock: LockId) -> bool {
-        self.cleared_by(operation).contains(&lock) && !self.granted_by(operation).contains(&lock)
-    }
-
     /// The locks that guard what a routine, with its calls, can write.
     pub fn guards_of_writes(&self, code: CodeId) -> BTreeSet<LockId> {
         let written = self.lines_from(code).flat_map(|line| match line {
@@ -124,12 +119,16 @@ impl Program {
             .chain(kind.other_codes())
     }
 
-    /// Whether a client works in separate rounds: it is alone on its node, and one thread has its `want` and all that
-    /// depends on a grant. After a release, that `want` ends the grant for the whole client.
-    pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
+    /// Whether a client is alone on its node, and one of its threads has its `want`, its `hold` and all that depends on
+    /// a grant. No other code then relies on a grant that this thread releases.
+    pub fn uses_lock_in_one_thread(&self, client: ClientId, lock: LockId) -> bool {
         let lines = |code: CodeId| &self.codes[usize::from(code)].lines;
         let wants = |code| lines(code).contains(&Instruction::Want(lock));
-        let uses_grant = |code: &CodeId| wants(*code) || self.depends_on_grant(*code, lock);
+        let uses_lock = |code: &CodeId| {
+            wants(*code)
+                || lines(*code).iter().any(|it| it.holds(lock))
+                || self.depends_on_grant(*code, lock)
+        };
         let known = &self.clients[usize::from(client)];
         let is_thread = |code| {
             known
@@ -138,7 +137,12 @@ impl Program {
                 .any(|it| self.threads[usize::from(it)].code == code)
         };
         self.inhabitants(known.node).count() == 1
-            && matches!(self.codes_of(client).filter(uses_grant).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
+            && matches!(self.codes_of(client).filter(uses_lock).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
+    }
+
+    /// Whether a release is late if its thread is under an older grant than its client's newest, and that can happen.
+    pub fn can_release_missed_grant(&self, client: ClientId, lock: LockId) -> bool {
+        self.can_miss_grants(client, lock) && !self.uses_lock_in_one_thread(client, lock)
     }
 
     /// Whether a routine has a `hold with` for a lock.

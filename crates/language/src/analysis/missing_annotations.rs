@@ -91,15 +91,6 @@ impl Program {
 
     /// The calls that can write guarded data before their thread has taken a grant by `hold` or `under`.
     pub fn writes_without_under(&self) -> BTreeSet<Site> {
-        self.writes_before_hold(false)
-    }
-
-    /// Whether a thread can write guarded data before `hold` or `under`, since its start or since a `want`.
-    pub fn can_write_before_hold(&self) -> bool {
-        !self.writes_before_hold(true).is_empty()
-    }
-
-    fn writes_before_hold(&self, also_after_want: bool) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();
         for id in (0..)
             .take(self.clients.len())
@@ -112,10 +103,7 @@ impl Program {
                         || Pc::try_from(at)
                             .is_ok_and(|pc| self.annotations().under.contains(&(id, pc, lock)))
                 };
-                let starts = (0..lines.len()).filter(|at| {
-                    *at == 0 || also_after_want && lines[*at] == Instruction::Want(lock)
-                });
-                let reached = reach_from(lines, starts.collect(), &takes_grant);
+                let reached = reach_from(lines, vec![0], &takes_grant);
                 for ((pc, line), _) in (0..).zip(lines).zip(reached).filter(|it| it.1) {
                     if line.request().is_some_and(|it| {
                         self.guards_of_writes(self.callee(it).code).contains(&lock)

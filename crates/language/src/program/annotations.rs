@@ -19,6 +19,8 @@ pub struct Annotations {
     /// Whether a liveness violation is likely to show only a missing mark. A timed search then does not try to
     /// confirm it.
     pub may_lack_marks: bool,
+    /// See [`Program::with_kept_grants`].
+    pub keeps_grants: bool,
 }
 
 impl Annotations {

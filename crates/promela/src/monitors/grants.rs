@@ -41,7 +41,6 @@ pub(super) struct Grants {
     numbers: BTreeMap<Actor, String>,
     /// For each guarded value, the highest grant that is older than that of one of its writes.
     overtaken: BTreeMap<DataId, String>,
-    released: BTreeMap<Agent, String>,
     dropped: BTreeMap<ClientId, String>,
     in_handler: BTreeMap<ClientId, String>,
     sent_by_handler: BTreeMap<ThreadId, String>,
@@ -73,18 +72,12 @@ impl Grants {
                 Actor::Client(client),
                 declare(format!("rank of {name}"), MAX_GRANT),
             );
-            for &TrackedAgent {
-                agent, has_want, ..
-            } in &tracked.agents
-            {
+            for &TrackedAgent { agent, .. } in &tracked.agents {
                 let name = agent.name(cx.program);
                 grants.numbers.insert(
                     Actor::Agent(agent),
                     declare(format!("grant of {name}"), MAX_GRANT),
                 );
-                grants
-                    .released
-                    .extend(has_want.then(|| (agent, declare(format!("{name} released"), 1))));
             }
             grants.dropped.extend(
                 tracked
@@ -189,11 +182,9 @@ impl Grants {
 
     /// Whether a thread is under an older grant than its client's newest.
     pub(super) fn has_missed(&self, cx: &Context<'_>, id: ThreadId) -> String {
-        let thread = cx
-            .program
-            .threads
-            .get(usize::from(id))
-            .filter(|it| self.can_miss(it.client));
+        let thread = cx.program.threads.get(usize::from(id)).filter(|it| {
+            self.can_miss(it.client) && self.tracked(it.client).is_some_and(|it| it.can_be_late)
+        });
         let own = self.under(cx, id);
         any(thread.map(|it| format!("(0 < {own} && {own} < {})", self.number(it.client))))
     }
@@ -203,23 +194,11 @@ impl Grants {
             .numbers
             .get(&Actor::Agent(agent))
             .map(|it| set(it, number));
-        own.into_iter()
-            .chain(clear(self.released.get(&agent)))
-            .collect()
+        Vec::from_iter(own)
     }
 
     fn tracked(&self, client: ClientId) -> Option<&TrackedClient> {
         Some(&self.tracking.as_ref()?.clients[usize::from(client)])
-    }
-
-    fn has_rounds(&self, client: ClientId) -> bool {
-        self.tracked(client).is_some_and(|it| it.has_rounds)
-    }
-
-    /// Whether a client that works in separate rounds has sent a release since its newest grant.
-    pub(super) fn has_ended_round(&self, client: ClientId) -> String {
-        let agents = self.agents(client).filter(|_| self.has_rounds(client));
-        any(agents.filter_map(|it| self.released.get(&it.agent).cloned()))
     }
 
     /// Whether a grant that the analysis lists as dead can be forgotten.
@@ -227,20 +206,12 @@ impl Grants {
         match self.tracked(client).map(|it| it.is_dead) {
             None | Some(DeadGrant::Always) => "1".to_owned(),
             Some(DeadGrant::WithoutQuorum) => not(has_quorum),
-            Some(DeadGrant::OnceReleased) => all([self.has_ended_round(client), not(has_quorum)]),
+            Some(DeadGrant::Never) => "0".to_owned(),
         }
     }
 
-    /// As [`Grants::take`], when a thread starts or stops. That does not begin a round.
-    fn replace(&self, cx: &Context<'_>, agent: Agent, number: &str) -> Block {
-        match self.has_rounds(agent.client(cx.program)) {
-            true => Vec::from_iter(
-                self.numbers
-                    .get(&Actor::Agent(agent))
-                    .map(|it| set(it, number)),
-            ),
-            false => self.take(agent, number),
-        }
+    pub(super) fn forgets_at_want(&self, client: ClientId) -> bool {
+        self.tracked(client).is_some_and(|it| it.forgets_at_want)
     }
 
     /// Begins a grant, at the request of `caller`.
@@ -260,12 +231,7 @@ impl Grants {
             .get(&client)
             .map(|it| all([self.is_newest(&last), not(it)])));
         let caller = caller.filter(|it| cx.program.client_of(*it) == client);
-        let mut block = when(
-            &self.has_ended_round(client),
-            self.agents(client)
-                .flat_map(|it| self.take(it.agent, "0"))
-                .collect(),
-        );
+        let mut block = Vec::new();
         for &TrackedAgent { agent, .. } in self.agents(client) {
             let calls = caller.map(|id| match agent {
                 Agent::Thread(it) if it == cx.program.sender(id) => not(&self.is_handler(cx, id)),
@@ -323,7 +289,7 @@ impl Grants {
                     .get(&client)
                     .map(|it| set(it, format!("({} > 0)", self.number(client)))),
             ),
-            Observation::Stopped(thread) => self.replace(cx, Agent::Thread(thread), "0"),
+            Observation::Stopped(thread) => self.take(Agent::Thread(thread), "0"),
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
                 let is_up = matches!(seen, Observation::Restarted(_));
@@ -339,9 +305,7 @@ impl Grants {
                     }
                 };
                 agents
-                    .flat_map(|(client, it)| {
-                        self.replace(cx, it.agent, &number(client, it.runs_at_first))
-                    })
+                    .flat_map(|(client, it)| self.take(it.agent, &number(client, it.runs_at_first)))
                     .collect()
             }
             Observation::Sent {
@@ -367,12 +331,7 @@ impl Grants {
         }
     }
 
-    pub(super) fn signal(
-        &self,
-        cx: &Context<'_>,
-        has_quorum: impl Fn(ClientId) -> String,
-        signal: &Signal,
-    ) -> Block {
+    pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
         let Some(tracking) = &self.tracking else {
             return Vec::new();
         };
@@ -380,10 +339,20 @@ impl Grants {
             let node = cx.program.clients[usize::from(agent.client(cx.program))].node;
             cx.program.inhabitants(node).map(|it| self.number(it))
         };
+        let assuming = |agent: Agent| {
+            self.tracked(agent.client(cx.program))
+                .filter(|it| it.forgets_at_want)
+        };
+        let unknown = |condition: &str, cutoff: Cutoff| {
+            when(condition, vec![print("unknown", cutoff.reason())])
+        };
         match *signal {
             Signal::TakesGrant(agent, lock) if lock == self.lock => {
                 let own = self.number(agent.client(cx.program));
                 let mut block = self.take(agent, &own);
+                if assuming(agent).is_some_and(|it| it.shows_tokens) {
+                    block.extend(unknown(&not(&own), Cutoff::ForgottenGrant));
+                }
                 if let Some(number) = self.numbers.get(&Actor::Agent(agent)) {
                     block.extend(when(
                         &not(&own),
@@ -396,7 +365,7 @@ impl Grants {
                 block
             }
             Signal::Starts(starter, thread) => {
-                self.replace(cx, Agent::Thread(thread), &self.of(Actor::Agent(starter)))
+                self.take(Agent::Thread(thread), &self.of(Actor::Agent(starter)))
             }
             Signal::HandlerBegins(client) => {
                 let flag = self.in_handler.get(&client).map(|it| set(it, 1));
@@ -410,26 +379,14 @@ impl Grants {
                 clear(self.in_handler.get(&client)),
             ]
             .concat(),
-            Signal::Calls(agent, service, operation) => {
-                let (own, released) = (self.of(Actor::Agent(agent)), self.released.get(&agent));
-                let lacks_under = all([not(&own), not(&or_zero(released)), any(on_node(agent))]);
-                let unknown = tracking
-                    .writes
-                    .contains(&(service, operation))
-                    .then(|| print("unknown", Cutoff::MissingUnder.reason()));
-                let release =
-                    released.filter(|_| tracking.releases.contains(&(service, operation)));
-                when(&lacks_under, Vec::from_iter(unknown))
-                    .into_iter()
-                    .chain(release.map(|it| set_if(&self.number(agent.client(cx.program)), it, 1)))
-                    .collect()
-            }
-            Signal::Wants(agent, lock) if lock == self.lock => {
-                let gives_up = all([
-                    or_zero(self.released.get(&agent)),
-                    not(&has_quorum(agent.client(cx.program))),
-                ]);
-                when(&gives_up, clear(self.numbers.get(&Actor::Agent(agent))))
+            Signal::Calls(agent, service, operation)
+                if tracking.writes.contains(&(service, operation)) =>
+            {
+                let has_none = not(&self.of(Actor::Agent(agent)));
+                match assuming(agent) {
+                    Some(_) => unknown(&has_none, Cutoff::ForgottenGrant),
+                    None => unknown(&all([has_none, any(on_node(agent))]), Cutoff::MissingUnder),
+                }
             }
             _ => Vec::new(),
         }

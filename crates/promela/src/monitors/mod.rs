@@ -201,8 +201,8 @@ impl<'a> Monitors<'a> {
                 if let Signal::Answered(agent, true) = *signal {
                     block.extend(self.get_by_answer(agent.client(cx.program)));
                 }
-                for (id, lock) in (0..).zip(&self.locks) {
-                    block.extend(lock.grants.signal(cx, |it| self.has_quorum(id, it), signal));
+                for lock in &self.locks {
+                    block.extend(lock.grants.signal(cx, signal));
                     block.extend(lock.attempts.signal(signal));
                 }
                 block
@@ -248,10 +248,9 @@ impl<'a> Monitors<'a> {
                 .concat()
             }
             Observation::TookNotice(client, _) => self.get_by_answer(client),
-            Observation::Wanted(client, lock) => {
-                let has_ended = self.lock(lock).grants.has_ended_round(client);
+            Observation::Wanted(client, lock) if self.lock(lock).grants.forgets_at_want(client) => {
                 when(
-                    &all([has_ended, not(&self.has_quorum(lock, client))]),
+                    &not(&self.has_quorum(lock, client)),
                     self.end_grant(lock, client),
                 )
             }

@@ -13,7 +13,7 @@ use std::time::Instant;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
@@ -118,7 +118,12 @@ impl<'a> Driver<'a> {
         loop {
             let findings = self.all_passes().map(|it| self.qualify(it));
             let keyed = self.task.program.keyed_classes().next();
-            match findings.and_then(|it| confirm(&self, it)) {
+            let confirmed =
+                findings.and_then(|it| match it.cutoffs.contains(&Cutoff::ForgottenGrant) {
+                    true => Err(Restart::ForgottenGrant.into()),
+                    false => confirm(&self, it),
+                });
+            match confirmed {
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
@@ -212,6 +217,14 @@ impl<'a> Driver<'a> {
                 // Only the reporting process of a cluster gets here.
                 (self.is_unmerged, self.task.is_local) = (true, true);
                 self.task.program.without_merged_notices()
+            }
+            Restart::ForgottenGrant => {
+                // A token that was shown under a forgotten grant may have been compared with the wrong ones.
+                self.counterexamples
+                    .violations
+                    .remove(&Property::TokenOrder);
+                self.task.is_local = true;
+                self.task.program.with_kept_grants()
             }
             Restart::UnderivedPromise | Restart::AsymmetricCycle => None,
         };

@@ -37,6 +37,8 @@ pub enum Cutoff {
     MissingWant,
     /// A thread writes guarded data without ever taking a grant that its node has.
     MissingUnder,
+    /// A client may use a grant that was assumed to be dead. The search is repeated without that assumption.
+    ForgottenGrant,
     /// A bound has cut executions off, which a response property with a deadline needs.
     Deadline,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
@@ -45,7 +47,7 @@ pub enum Cutoff {
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 17] = [
+    pub const ALL: [Cutoff; 18] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -61,6 +63,7 @@ impl Cutoff {
         Cutoff::MovedTimer,
         Cutoff::MissingWant,
         Cutoff::MissingUnder,
+        Cutoff::ForgottenGrant,
         Cutoff::Deadline,
         Cutoff::LiveIds,
     ];
@@ -112,6 +115,9 @@ impl Cutoff {
             }
             Cutoff::MissingUnder => {
                 "a thread writes under no grant although its node has had one; add `under` where it decides to write"
+            }
+            Cutoff::ForgottenGrant => {
+                "a client writes or shows a token without a new grant since its `want`; `fencepost check` decides such models"
             }
             Cutoff::Deadline => {
                 "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"

@@ -144,7 +144,7 @@ impl GhostState {
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.ledger
             .orders()
-            .for_each(|it| it.signal(&self.ledger, memory, signal));
+            .for_each(|it| it.signal(memory, signal));
         self.attempts
             .set_by(signal)
             .for_each(|(slot, value)| set(memory, slot, value));
@@ -154,7 +154,7 @@ impl GhostState {
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
         self.ledger
             .orders()
-            .for_each(|it| it.add_signal_footprint(&self.ledger, signal, footprint));
+            .for_each(|it| it.add_signal_footprint(signal, footprint));
         self.attempts
             .set_by(signal)
             .for_each(|it| footprint.write(it.0));

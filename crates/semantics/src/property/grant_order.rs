@@ -17,7 +17,7 @@ use super::attempts::Attempts;
 use super::context::Input;
 use super::layout::{Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
 
-use super::ledger::Ledger;
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -32,11 +32,8 @@ pub(crate) struct GrantOrder {
     clients: Vec<Client>,
     /// For each thread and message: its client, and the thread that it is or that has sent it.
     origins: Vec<(ClientId, ThreadId)>,
-    /// Whether an agent has sent a release since it took its grant. It stays set when `want` then leaves it with none.
-    released: BTreeMap<Agent, SlotIndex>,
     /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
     of_handler: BTreeMap<ThreadId, SlotIndex>,
-    releases: BTreeSet<(ServiceId, u8)>,
     /// The operations that can write guarded data, if a checked property depends on their grant.
     writes: BTreeSet<(ServiceId, u8)>,
 }
@@ -45,8 +42,10 @@ pub(crate) struct GrantOrder {
 struct Client {
     node: u8,
     agents: Vec<TrackedAgent>,
-    has_rounds: bool,
+    can_be_late: bool,
+    shows_tokens: bool,
     is_dead: DeadGrant,
+    forgets_at_want: bool,
     /// Whether it has executed `drop` since its last grant. Absent if its thread obtains every grant itself.
     dropped: Option<SlotIndex>,
     /// Whether a handler is running. Always 0 between transitions.
@@ -61,17 +60,13 @@ impl GrantOrder {
         tracking: GrantTracking,
     ) -> GrantOrder {
         let of = of_lock(program, lock);
-        let (mut principals, mut released, mut clients) = (Vec::new(), BTreeMap::new(), Vec::new());
+        let (mut principals, mut clients) = (Vec::new(), Vec::new());
         for ((id, known), tracked) in (0..).zip(&program.clients).zip(tracking.clients) {
             let owner = Owner::Client(id);
             let mut flag =
                 |name: &str, what: &str| layout.plain(format!("{name}: {what}{of}"), 1, owner);
-            for &TrackedAgent {
-                agent, has_want, ..
-            } in &tracked.agents
-            {
+            for &TrackedAgent { agent, .. } in &tracked.agents {
                 let name = agent.name(program);
-                released.extend(has_want.then(|| (agent, flag(&name, "released its grant"))));
                 principals.push((
                     Principal::Agent(agent),
                     format!("{name}: order of its grant{of}"),
@@ -88,8 +83,10 @@ impl GrantOrder {
             clients.push(Client {
                 node: known.node,
                 agents: tracked.agents,
-                has_rounds: tracked.has_rounds,
+                can_be_late: tracked.can_be_late,
+                shows_tokens: tracked.shows_tokens,
                 is_dead: tracked.is_dead,
+                forgets_at_want: tracked.forgets_at_want,
                 dropped: tracked
                     .can_miss_grants
                     .then(|| flag(&known.name, "dropped its grant")),
@@ -132,9 +129,7 @@ impl GrantOrder {
                 .take(program.threads_and_letters())
                 .map(|it| (program.client_of(it), program.sender(it)))
                 .collect(),
-            released,
             of_handler,
-            releases: tracking.releases,
             writes: tracking.writes,
         }
     }
@@ -194,7 +189,7 @@ impl GrantOrder {
     /// Whether [`GrantOrder::has_missed_grant`] can be true.
     pub(crate) fn can_miss_grant(&self, id: ThreadId) -> bool {
         let (client, sender) = self.origins[usize::from(id)];
-        sender == id && self.reads_attempts(client)
+        sender == id && self.client(client).can_be_late && self.reads_attempts(client)
     }
 
     /// Whether a thread is under an older grant than its client's newest.
@@ -210,66 +205,49 @@ impl GrantOrder {
             .max_by_key(|it| self.rank(memory, *it))
     }
 
-    /// Whether a signal is a write by an agent that has not taken any grant, although its node has had one.
-    pub(crate) fn lacks_under(&self, memory: &[u16], signal: &Signal) -> bool {
-        matches!(*signal, Signal::Calls(agent, service, operation)
-            if self.writes.contains(&(service, operation))
-                && self.rank(memory, Principal::Agent(agent)) == 0
-                && !self.has_released(memory, agent)
-                && self.newest_on_node(memory, self.client_of(agent)).is_some())
-    }
-
-    fn has_released(&self, memory: &[u16], agent: Agent) -> bool {
-        self.released
-            .get(&agent)
-            .is_some_and(|it| get(memory, *it) == 1)
-    }
-
-    /// Whether a client that works in separate rounds has sent a release since its newest grant.
-    fn has_ended_round(&self, memory: &[u16], id: ClientId) -> bool {
-        let client = self.client(id);
-        client.has_rounds
-            && client
-                .agents
-                .iter()
-                .any(|it| self.has_released(memory, it.agent))
-    }
-
-    /// Whether an observation ends the grant of a client, which then has none.
-    pub(crate) fn ends_grant(&self, ledger: &Ledger, memory: &[u16], seen: &Observation) -> bool {
-        self.ending(seen).is_some_and(|(client, condition)| {
-            let has_quorum = || ledger.holds_quorum(memory, self.lock, client);
-            match condition {
-                DeadGrant::Always => true,
-                DeadGrant::WithoutQuorum => !has_quorum(),
-                DeadGrant::OnceReleased => self.has_ended_round(memory, client) && !has_quorum(),
+    /// The guard that a signal raises by writing, or showing a token, under no grant.
+    pub(crate) fn cutoff(&self, memory: &[u16], signal: &Signal) -> Option<Cutoff> {
+        let (agent, under) = match *signal {
+            Signal::Calls(agent, service, operation)
+                if self.writes.contains(&(service, operation)) =>
+            {
+                (agent, Principal::Agent(agent))
             }
-        })
-    }
-
-    /// The client whose grant an observation can end, and on which condition.
-    pub(crate) fn ending(&self, seen: &Observation) -> Option<(ClientId, DeadGrant)> {
-        match *seen {
-            Observation::Idle(id, lock) if lock == self.lock => Some((id, self.client(id).is_dead)),
-            Observation::Wanted(id, lock) if lock == self.lock && self.client(id).has_rounds => {
-                Some((id, DeadGrant::OnceReleased))
+            Signal::TakesGrant(agent, lock) if lock == self.lock && self.checks_token(agent) => {
+                (agent, Principal::Client(self.client_of(agent)))
             }
-            _ => None,
+            _ => return None,
+        };
+        let client = self.client_of(agent);
+        match self.client(client).forgets_at_want {
+            _ if self.rank(memory, under) > 0 => None,
+            true => Some(Cutoff::ForgottenGrant),
+            false => self
+                .newest_on_node(memory, client)
+                .map(|_| Cutoff::MissingUnder),
         }
     }
 
-    /// As [`GrantOrder::take`], when a thread starts or stops. That does not begin a round.
-    fn replace(&self, memory: &mut [u16], agent: Agent, from: Option<Principal>) {
-        match self.client(self.client_of(agent)).has_rounds {
-            true => self.ranks.copy(memory, from, Principal::Agent(agent)),
-            false => self.take(memory, agent, from),
+    /// Whether an agent can show a token under a grant that was only assumed to be dead.
+    fn checks_token(&self, agent: Agent) -> bool {
+        let client = self.client(self.client_of(agent));
+        client.shows_tokens && client.forgets_at_want
+    }
+
+    /// The client whose grant an observation can let the monitors forget, and on which condition.
+    pub(crate) fn ending(&self, seen: &Observation) -> Option<(ClientId, DeadGrant)> {
+        match *seen {
+            Observation::Idle(id, _) => Some((id, self.client(id).is_dead)),
+            Observation::Wanted(id, _) if self.client(id).forgets_at_want => {
+                Some((id, DeadGrant::WithoutQuorum))
+            }
+            _ => None,
         }
     }
 
     /// Puts an agent under the grant of a principal, or under none.
     fn take(&self, memory: &mut [u16], agent: Agent, from: Option<Principal>) {
         self.ranks.copy(memory, from, Principal::Agent(agent));
-        put(memory, self.released.get(&agent), 0);
     }
 
     fn begin_grant(
@@ -280,12 +258,6 @@ impl GrantOrder {
         caller: Option<ThreadId>,
     ) {
         let (client, newest) = (self.client(id), Principal::Client(id));
-        if self.has_ended_round(memory, id) {
-            client
-                .agents
-                .iter()
-                .for_each(|it| self.take(memory, it.agent, None));
-        }
         let continues =
             self.is_newest(memory, newest) && client.dropped.is_some_and(|it| get(memory, it) == 0);
         let caller = caller.and_then(|it| match self.principal(memory, it) {
@@ -335,13 +307,13 @@ impl GrantOrder {
                 let has_grant = self.rank(memory, Principal::Client(id)) > 0;
                 put(memory, self.client(id).dropped.as_ref(), has_grant.into());
             }
-            Observation::Stopped(thread) => self.replace(memory, Agent::Thread(thread), None),
+            Observation::Stopped(thread) => self.take(memory, Agent::Thread(thread), None),
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
                 let is_up = matches!(input.seen, Observation::Restarted(_));
                 for id in self.on_node(node) {
                     for it in &self.client(id).agents {
-                        self.replace(
+                        self.take(
                             memory,
                             it.agent,
                             (is_up && it.runs_at_first).then_some(Principal::Client(id)),
@@ -393,7 +365,7 @@ impl GrantOrder {
         }
     }
 
-    pub(crate) fn signal(&self, ledger: &Ledger, memory: &mut [u16], signal: &Signal) {
+    pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
         match *signal {
             Signal::TakesGrant(agent, lock) if lock == self.lock => {
                 let client = self.client_of(agent);
@@ -401,7 +373,7 @@ impl GrantOrder {
                 let from = own.or_else(|| self.newest_on_node(memory, client));
                 self.take(memory, agent, from);
             }
-            Signal::Starts(starter, thread) => self.replace(
+            Signal::Starts(starter, thread) => self.take(
                 memory,
                 Agent::Thread(thread),
                 Some(Principal::Agent(starter)),
@@ -414,19 +386,6 @@ impl GrantOrder {
                     begins.then_some(Principal::Client(id)),
                 );
                 put(memory, self.client(id).in_handler.as_ref(), begins.into());
-            }
-            Signal::Calls(agent, service, operation)
-                if self.releases.contains(&(service, operation)) =>
-            {
-                let has_grant = self.rank(memory, Principal::Client(self.client_of(agent))) > 0;
-                put(memory, self.released.get(&agent).filter(|_| has_grant), 1);
-            }
-            Signal::Wants(agent, lock)
-                if lock == self.lock
-                    && self.has_released(memory, agent)
-                    && !ledger.holds_quorum(memory, lock, self.client_of(agent)) =>
-            {
-                self.ranks.copy(memory, None, Principal::Agent(agent));
             }
             _ => {}
         }

@@ -16,6 +16,7 @@ use super::duplicate_effect::DuplicateEffect;
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::ghost_state::GhostState;
+use super::grant_order::DeadGrant;
 use super::grant_overlap::GrantOverlap;
 use super::layout::{Footprint, Layout, SlotIndex};
 use super::liveness::Liveness;
@@ -70,14 +71,14 @@ pub struct SignalOutput {
     pub marks: u32,
     /// The cutoff that it raises if it is a call that lacks its `want`.
     pub missing_want: Option<Cutoff>,
-    /// Likewise, if it lacks its `under`.
-    pub missing_under: Option<Cutoff>,
+    /// Likewise, if it is under no grant.
+    pub missing_grant: Option<Cutoff>,
 }
 
 impl SignalOutput {
     /// The cutoffs that the signal raises.
     pub fn cutoffs(self) -> impl Iterator<Item = Cutoff> {
-        self.missing_want.into_iter().chain(self.missing_under)
+        self.missing_want.into_iter().chain(self.missing_grant)
     }
 }
 
@@ -150,12 +151,12 @@ impl Monitors {
                 .ghost
                 .lacks_want(memory, signal)
                 .then_some(Cutoff::MissingWant),
-            missing_under: self
+            missing_grant: self
                 .ghost
                 .ledger
                 .orders()
-                .any(|it| it.lacks_under(memory, signal))
-                .then_some(Cutoff::MissingUnder),
+                .filter_map(|it| it.cutoff(memory, signal))
+                .max(),
         };
         self.ghost.signal(memory, signal);
         output
@@ -226,14 +227,15 @@ impl Monitors {
         seen: &Observation,
         is_new: bool,
     ) -> MonitorOutput {
-        if let Some((client, lock)) = self.ending(seen)
-            && self
-                .ghost
-                .ledger
-                .orders()
-                .any(|it| it.ends_grant(&self.ghost.ledger, memory, seen))
-        {
-            self.check(memory, &Observation::Idle(client, lock), false);
+        if let Some((client, lock, condition)) = self.ending(seen) {
+            let is_dead = match condition {
+                DeadGrant::Always => true,
+                DeadGrant::WithoutQuorum => !self.ghost.ledger.holds_quorum(memory, lock, client),
+                DeadGrant::Never => false,
+            };
+            if is_dead {
+                self.check(memory, &Observation::Idle(client, lock), false);
+            }
         }
         match seen {
             Observation::Idle(..) => MonitorOutput::default(),
@@ -241,16 +243,13 @@ impl Monitors {
         }
     }
 
-    /// The client and lock whose grant an observation can end.
-    fn ending(&self, seen: &Observation) -> Option<(ClientId, LockId)> {
-        let (Observation::Idle(client, lock) | Observation::Wanted(client, lock)) = *seen else {
+    /// The client and lock whose grant an observation can end, and on which condition.
+    fn ending(&self, seen: &Observation) -> Option<(ClientId, LockId, DeadGrant)> {
+        let (Observation::Idle(_, lock) | Observation::Wanted(_, lock)) = *seen else {
             return None;
         };
-        self.ghost
-            .ledger
-            .order(lock)?
-            .ending(seen)
-            .map(|_| (client, lock))
+        let (client, condition) = self.ghost.ledger.order(lock)?.ending(seen)?;
+        Some((client, lock, condition))
     }
 
     fn check(&self, memory: &mut [u16], seen: &Observation, is_new: bool) -> MonitorOutput {
@@ -279,7 +278,7 @@ impl Monitors {
     #[must_use]
     pub fn touches(&self, seen: &Observation) -> Footprint {
         let mut footprint = self.footprint_of(seen);
-        if let Some((client, lock)) = self.ending(seen) {
+        if let Some((client, lock, _)) = self.ending(seen) {
             for at in self.footprint_of(&Observation::Idle(client, lock)).writes {
                 footprint.change(at);
                 self.ghost

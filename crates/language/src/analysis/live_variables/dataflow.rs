@@ -94,7 +94,7 @@ struct Flow<'c> {
     inherited: &'c [BTreeSet<DataId>],
     /// The locks of which the thread can miss a grant.
     missable: BTreeSet<LockId>,
-    /// Those whose grant is dead before `want`.
+    /// Those whose grant is assumed to be dead before `want`.
     ended_by_want: BTreeSet<LockId>,
 }
 

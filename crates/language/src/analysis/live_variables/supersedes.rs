@@ -15,15 +15,28 @@ enum Field {
 }
 
 impl Program {
-    /// Whether a client's grant is dead before its `want`, because none of its calls supersedes it. A grant that
-    /// [`DeadVariables::grants`](crate::program::DeadVariables::grants) lists is then dead only once it is released.
+    /// Whether a client's grant is assumed to have no use after a `want` without a quorum. The monitors detect such a use, and
+    /// the search is then repeated [with all grants](Program::with_kept_grants).
+    pub fn may_forget_grant(&self, client: ClientId, lock: LockId) -> bool {
+        self.uses_lock_in_one_thread(client, lock) && !self.sharing.is_implicit()
+    }
+
+    /// Whether the analysis relies on that assumption, because none of the client's calls certainly supersedes its grant.
     pub fn grant_dies_at_want(&self, client: ClientId, lock: LockId) -> bool {
         let mut lines = self
             .codes_of(client)
             .flat_map(|it| &self.codes[usize::from(it)].lines);
         let can_miss = self.can_miss_grants(client, lock);
-        self.has_separate_rounds(client, lock)
-            && !lines.any(|line| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss)))
+        self.may_forget_grant(client, lock) && !lines.any(|line| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss)))
+    }
+
+    /// The program without the assumption of [`Program::may_forget_grant`]; `None` if this is that program.
+    pub fn with_kept_grants(&self) -> Option<Program> {
+        (!self.annotations().keeps_grants).then(|| {
+            let mut program = self.clone();
+            program.properties.annotations.keeps_grants = true;
+            program
+        })
     }
 
     /// Whether a call succeeds only by taking a lock that is free.

@@ -2,18 +2,14 @@
 
 use super::acquisitions::CallSite;
 use crate::program::control_flow::reach;
-use crate::program::{Instruction, LockId, Pc, Program, ReplyMode, ThreadId};
-
-fn holds(line: &Instruction, lock: LockId) -> bool {
-    matches!(line, Instruction::Hold { lock: it, .. } if *it == lock)
-}
+use crate::program::{ClientId, Instruction, LockId, Pc, Program, ReplyMode, ThreadId};
 
 impl Program {
     /// Whether a client can act as holder of one lock while it has an attempt open for another, or for the same.
     pub fn may_want_as_holder(&self, held: LockId, wanted: LockId) -> bool {
         let wants = |line: &Instruction| *line == Instruction::Want(wanted);
         let closes = |line: &Instruction| {
-            holds(line, wanted)
+            line.holds(wanted)
                 || *line == Instruction::Drop(wanted)
                 || *line == Instruction::WaitAny
         };
@@ -53,8 +49,41 @@ impl Program {
             .collect()
     }
 
+    /// Whether a client works in separate rounds: one thread does all its wanting, holding and writing, and releases
+    /// the lock on every path from a `hold` to the next `want`.
+    pub fn has_separate_rounds(&self, client: ClientId, lock: LockId) -> bool {
+        let threads = &self.clients[usize::from(client)].threads;
+        let uses_grant = |line: &Instruction| match line {
+            Instruction::Call(call) | Instruction::Send(call) => {
+                let codes = self.with_callees([self.callee(call).code].into());
+                codes
+                    .iter()
+                    .flat_map(|it| &self.codes[usize::from(*it)].lines)
+                    .any(|it| matches!(it, Instruction::Write(..)))
+            }
+            line => line.holds(lock) || *line == Instruction::Want(lock),
+        };
+        let mut users = threads
+            .clone()
+            .map(|it| &self.thread_code(it).lines)
+            .filter(|lines| lines.iter().any(uses_grant));
+        let (Some(lines), None) = (users.next(), users.next()) else {
+            return false;
+        };
+        if self.handler_lines(threads.start).any(uses_grant) {
+            return false;
+        }
+        let releases = |line: &Instruction| matches!(line, Instruction::Call(call) | Instruction::Send(call) if self.callee(call).can_clear.contains(&lock));
+        let unreleased = reach(lines, &|line| line.holds(lock), &releases);
+        unreleased.contains(&true)
+            && !lines
+                .iter()
+                .zip(unreleased)
+                .any(|(line, is_unreleased)| is_unreleased && *line == Instruction::Want(lock))
+    }
+
     fn may_hold(&self, thread: ThreadId, lock: LockId) -> Vec<bool> {
-        self.may_be_between(thread, &|line| holds(line, lock), &|line| {
+        self.may_be_between(thread, &|line| line.holds(lock), &|line| {
             *line == Instruction::Drop(lock)
         })
     }

@@ -8,7 +8,6 @@ use crate::interpreter::signal::{Agent, Signal};
 use crate::property::attempts::Attempts;
 use crate::property::context::Input;
 use crate::property::layout::Footprint;
-use crate::property::ledger::Ledger;
 
 impl GrantOrder {
     /// Adds what the queries about a thread or message read.
@@ -28,11 +27,7 @@ impl GrantOrder {
     /// Adds the slots that a change of a client's grants can affect.
     fn add_changes(&self, id: ClientId, footprint: &mut Footprint) {
         let client = self.client(id);
-        let released = client
-            .agents
-            .iter()
-            .filter_map(|it| self.released.get(&it.agent).copied());
-        let flags = released.chain(client.dropped).chain(client.in_handler);
+        let flags = client.dropped.into_iter().chain(client.in_handler);
         self.ranks
             .slots()
             .chain(flags)
@@ -139,18 +134,11 @@ impl GrantOrder {
         self.ranks.slot(Principal::Agent(agent)).is_some()
     }
 
-    pub(crate) fn add_signal_footprint(
-        &self,
-        ledger: &Ledger,
-        signal: &Signal,
-        footprint: &mut Footprint,
-    ) {
+    pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
         let changed = match *signal {
-            Signal::TakesGrant(agent, lock) if lock == self.lock && self.is_tracked(agent) => agent,
-            Signal::Wants(agent, lock)
-                if lock == self.lock && self.released.contains_key(&agent) =>
+            Signal::TakesGrant(agent, lock)
+                if lock == self.lock && (self.is_tracked(agent) || self.checks_token(agent)) =>
             {
-                ledger.add_quorum_reads(lock, self.client_of(agent), footprint);
                 agent
             }
             Signal::Starts(_, thread) if self.is_tracked(Agent::Thread(thread)) => {
@@ -161,26 +149,16 @@ impl GrantOrder {
             {
                 Agent::Handler(id)
             }
-            Signal::Calls(agent, service, operation) => {
-                let (released, own) = (
-                    self.released.get(&agent),
-                    self.ranks.slot(Principal::Agent(agent)),
-                );
-                if let Some(released) =
-                    released.filter(|_| self.releases.contains(&(service, operation)))
-                {
-                    footprint.change(*released);
-                    let newest = self.ranks.slot(Principal::Client(self.client_of(agent)));
-                    newest.into_iter().for_each(|it| footprint.read(it));
-                }
-                if self.writes.contains(&(service, operation)) {
-                    let neighbours = self.neighbours(self.client_of(agent));
-                    let newest = neighbours.filter_map(|it| self.ranks.slot(Principal::Client(it)));
-                    newest
-                        .chain(own)
-                        .chain(released.copied())
-                        .for_each(|it| footprint.read(it));
-                }
+            Signal::Calls(agent, service, operation)
+                if self.writes.contains(&(service, operation)) =>
+            {
+                let neighbours = self
+                    .neighbours(self.client_of(agent))
+                    .map(Principal::Client);
+                neighbours
+                    .chain([Principal::Agent(agent)])
+                    .filter_map(|it| self.ranks.slot(it))
+                    .for_each(|it| footprint.read(it));
                 return;
             }
             _ => return,

@@ -22,9 +22,7 @@ pub struct GrantTracking {
     pub handler_messages: BTreeSet<ThreadId>,
     /// The values whose writes must be in the order of their grants.
     pub data: Vec<DataId>,
-    /// The services and operations that release the lock.
-    pub releases: BTreeSet<(ServiceId, u8)>,
-    /// Those that can write guarded data, if a checked property depends on the grant of such a write.
+    /// The services and operations that can write guarded data, if a checked property depends on the grant of such a write.
     pub writes: BTreeSet<(ServiceId, u8)>,
 }
 
@@ -40,10 +38,14 @@ pub struct TrackedClient {
     pub can_miss_grants: bool,
     /// Whether those must be told apart from a handler.
     pub has_handlers: bool,
-    /// See [`Program::has_separate_rounds`].
-    pub has_rounds: bool,
+    /// See [`Program::can_release_missed_grant`].
+    pub can_be_late: bool,
+    /// Whether a checked property depends on the grant of its `hold with`.
+    pub shows_tokens: bool,
     /// When a grant that the analysis lists as dead may be forgotten.
     pub is_dead: DeadGrant,
+    /// See [`Program::may_forget_grant`].
+    pub forgets_at_want: bool,
 }
 
 /// The condition under which [`Observation::Idle`](crate::interpreter::Observation::Idle) ends a client's grant.
@@ -51,10 +53,10 @@ pub struct TrackedClient {
 pub enum DeadGrant {
     /// A new grant precedes its next use.
     Always,
-    /// A call precedes its next use that renews it if the client still has a quorum.
+    /// A call precedes its next use that renews it if the client still has a quorum, or else a `want` that is assumed to end it.
     WithoutQuorum,
-    /// A `want` precedes its next use, which ends it if it is released and the client has no quorum.
-    OnceReleased,
+    /// That assumption has failed.
+    Never,
 }
 
 /// A thread or handler that is under a grant of its own.
@@ -65,8 +67,6 @@ pub struct TrackedAgent {
     pub agent: Agent,
     /// Whether it runs after a restart.
     pub runs_at_first: bool,
-    /// Whether it has a `want` for the lock.
-    pub has_want: bool,
 }
 
 impl GrantTracking {
@@ -87,15 +87,15 @@ impl GrantTracking {
         }
         let writes = |code| checks_writes && program.guards_of_writes(code).contains(&lock);
         let client = |id| {
-            let can_be_late = checks_releases && program.can_miss_grants(id, lock);
-            let shows_tokens =
-                asked.contains(Property::TokenOrder) && program.has_separate_rounds(id, lock);
-            let needs_grant = |code| {
-                writes(code)
-                    || can_be_late && program.cleared_by(code).contains(&lock)
-                    || shows_tokens && program.shows_token(code, lock)
-            };
-            TrackedClient::of(program, uses, id, lock, &needs_grant)
+            let can_be_late = checks_releases && program.can_release_missed_grant(id, lock);
+            let needs_grant =
+                |code| writes(code) || can_be_late && program.cleared_by(code).contains(&lock);
+            TrackedClient {
+                can_be_late,
+                shows_tokens: asked.contains(Property::TokenOrder)
+                    && program.codes_of(id).any(|it| program.shows_token(it, lock)),
+                ..TrackedClient::of(program, uses, id, lock, &needs_grant)
+            }
         };
         let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
         let guarded: Vec<DataId> = (0..)
@@ -128,7 +128,6 @@ impl GrantTracking {
                 .into_iter()
                 .filter(|_| is_exclusive && asked.contains(Property::StaleOverwrite))
                 .collect(),
-            releases: operations(program, |code| program.is_release(code, lock)),
             writes: operations(program, |code| is_exclusive && writes(code)),
             clients,
         })
@@ -147,29 +146,28 @@ impl TrackedClient {
         let is_inherited = is_needed && !program.has_one_grant_user(id, lock);
         let track = |agent: Agent| {
             let codes = agent.codes(program);
-            let lines = || {
-                codes
-                    .iter()
-                    .flat_map(|it| &program.codes[usize::from(*it)].lines)
-            };
-            let starts = lines().any(|it| matches!(it, Instruction::StartThread(_)));
+            let mut lines = codes
+                .iter()
+                .flat_map(|it| &program.codes[usize::from(*it)].lines);
+            let starts = lines.any(|it| matches!(it, Instruction::StartThread(_)));
             (codes.iter().any(|it| needs_grant(*it)) || is_inherited && starts).then(|| TrackedAgent {
                 agent,
                 runs_at_first: matches!(agent, Agent::Thread(it)
                     if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
-                has_want: lines().any(|it| *it == Instruction::Want(lock)),
             })
         };
         TrackedClient {
             is_granted: uses.can_be_granted(id, lock) || program.sharing.is_implicit(),
             agents: Agent::all_of(program, id).filter_map(track).collect(),
-            has_rounds: is_needed && program.has_separate_rounds(id, lock),
-            is_dead: if is_needed && program.grant_dies_at_want(id, lock) {
-                DeadGrant::OnceReleased
-            } else if program.may_extend(lock) {
-                DeadGrant::WithoutQuorum
-            } else {
-                DeadGrant::Always
+            can_be_late: false,
+            shows_tokens: false,
+            forgets_at_want: program.may_forget_grant(id, lock)
+                && !program.annotations().keeps_grants,
+            is_dead: match program.grant_dies_at_want(id, lock) {
+                true if program.annotations().keeps_grants => DeadGrant::Never,
+                true => DeadGrant::WithoutQuorum,
+                false if program.may_extend(lock) => DeadGrant::WithoutQuorum,
+                false => DeadGrant::Always,
             },
             can_miss_grants: is_needed && program.can_miss_grants(id, lock),
             has_handlers: is_needed && !Agent::Handler(id).codes(program).is_empty(),
