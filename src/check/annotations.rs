@@ -82,7 +82,13 @@ impl Search {
         engine: &dyn Engine,
         limits: &Limits,
     ) -> Result<Option<Search>, Failure> {
-        let Some(model) = self.query.model.with_assumed_annotations() else {
+        let written = &self.query.model;
+        let mut properties: Vec<PropertyId> = self.properties().collect();
+        properties.retain(|id| may_lack_annotation(written, *id, &self.verdict(*id)));
+        let assumed = properties
+            .first()
+            .and_then(|_| written.with_assumed_annotations());
+        let Some(model) = assumed else {
             return Ok(None);
         };
         let stands = |id, verdict: &Verdict| match verdict {
@@ -103,11 +109,7 @@ impl Search {
                 Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant))
             ),
         };
-        let is_open = |id: &PropertyId| {
-            let verdict = self.verdict(*id);
-            may_lack_annotation(&model, *id, &verdict) && !stands(*id, &verdict)
-        };
-        let properties: Vec<PropertyId> = self.properties().filter(is_open).collect();
+        properties.retain(|id| !stands(*id, &self.verdict(*id)));
         if properties.is_empty() {
             return Ok(None);
         }
