@@ -40,6 +40,15 @@ impl From<Vec<SpecError>> for Error {
     }
 }
 
+impl From<fencepost_harness::Error> for Error {
+    fn from(error: fencepost_harness::Error) -> Error {
+        match error {
+            fencepost_harness::Error::Failed(message) => Error::setup(message),
+            fencepost_harness::Error::Interrupted => Error::Interrupted,
+        }
+    }
+}
+
 impl From<SpecError> for Error {
     fn from(error: SpecError) -> Error {
         vec![error].into()

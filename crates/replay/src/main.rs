@@ -10,7 +10,6 @@ mod output;
 mod path;
 mod run;
 mod script;
-mod server;
 mod timers;
 mod translate;
 mod value;

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use data_encoding::BASE64;
-use nix::sys::signal::Signal;
+use fencepost_harness::server::{Server, Signal, command, find_program, free_ports};
 use serde_json::{Value as Json, json};
 use ureq::Agent;
 
 use super::{Config, Context, Driver, Mapping, REQUEST_TIMEOUT, Request, Snapshot, unmapped};
 use crate::error::{Error, Result};
-use crate::server::{Server, command, find_program, free_ports};
+use crate::interrupt;
 use crate::value::{Answer, Value};
 
 pub(super) const MAPPING: Mapping = Mapping {
@@ -69,7 +69,7 @@ impl Etcd {
              --listen-client-urls {url} --advertise-client-urls {url} \
              --listen-peer-urls {peer} --initial-advertise-peer-urls {peer} --initial-cluster replay={peer}"
         );
-        let mut server = Server::new(Signal::SIGKILL)?;
+        let mut server = Server::new(Signal::SIGKILL, interrupt::FLAG.clone())?;
         server.start(
             command(&program, &arguments),
             "ready to serve client requests",

@@ -3,10 +3,10 @@
 //! A waiter asks for the lock only when the model grants it, because a real wait queue would choose the next holder.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use nix::sys::signal::Signal;
+use fencepost_harness::server::postgres::{Cluster, READY, STOP, SUPERUSER};
+use fencepost_harness::server::{Server, free_ports};
 use tokio::net::TcpStream;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, NoTls, SimpleQueryMessage};
@@ -15,7 +15,6 @@ use super::runtime::block_on;
 use super::{Config, Context, Driver, Mapping, REQUEST_TIMEOUT, Request, Snapshot, unmapped};
 use crate::error::{Error, Result};
 use crate::interrupt;
-use crate::server::{Server, command, find_program, free_ports};
 use crate::value::{Answer, Value};
 
 pub(super) const MAPPING: Mapping = Mapping {
@@ -52,36 +51,19 @@ type Reply = Result<Vec<String>, String>;
 /// A PostgreSQL process, and named connections that open on first use.
 struct Database {
     connections: BTreeMap<String, Client>,
-    program: PathBuf,
+    cluster: Cluster,
     port: u16,
-    password: String,
     server: Server,
 }
 
 impl Database {
     fn create() -> Result<Database> {
-        let versions = std::fs::read_dir("/usr/lib/postgresql")
-            .into_iter()
-            .flatten()
-            .flatten();
-        let mut directories: Vec<_> = versions.map(|it| it.path().join("bin")).collect();
-        directories.sort_by(|a, b| b.cmp(a));
-        let initdb = find_program("initdb", &directories, "postgresql")?;
-        // SIGQUIT stops the server immediately but, unlike SIGKILL, with its backends and shared memory.
-        let server = Server::new(Signal::SIGQUIT)?;
-        // A superuser can run programs, so other local users must not connect.
-        let password = uuid::Uuid::new_v4().to_string();
-        server.write_file("password", &password)?;
-        server.prepare(command(
-            &initdb,
-            "-D data -U replay -A password --pwfile password --no-sync --no-locale -E UTF8",
-        ))?;
+        let server = Server::new(STOP, interrupt::FLAG.clone())?;
         let [port] = free_ports()?;
         let mut database = Database {
             connections: BTreeMap::new(),
-            program: initdb.with_file_name("postgres"),
+            cluster: Cluster::create(&server)?,
             port,
-            password,
             server,
         };
         database.start()?;
@@ -90,15 +72,8 @@ impl Database {
     }
 
     fn start(&mut self) -> Result<()> {
-        let arguments = format!(
-            "-D data -h 127.0.0.1 -p {} -F -c unix_socket_directories=",
-            self.port
-        );
         self.connections.remove(ADMIN);
-        self.server.start(
-            command(&self.program, &arguments),
-            "ready to accept connections",
-        )
+        Ok(self.server.start(self.cluster.command(self.port), READY)?)
     }
 
     async fn connect(&self, name: &str) -> Result<Client> {
@@ -107,8 +82,8 @@ impl Database {
             .map_err(Error::request)?;
         let mut config = tokio_postgres::Config::new();
         config
-            .user("replay")
-            .password(&self.password)
+            .user(SUPERUSER)
+            .password(self.cluster.password())
             .dbname("postgres")
             .application_name(name);
         let (client, connection) = config

@@ -1,11 +1,11 @@
 //! A Redis lock server, alone or as a member of Redlock.
 
-use nix::sys::signal::Signal;
+use fencepost_harness::server::{self, Server, free_ports};
 use redis::{Client, Connection, RedisError};
 
 use super::{Config, Context, Driver, Mapping, REQUEST_TIMEOUT, Request, Snapshot, unmapped};
 use crate::error::{Error, Result};
-use crate::server::{Server, command, find_program, free_ports};
+use crate::interrupt;
 use crate::value::Answer;
 
 pub(super) const SINGLE: Mapping = Mapping {
@@ -53,15 +53,9 @@ pub(super) struct Redis {
 
 impl Redis {
     pub(super) fn start() -> Result<Redis> {
-        let program = find_program("redis-server", &[], "redis-server")?;
         let [port] = free_ports()?;
-        let mut command = command(
-            &program,
-            &format!("--bind 127.0.0.1 --port {port} --appendonly no"),
-        );
-        command.args(["--save", ""]);
-        let mut server = Server::new(Signal::SIGKILL)?;
-        server.start(command, "Ready to accept connections")?;
+        let mut server = Server::new(server::redis::STOP, interrupt::FLAG.clone())?;
+        server.start(server::redis::command(port)?, server::redis::READY)?;
         let connection =
             Client::open(("127.0.0.1", port))?.get_connection_with_timeout(REQUEST_TIMEOUT)?;
         connection.set_read_timeout(Some(REQUEST_TIMEOUT))?;

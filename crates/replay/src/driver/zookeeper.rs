@@ -4,17 +4,16 @@
 //! does, a client connects just for `create` and `ping`. All other requests use one long-lived session.
 
 use std::collections::BTreeMap;
-use std::ffi::OsString;
-use std::path::Path;
 use std::time::Duration;
 
-use nix::sys::signal::Signal;
+use fencepost_harness::server::zookeeper::{LONGEST_SESSION, READY, STOP, command};
+use fencepost_harness::server::{Server, free_ports};
 use zookeeper_client::{self as zk, Acls, Client, CreateMode, SessionInfo};
 
 use super::runtime::block_on;
 use super::{Config, Context, Driver, Mapping, Request, Snapshot, unmapped};
 use crate::error::{Error, Result};
-use crate::server::{Server, command, find_program, free_ports};
+use crate::interrupt;
 use crate::value::Answer;
 
 pub(super) const MAPPING: Mapping = Mapping {
@@ -33,11 +32,7 @@ pub(super) const MAPPING: Mapping = Mapping {
     start: ZooKeeper::start,
 };
 
-const DEBIAN_JARS: [&str; 2] = [
-    "/usr/share/java/zookeeper.jar",
-    "/usr/share/java/slf4j-simple.jar",
-];
-const LONGEST_SESSION: Duration = Duration::from_secs(3600);
+const TICK_MS: u64 = 20;
 
 struct ZooKeeper {
     shared: Client,
@@ -56,38 +51,13 @@ struct Node {
     czxid: i64,
 }
 
-fn class_path() -> Result<OsString> {
-    match std::env::var_os("ZOOKEEPER_CLASSPATH") {
-        Some(path) => Ok(path),
-        None if Path::new(DEBIAN_JARS[0]).exists() => Ok(DEBIAN_JARS.join(":").into()),
-        None => Err(Error::setup(
-            "ZooKeeper is missing; on Debian, install the package `zookeeper`, or set ZOOKEEPER_CLASSPATH",
-        )),
-    }
-}
-
 impl ZooKeeper {
     fn start(config: &Config) -> Result<Box<dyn Driver>> {
         let timeout = config.duration("session")?;
         let fence = config.choice("fence", &["off", "czxid", "sequence", "multi"])?;
-        let java = find_program("java", &[], "zookeeper")?;
-        let mut command = command(
-            &java,
-            "-Xmx128m -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp",
-        );
-        command.arg(class_path()?).args([
-            "org.apache.zookeeper.server.ZooKeeperServerMain",
-            "./zoo.cfg",
-        ]);
         let [port] = free_ports()?;
-        let settings = format!(
-            "clientPortAddress=127.0.0.1\nclientPort={port}\nadmin.enableServer=false\n\
-             dataDir=./data\nforceSync=no\ntickTime=20\nmaxSessionTimeout={}\n",
-            LONGEST_SESSION.as_millis()
-        );
-        let mut server = Server::new(Signal::SIGKILL)?;
-        server.write_file("zoo.cfg", &settings)?;
-        server.start(command, "Using checkIntervalMs")?;
+        let mut server = Server::new(STOP, interrupt::FLAG.clone())?;
+        server.start(command(&server, port, TICK_MS)?, READY)?;
         let address = format!("127.0.0.1:{port}");
         let shared = block_on(async {
             let shared = Client::connector()
