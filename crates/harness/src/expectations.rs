@@ -69,7 +69,7 @@ fn expected(value: &DeValue<'_>) -> Result<Expected, String> {
         DeValue::Array(items) if !items.is_empty() => {
             let kinds = items.iter().map(|item| {
                 let kinds = item.get_ref().as_str().ok_or_else(usage)?;
-                Schedule::check_kinds(kinds).map(|()| kinds.to_owned())
+                Schedule::normalised_kinds(kinds)
             });
             kinds.collect::<Result<_, _>>().map(Expected::ViolatedBy)
         }
@@ -84,7 +84,7 @@ mod tests {
     #[test]
     fn each_expectation_keeps_its_line() {
         let read =
-            parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"pause+crash\"]").unwrap();
+            parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]").unwrap();
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
         assert_eq!(read[&Property::StuckLock], (Expected::NotFound, 1));
         assert_eq!(read[&Property::WorkDone], (Expected::ViolatedBy(kinds), 3));

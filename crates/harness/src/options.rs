@@ -10,6 +10,7 @@ use crate::error::{Error, Result};
 use crate::schedule::{Kind, Millis, Schedule, Work, Workload, name_of};
 
 const DEFAULT_LEASE: Millis = 2000;
+const DEFAULT_BUDGET: usize = 1000;
 const DEFAULT_HORIZON: u64 = 6;
 
 /// The kind of server that grants the lock.
@@ -67,14 +68,9 @@ pub struct Options {
     )]
     kinds: Vec<Kind>,
 
-    /// Most schedules with two faults; they are a repeatable sample of all
-    #[arg(
-        long,
-        value_name = "SCHEDULES",
-        default_value = "1000",
-        help_heading = "Schedules"
-    )]
-    pub(crate) budget: NonZeroUsize,
+    /// Most schedules with two faults; they are a repeatable sample of all [default: 1000]
+    #[arg(long, value_name = "SCHEDULES", help_heading = "Schedules")]
+    budget: Option<NonZeroUsize>,
 
     /// How many leases a run goes on after its last fault or progress
     #[arg(long, value_name = "LEASES", default_value_t = DEFAULT_HORIZON, value_parser = value_parser!(u64).range(3..=1000), help_heading = "Schedules")]
@@ -120,6 +116,11 @@ impl Options {
     pub(crate) fn validate(&self) -> Result<()> {
         if self.nodes > 1 && self.server != ServerKind::Redis {
             return Err(Error::new("only Redis can have several --nodes"));
+        }
+        if self.budget.is_some() && self.faults < 2 {
+            return Err(Error::new(
+                "--budget limits the schedules with two faults; add --faults 2",
+            ));
         }
         if self.fork && self.script_position().is_none() {
             return Err(Error::new(
@@ -170,6 +171,10 @@ impl Options {
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
         self.kinds.contains(&kind) || self.kinds.is_empty() && kind != Kind::RestartEmpty
+    }
+
+    pub(crate) fn budget(&self) -> usize {
+        self.budget.map_or(DEFAULT_BUDGET, NonZeroUsize::get)
     }
 
     pub(crate) fn threads(&self) -> usize {

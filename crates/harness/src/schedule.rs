@@ -211,7 +211,15 @@ pub(crate) struct Schedule {
 }
 
 /// The kinds of fault of a schedule without faults.
-pub(crate) const NO_FAULT: &str = "none";
+const NO_FAULT: &str = "none";
+
+fn joined(mut kinds: Vec<Kind>) -> String {
+    kinds.sort();
+    match kinds.is_empty() {
+        true => NO_FAULT.to_owned(),
+        false => kinds.iter().map(name_of).collect::<Vec<_>>().join("+"),
+    }
+}
 
 impl Schedule {
     pub(crate) fn without_faults(workload: Workload) -> Schedule {
@@ -223,18 +231,16 @@ impl Schedule {
 
     /// The kinds of its faults, by which findings are grouped: `none`, `pause`, `pause+crash`.
     pub(crate) fn kinds(&self) -> String {
-        let mut kinds: Vec<_> = self.faults.iter().map(|fault| fault.kind).collect();
-        kinds.sort();
-        match kinds.is_empty() {
-            true => NO_FAULT.to_owned(),
-            false => kinds.iter().map(name_of).collect::<Vec<_>>().join("+"),
-        }
+        joined(self.faults.iter().map(|fault| fault.kind).collect())
     }
 
-    /// Checks the spelling of a result of [`Schedule::kinds`].
-    pub(crate) fn check_kinds(text: &str) -> Result<(), String> {
-        let mut names = text.split('+').filter(|_| text != NO_FAULT);
-        names.try_for_each(|name| named::<Kind>(name, "a kind of fault").map(drop))
+    /// Reads kinds of fault in any order, and writes them as [`Schedule::kinds`] does.
+    pub(crate) fn normalised_kinds(text: &str) -> Result<String, String> {
+        let names = text.split('+').filter(|_| text != NO_FAULT);
+        names
+            .map(|name| named(name, "a kind of fault"))
+            .collect::<Result<_, _>>()
+            .map(joined)
     }
 
     /// Orders examples: the fewest faults, the least work, faults of earlier workers, and faults of fixed length.

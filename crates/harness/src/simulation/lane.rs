@@ -81,7 +81,6 @@ impl<'a> Lane<'a> {
 
     /// Removes all traces of the last run, and returns the time at which the next one starts.
     pub(super) fn reset(&mut self) -> Result<Millis> {
-        self.workers.iter_mut().try_for_each(Worker::kill)?;
         for listener in self.listeners.iter().flatten() {
             while listener.accept().is_ok() {}
         }

@@ -19,6 +19,7 @@ mod record;
 mod resp;
 mod run;
 mod search;
+mod trial;
 mod worker;
 mod znodes;
 

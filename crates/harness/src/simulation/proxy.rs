@@ -54,8 +54,18 @@ impl Request {
     }
 }
 
+pub(super) fn reply_text(bytes: &[u8], is_resp: bool) -> Option<String> {
+    (!bytes.is_empty()).then(|| {
+        if is_resp {
+            resp::replies_text(bytes)
+        } else {
+            opaque_text(bytes)
+        }
+    })
+}
+
 /// The size of a message, and its longest run of text, which is often a path or a statement.
-pub(super) fn opaque_text(bytes: &[u8]) -> String {
+fn opaque_text(bytes: &[u8]) -> String {
     let runs = bytes.split(|it| !it.is_ascii_graphic() && *it != b' ');
     let longest = runs.rev().max_by_key(|it| it.len()).unwrap_or_default();
     let excerpt = String::from_utf8_lossy(&longest[..longest.len().min(LONGEST_EXCERPT)]);

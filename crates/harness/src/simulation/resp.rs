@@ -108,6 +108,10 @@ pub(super) fn is_error(reply: &[u8]) -> bool {
     matches!(reply.first(), Some(b'-' | b'!'))
 }
 
+pub(super) fn is_unknown_script(reply: &[u8]) -> bool {
+    reply.starts_with(b"-NOSCRIPT")
+}
+
 fn text(frame: &Frame) -> String {
     match frame {
         Frame::SimpleString(bytes) | Frame::BulkString(bytes) => word(bytes),

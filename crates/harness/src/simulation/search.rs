@@ -1,4 +1,4 @@
-//! Enumerates schedules breadth first, and shrinks and confirms their violations.
+//! Enumerates schedules breadth first, and keeps the shortest confirmed example of each finding.
 //!
 //! A run shows its requests, which are the places for one more fault. A run with a fault of fixed length also shows
 //! the events that could end that fault early; the schedules for other events would be the same run.
@@ -11,48 +11,17 @@ use std::sync::atomic::AtomicBool;
 use clap::ValueEnum;
 
 use super::calibration::calibrate;
-use super::judge::{Judge, Violation};
-use super::lane::Lane;
+use super::judge::Violation;
 use super::pool::{Pool, with_pool};
-use super::record::Record;
-use super::run::{Setup, run};
+use super::trial::{Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
-use crate::findings::{Example, Findings, SingleRun, Traits};
+use crate::findings::{Example, Findings, SingleRun};
 use crate::options::Options;
-use crate::property::{Cause, Property};
 use crate::schedule::{Fault, Kind, Schedule, Work, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has something to report.
 const BATCH: usize = 16;
-/// How often a schedule runs before it counts as diverged, or a violation as unconfirmed.
-const ATTEMPTS: usize = 3;
-
-/// A schedule to try.
-#[derive(Clone)]
-struct Trial {
-    schedule: Schedule,
-    /// The digest of the steps before its last fault, in the run without that fault.
-    prefix: Option<u64>,
-    /// What is violated even without that fault.
-    inherited: Arc<BTreeSet<(Property, Cause)>>,
-}
-
-struct Outcome {
-    trial: Trial,
-    record: Record,
-    violations: Vec<Violation>,
-}
-
-impl Outcome {
-    fn has_diverged(&self) -> bool {
-        self.record.applied.len() != self.trial.schedule.faults.len()
-            || self
-                .trial
-                .prefix
-                .is_some_and(|it| self.record.applied.last().map(|it| it.prefix) != Some(it))
-    }
-}
 
 pub(crate) fn search(
     options: &Options,
@@ -81,133 +50,6 @@ pub(crate) fn search(
         }
     })?;
     Ok(findings)
-}
-
-fn run_and_judge(
-    lane: &mut Lane<'_>,
-    traits: &Traits,
-    schedule: &Schedule,
-) -> Result<(Record, Vec<Violation>)> {
-    let options = lane.options;
-    let setup = Setup {
-        schedule,
-        lock_key: traits.lock_key.as_deref(),
-        alone: None,
-    };
-    let record = run(lane, setup).map_err(|error| match error {
-        Error::Failed(message) => Error::new(format!(
-            "{message}\n  Repeat it:  {}",
-            options.repeat_command(schedule)
-        )),
-        Error::Interrupted => error,
-    })?;
-    let violations = Judge {
-        options,
-        traits,
-        schedule,
-        record: &record,
-    }
-    .violations()?;
-    Ok((record, violations))
-}
-
-fn attempt(lane: &mut Lane<'_>, traits: &Traits, trial: &Trial) -> Result<Outcome> {
-    let mut attempts = 0;
-    loop {
-        let (record, violations) = run_and_judge(lane, traits, &trial.schedule)?;
-        let outcome = Outcome {
-            trial: trial.clone(),
-            record,
-            violations,
-        };
-        attempts += 1;
-        if !outcome.has_diverged() || attempts == ATTEMPTS {
-            return Ok(outcome);
-        }
-    }
-}
-
-/// Runs a schedule again, and returns those of the wanted violations that recur.
-fn replay(
-    lane: &mut Lane<'_>,
-    traits: &Traits,
-    schedule: &Schedule,
-    wanted: &[(Property, Cause)],
-) -> Result<Examples> {
-    let (record, violations) = run_and_judge(lane, traits, schedule)?;
-    let has_all_faults = record.applied.len() == schedule.faults.len();
-    let recurring = violations
-        .into_iter()
-        .filter(|it| has_all_faults && wanted.contains(&(it.property, it.cause)));
-    let examples = recurring.map(
-        |Violation {
-             property,
-             cause,
-             message,
-             steps,
-         }| {
-            let timeline = record.steps[..steps].to_vec();
-            (
-                (property, cause),
-                Example {
-                    schedule: schedule.clone(),
-                    message,
-                    timeline,
-                },
-            )
-        },
-    );
-    Ok(examples.collect())
-}
-
-type Examples = BTreeMap<(Property, Cause), Example>;
-
-/// The schedules that lack one fault, or the last of three workers.
-fn smaller(schedule: &Schedule) -> Vec<Schedule> {
-    // The schedule without its last fault has run already.
-    let mut smaller: Vec<_> = (1..schedule.faults.len())
-        .map(|index| {
-            let mut smaller = schedule.clone();
-            smaller.faults.remove(index - 1);
-            smaller
-        })
-        .collect();
-    if schedule.workload.0.len() == 3 && schedule.faults.iter().all(|it| it.worker < 2) {
-        smaller.push(schedule.clone());
-        smaller.last_mut().map(|it| it.workload.0.pop());
-    }
-    smaller
-}
-
-/// Shrinks a schedule for each violation. Every example comes from a run that repeats an earlier one.
-fn confirm(
-    lane: &mut Lane<'_>,
-    traits: &Traits,
-    schedule: &Schedule,
-    wanted: &[(Property, Cause)],
-) -> Result<Examples> {
-    let mut examples = Examples::new();
-    let missing = |examples: &Examples| {
-        wanted
-            .iter()
-            .copied()
-            .filter(|it| !examples.contains_key(it))
-            .collect::<Vec<_>>()
-    };
-    for smaller in smaller(schedule) {
-        let seen: Vec<_> = replay(lane, traits, &smaller, &missing(&examples))?
-            .into_keys()
-            .collect();
-        if !seen.is_empty() {
-            examples.extend(confirm(lane, traits, &smaller, &seen)?);
-        }
-    }
-    for _ in 0..ATTEMPTS {
-        if examples.len() < wanted.len() {
-            examples.extend(replay(lane, traits, schedule, &missing(&examples))?);
-        }
-    }
-    Ok(examples)
 }
 
 fn digest(value: impl Hash) -> u64 {
@@ -324,7 +166,7 @@ impl Search<'_, '_> {
         for faults in 0..=self.options.faults {
             let mut budget = usize::MAX;
             if faults == 2 {
-                budget = self.options.budget.get();
+                budget = self.options.budget();
                 level
                     .make_contiguous()
                     .sort_by_cached_key(|it| digest(&it.schedule));
