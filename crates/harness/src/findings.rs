@@ -34,6 +34,8 @@ pub(crate) struct Traits {
     pub(crate) lock_key: Option<Vec<u8>>,
     /// Whether a long holder extends its lease.
     pub(crate) renews: bool,
+    /// Whether a worker releases the lock before it prints `drop`.
+    pub(crate) drops_late: bool,
     pub(crate) has_tokens: bool,
     /// The workers that write.
     pub(crate) writers: BTreeSet<usize>,

@@ -183,7 +183,14 @@ impl Report {
                 worker_name(*worker)
             )
         });
-        diverged.into_iter().chain(gave_up).collect()
+        let drops_late = findings.traits.drops_late.then(|| {
+            "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
+        });
+        diverged
+            .into_iter()
+            .chain(gave_up)
+            .chain(drops_late)
+            .collect()
     }
 
     pub(super) fn bounds(&self) -> String {

@@ -30,6 +30,7 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, workers: usize) -> Result<(Traits, 
     let mut traits = Traits {
         lock_key: solos[0].lock_keys.iter().find(is_common).cloned(),
         renews: false,
+        drops_late: false,
         has_tokens: solos.iter().any(|it| it.conduct.has_token),
         writers: (0..workers)
             .filter(|it| solos[*it].conduct.has_written)
@@ -49,8 +50,9 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, workers: usize) -> Result<(Traits, 
         )
     })?;
     traits.renews = records[0].workers[0].has_renewed;
-    // The key is something else, such as a queue, if a worker can hold without having created it.
-    if records[1].workers.iter().any(|it| it.held_without_grant) {
+    traits.drops_late = records[1].workers.iter().any(|it| it.released_before_drop);
+    // If the workers exclude each other and the key says otherwise, it is something else, such as a queue or a counter.
+    if records[1].has_holder_without_key && !records[1].has_overlap {
         traits.lock_key = None;
     }
     Ok((traits, solos[0].server.clone()))

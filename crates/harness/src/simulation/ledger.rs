@@ -24,12 +24,15 @@ pub(super) enum Origin {
 struct Promise {
     owner: usize,
     key: Key,
+    /// When the key last changed.
+    since: Millis,
 }
 
 pub(super) struct Ledger {
     lock_key: Option<Vec<u8>>,
     /// The time of the clocks at the start of the run.
     start: Millis,
+    lease: Millis,
     /// For each lock server.
     promises: Vec<Option<Promise>>,
     /// When each worker's current grant ends.
@@ -40,10 +43,16 @@ pub(super) struct Ledger {
 }
 
 impl Ledger {
-    pub(super) fn new(lock_key: Option<Vec<u8>>, nodes: usize, start: Millis) -> Ledger {
+    pub(super) fn new(
+        lock_key: Option<Vec<u8>>,
+        nodes: usize,
+        start: Millis,
+        lease: Millis,
+    ) -> Ledger {
         Ledger {
             lock_key,
             start,
+            lease,
             promises: (0..nodes).map(|_| None).collect(),
             grants: [None; 3],
             has_had_grant: [false; 3],
@@ -113,16 +122,25 @@ impl Ledger {
             .as_ref()
             .filter(|old| new.is_some_and(|new| !new.is_string || new.value == old.key.value));
         let owner = keeper.map(|it| it.owner).or(requester);
+        let unchanged = old.as_ref().filter(|it| Some(&it.key) == new);
+        let since = unchanged.map_or(record.now, |it| it.since);
         self.promises[node] = owner.zip(new).map(|(owner, key)| Promise {
             owner,
             key: key.clone(),
+            since,
         });
 
         let mut yields = requester;
         if let (Some(old), Some(requester)) = (&old, requester)
             && old.owner != requester
         {
-            if new.is_none() {
+            record.has_holder_without_key |=
+                new.is_some() && owner != Some(old.owner) && record.workers[old.owner].holds;
+            // The end of a lease may be written in the value, for the next worker to enforce.
+            let is_overdue = old.since + self.lease <= record.now;
+            if is_overdue || new.is_some() && old.key.expires.is_none() {
+                yields = Some(old.owner);
+            } else if new.is_none() {
                 record.note(
                     None,
                     format!(
@@ -132,9 +150,6 @@ impl Ledger {
                     ),
                 );
                 record.event(Op::Release, requester).owner = Some(worker_name(old.owner).into());
-            } else if old.key.expires.is_none() {
-                // The end of this lease may be written in the value, so taking it over proves nothing.
-                yields = Some(old.owner);
             }
         }
         // A grant ends before the one that replaces it begins.
@@ -194,7 +209,8 @@ impl Ledger {
             (Some(_), None) if end == End::Released => {
                 record.note(None, format!("{name} has released the lock"));
                 record.event(Op::Release, worker).owner = Some(name.into());
-                record.workers[worker].lapsed_since = Some(now);
+                let conduct = &mut record.workers[worker];
+                (conduct.lapsed_since, conduct.released_before_drop) = (Some(now), conduct.holds);
             }
             (Some(old), None) => {
                 let has_expired = old <= now;

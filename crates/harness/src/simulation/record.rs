@@ -29,8 +29,7 @@ pub(super) struct Conduct {
     pub(super) has_token: bool,
     pub(super) has_written: bool,
     pub(super) has_renewed: bool,
-    /// Whether it held without ever having had a grant.
-    pub(super) held_without_grant: bool,
+    pub(super) released_before_drop: bool,
     /// The keys that a majority of the lock servers had when it first held.
     pub(super) keys_at_hold: Vec<Vec<u8>>,
     /// Since when it has held without a grant.
@@ -56,6 +55,10 @@ pub(super) struct Record {
     pub(super) applied: Vec<FaultPoint>,
     /// The events that could have ended the last fault early.
     pub(super) triggers: BTreeSet<Trigger>,
+    /// Whether a worker began to hold while another did.
+    pub(super) has_overlap: bool,
+    /// Whether a worker held without ever having had a grant, or another replaced the value of its key.
+    pub(super) has_holder_without_key: bool,
     pub(super) is_cut_short: bool,
     hasher: DefaultHasher,
 }

@@ -30,7 +30,10 @@ fn a_majority_of_several_nodes_is_a_grant() {
         report.text()
     );
     assert_eq!(
-        verdict(&seeded("--nodes 3 --faults 0", "no-nx"), "grant-overlap"),
+        verdict(
+            &seeded("--nodes 3 --faults 0", "plain-delete"),
+            "grant-overlap"
+        ),
         "violated"
     );
 }
@@ -120,4 +123,34 @@ fn a_fault_that_never_happens_is_an_error() {
         error.to_string().contains("`A:99:pause` never happens"),
         "{error}"
     );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_key_that_waiters_change_does_not_show_the_owner() {
+    let report = seeded("--workload short --faults 0", "counter");
+    assert_eq!(verdict(&report, "grant-overlap"), "not asked");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_waiter_may_remove_a_key_that_is_a_lease_old() {
+    let report = seeded(
+        "--schedule short,short/A:2:crash",
+        "no-expiry breaks-old-locks",
+    );
+    assert_eq!(verdict(&report, "foreign-release"), "not found");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_drop_after_the_release_gets_a_warning() {
+    let warns = |defect| {
+        seeded("--workload short --faults 0", defect)
+            .text()
+            .contains("Warning: a worker releases")
+    };
+    assert!(warns("drops-late") && !warns(""));
 }

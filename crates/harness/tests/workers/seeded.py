@@ -1,4 +1,4 @@
-"""A renewing lock without a client library. The arguments name the defects to seed."""
+"""A renewing lock without a client library. The arguments name its defects and variations."""
 
 import os
 import random
@@ -43,7 +43,7 @@ def on_majority(*words):
 
 
 def release():
-    if "plain-delete" in DEFECTS:
+    if "plain-delete" in DEFECTS or "counter" in DEFECTS:
         on_majority("DEL", "job")
     else:
         on_majority("EVAL", IF_OWNER + "redis.call('DEL', KEYS[1])", 1, "job", NAME)
@@ -57,11 +57,13 @@ def acquire():
     first_attempt = time.monotonic()
     while True:
         start = time.monotonic()
-        if on_majority("SET", "job", NAME, *options):
+        if nodes[0].call("INCR", "job") == "1" if "counter" in DEFECTS else on_majority("SET", "job", NAME, *options):
             if "no-time-check" in DEFECTS or time.monotonic() < start + LEASE:
                 return (first_attempt if "counts-waiting" in DEFECTS else start) + LEASE
         elif len(nodes) > 1:
             release()
+        if "breaks-old-locks" in DEFECTS and start > first_attempt + LEASE:
+            on_majority("DEL", "job")
         if "blocking" in DEFECTS:
             nodes[0].call("BLMOVE", "released", "seen", "LEFT", "LEFT", 1)
         elif "no-sleep" not in DEFECTS:
@@ -91,5 +93,7 @@ print(f"hold {nodes[0].call('INCR', 'tokens')}" if "late-token" in DEFECTS else 
 value = store.call("GET", "data") or ""
 if work(deadline):
     store.call("SET", "data", value + NAME)
+if "drops-late" in DEFECTS:
+    release()
 print("drop")
 release()

@@ -81,7 +81,12 @@ pub(super) fn run(lane: &mut Lane<'_>, setup: Setup<'_>) -> Result<Record> {
         traffic: Default::default(),
         situations: HashMap::new(),
         faults: Faults::default(),
-        ledger: Ledger::new(setup.lock_key.map(Vec::from), lane.nodes.len() - 1, start),
+        ledger: Ledger::new(
+            setup.lock_key.map(Vec::from),
+            lane.nodes.len() - 1,
+            start,
+            lane.options.lease,
+        ),
         record: Record::default(),
         lane,
     };

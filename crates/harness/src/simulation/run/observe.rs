@@ -84,7 +84,8 @@ impl Run<'_, '_> {
         let conduct = &mut self.record.workers[worker];
         (conduct.holds, conduct.has_held, conduct.has_dropped) = (true, true, false);
         (conduct.is_shared, conduct.has_token) = (is_shared, token.is_some());
-        conduct.held_without_grant |= !self.ledger.has_had_grant(worker);
+        self.record.has_holder_without_key |= !self.ledger.has_had_grant(worker);
+        self.record.has_overlap |= self.record.workers.iter().filter(|it| it.holds).count() > 1;
         self.trigger(Trigger::Hold, worker);
         Ok(())
     }
