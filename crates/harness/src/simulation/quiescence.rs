@@ -3,7 +3,7 @@
 //! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
 
 use std::fs::{self, File};
-use std::io::Read;
+use std::io::{self, Read};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -50,9 +50,10 @@ impl Tree {
     }
 
     fn running_thread(&self) -> Option<Pid> {
-        // The kernel adds up a thread's time just after it marks the thread as asleep, hence the second pass.
-        let passes = self.threads.len().min(2);
-        (0..passes).find_map(|_| self.threads.iter().copied().find(|it| !is_asleep(*it)))
+        let threads = || self.threads.iter().copied();
+        threads()
+            .find(|it| !is_asleep(*it))
+            .or_else(|| threads().find(|it| !is_blocked(*it)))
     }
 
     /// Whether no thread has run since the tree was read. One that was seen asleep could have been woken by another,
@@ -85,6 +86,16 @@ fn state(thread: Pid) -> Option<u8> {
 /// A thread that has vanished is not asleep: its end may have woken another.
 fn is_asleep(thread: Pid) -> bool {
     matches!(state(thread), Some(b'S' | b'T' | b'Z'))
+}
+
+fn system_call(thread: Pid) -> io::Result<String> {
+    fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall"))
+}
+
+/// A thread is marked as asleep before it checks whether it must wait, and may be preempted in between. The kernel
+/// names its system call only once it has left the run queue. Reading that needs the right to trace the thread.
+fn is_blocked(thread: Pid) -> bool {
+    system_call(thread).map_or_else(|_| is_asleep(thread), |it| !it.starts_with("running"))
 }
 
 /// Waits until the tree of `root` is quiescent. `None` if it keeps running.
@@ -124,8 +135,7 @@ pub(super) fn wait(
 
 /// Whether a sleeping thread is in a system call that ends after some real time.
 pub(super) fn has_real_timeout(thread: Pid) -> bool {
-    let call =
-        fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall")).unwrap_or_default();
+    let call = system_call(thread).unwrap_or_default();
     let mut words = call.split_whitespace();
     let number = words.next().and_then(|it| it.parse::<libc::c_long>().ok());
     let arguments: Vec<u64> = words

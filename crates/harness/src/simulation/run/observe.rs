@@ -25,6 +25,7 @@ impl Run<'_, '_> {
             let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
             self.record
                 .note(Some(worker), worker::ending(status) + &cause);
+            self.record.digest_fact((worker, status.code()));
             self.record.workers[worker].status = Some(status);
             self.stop_holding(worker);
         }
