@@ -54,6 +54,14 @@ fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
     move |_, word| parts.iter().any(|it| word.to_lowercase().contains(it))
 }
 
+/// The users of `report::formats::test_suite`.
+const JUNIT_WRITERS: [&str; 4] = [
+    "src/audit",
+    "src/cli/test.rs",
+    "src/report/formats/junit.rs",
+    "src/report/formats/test_suite.rs",
+];
+
 #[test]
 fn only_adapters_use_the_released_result_types() {
     let is_forbidden = |path: &Path, word: &str| {
@@ -63,10 +71,11 @@ fn only_adapters_use_the_released_result_types() {
             .any(|it| it == "released" || it == "released.rs")
             || is_in(&["src/search", "src/compat.rs", "src/lib.rs"]);
         let is_released = match word {
-            "Job" | "PassCriterion" | "Case" | "check_of" | "checks_of" | "compat" => true,
+            "Job" | "PassCriterion" | "check_of" | "checks_of" | "compat" => true,
             // These have types of their own with the same names.
             "Run" => !is_in(&["src/cli/mod.rs", "src/cli/run.rs"]),
-            "Outcome" => !is_in(&["src/study"]),
+            "Case" => !is_in(&JUNIT_WRITERS),
+            "Outcome" => !is_in(&["src/study"]) && !is_in(&JUNIT_WRITERS),
             _ => false,
         };
         is_released && !is_adapter

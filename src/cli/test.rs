@@ -26,7 +26,7 @@ const STOPPING: &str = "note: stopping; the findings so far will be reported";
 #[command(after_help = "A worker:
   connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
   prints `hold`, or `hold TOKEN`;
-  reads the key `data` of the Redis at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
+  reads the key `data` of the store at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
   writes the value back with FENCEPOST_NAME appended;
   prints `drop`, releases the lock, and exits.
 
