@@ -47,15 +47,30 @@ fn test(options: &str, worker: &[&str]) -> Fallible<Value> {
         .map_err(|_| String::from_utf8_lossy(&output.stderr).into())
 }
 
+/// The user and system time of all children that have ended.
+fn processor_seconds() -> Fallible<f64> {
+    let status = std::fs::read_to_string("/proc/self/stat")?;
+    let after_name = status.rsplit(')').next().unwrap_or_default();
+    let ticks = after_name
+        .split_whitespace()
+        .skip(13)
+        .take(2)
+        .map(str::parse::<f64>);
+    Ok(ticks.sum::<Result<f64, _>>()? / 100.0)
+}
+
 fn speed() -> Fallible<()> {
-    println!("| Options | Schedules | Seconds | Speed-up |\n|---|--:|--:|--:|");
+    println!(
+        "| Options | Schedules | Seconds | Processor seconds | Speed-up |\n|---|--:|--:|--:|--:|"
+    );
     let mut first = None;
     for options in ["--threads 2", "--threads 1 --fork", "--threads 2 --fork"] {
-        let start = Instant::now();
+        let (start, used) = (Instant::now(), processor_seconds()?);
         let schedules = test(options, &["plain_lock.py"])?["schedules"]["run"].take();
         let seconds = start.elapsed().as_secs_f64();
+        let used = processor_seconds()? - used;
         let ratio = *first.get_or_insert(seconds) / seconds;
-        println!("| `{options}` | {schedules} | {seconds:.1} | {ratio:.1} |");
+        println!("| `{options}` | {schedules} | {seconds:.1} | {used:.1} | {ratio:.1} |");
     }
     Ok(())
 }

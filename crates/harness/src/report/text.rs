@@ -33,7 +33,7 @@ fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> St
 pub(super) fn example(groups: &[&Group<'_>]) -> String {
     let mut groups = groups.to_vec();
     groups.sort_by_key(|it| it.examples[0].timeline.len());
-    let names = joined(groups.iter().map(|it| it.property.name()), " and ");
+    let names = joined(groups.iter().map(|it| it.property.name()), ", ");
     let mut text = format!("{names} in {}\n", groups[0].examples[0].schedule);
     let mut shown = 0;
     for group in groups {
@@ -82,9 +82,10 @@ impl Report {
         sections.join("\n")
     }
 
-    /// One timeline for each schedule that shows a failure.
+    /// One timeline for each property that fails. Those with the same schedule share it.
     fn examples(&self, groups: &[Group<'_>]) -> Vec<String> {
         let mut failures: Vec<_> = groups.iter().filter(|it| self.fails(it)).collect();
+        failures.dedup_by_key(|it| it.property);
         failures.sort_by_key(|it| (it.cause, &it.examples[0].schedule));
         let by_schedule =
             failures.chunk_by(|a, b| a.examples[0].schedule == b.examples[0].schedule);

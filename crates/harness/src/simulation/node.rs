@@ -1,6 +1,6 @@
 //! A server on the virtual clock: the data store, or one node of the lock service.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::process::CommandExt;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -15,19 +15,24 @@ use crate::schedule::Millis;
 use crate::server::postgres::Cluster;
 use crate::server::{Server, free_ports, postgres, redis, zookeeper};
 
-/// Lists the name, type, value and time to live of each key. SCAN, unlike KEYS, deletes the keys that have expired.
+/// Lists the name, type, value and time to live of each key in the given databases. SCAN, unlike KEYS, deletes the
+/// keys that have expired.
 const SNAPSHOT: &str = "
-    local rows, cursor = {}, '0'
-    repeat
-        local page = redis.call('SCAN', cursor, 'COUNT', 1000)
-        cursor = page[1]
-        for _, key in ipairs(page[2]) do
-            local kind, value = redis.call('TYPE', key).ok, ''
-            if kind == 'string' then value = redis.call('GET', key) end
-            if kind == 'list' then value = table.concat(redis.call('LRANGE', key, 0, -1)) end
-            rows[#rows + 1] = {key, kind, value, redis.call('PTTL', key)}
-        end
-    until cursor == '0'
+    local rows = {}
+    for database in string.gmatch(ARGV[1], '%d+') do
+        redis.call('SELECT', database)
+        local prefix, cursor = database == '0' and '' or 'db' .. database .. ':', '0'
+        repeat
+            local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+            cursor = page[1]
+            for _, key in ipairs(page[2]) do
+                local kind, value = redis.call('TYPE', key).ok, ''
+                if kind == 'string' then value = redis.call('GET', key) end
+                if kind == 'list' then value = table.concat(redis.call('LRANGE', key, 0, -1)) end
+                rows[#rows + 1] = {prefix .. key, kind, value, redis.call('PTTL', key)}
+            end
+        until cursor == '0'
+    end
     return rows";
 
 /// Workers log in under the usual name, but not as a superuser.
@@ -60,6 +65,8 @@ pub(super) struct Node {
     stop: Arc<AtomicBool>,
     now: Millis,
     pub(super) port: u16,
+    /// The databases of Redis that workers have selected.
+    pub(super) databases: BTreeSet<u8>,
     /// As of the last [`Node::settle`]. Only Redis has keys, and only the others have timers.
     pub(super) keys: Keys,
     pub(super) next_timer: Option<Timer>,
@@ -97,6 +104,7 @@ impl Node {
             stop: Arc::clone(stop),
             now: 0,
             port: 0,
+            databases: [0].into(),
             keys: Keys::new(),
             next_timer: None,
         };
@@ -245,7 +253,7 @@ impl Node {
         }
         // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
         self.redis(&["PING"])?;
-        let rows = self.redis(&["EVAL", SNAPSHOT, "0"])?;
+        let rows = self.redis(&["EVAL", SNAPSHOT, "0", &format!("{:?}", self.databases)])?;
         let keys = rows
             .as_chunks()
             .0

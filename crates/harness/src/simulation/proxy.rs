@@ -26,6 +26,10 @@ impl Request {
         !self.commands.is_empty() && self.commands.iter().all(Command::is_setup)
     }
 
+    pub(super) fn selected_databases(&self) -> impl Iterator<Item = u8> {
+        self.commands.iter().filter_map(Command::selected_database)
+    }
+
     pub(super) fn reads_data(&self) -> bool {
         self.commands.iter().any(|it| it.reads(DATA_KEY))
     }

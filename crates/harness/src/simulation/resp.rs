@@ -15,6 +15,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
 const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
+const DATABASES: u8 = 16;
 const LONGEST_WORD: usize = 36;
 const MOST_WORDS: usize = 10;
 
@@ -35,6 +36,14 @@ impl Command {
 
     pub(super) fn is_setup(&self) -> bool {
         SETUP.contains(&self.name().as_str())
+    }
+
+    pub(super) fn selected_database(&self) -> Option<u8> {
+        let number = self.0.get(1).filter(|_| self.name() == "SELECT")?;
+        String::from_utf8_lossy(number)
+            .parse()
+            .ok()
+            .filter(|it| *it < DATABASES)
     }
 
     pub(super) fn reads(&self, key: &[u8]) -> bool {

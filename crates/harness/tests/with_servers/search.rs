@@ -154,3 +154,10 @@ fn a_drop_after_the_release_gets_a_warning() {
     };
     assert!(warns("drops-late") && !warns(""));
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn the_key_is_found_in_any_database() {
+    let report = seeded("--workload short --faults 0", "other-database");
+    assert_eq!(json(&report)["lock_key"], "db3:job");
+}

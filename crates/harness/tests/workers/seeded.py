@@ -36,6 +36,8 @@ class Redis:
 
 nodes = [Redis(port) for port in os.environ["FENCEPOST_PORTS"].split(",")]
 store = Redis(os.environ["FENCEPOST_DATA_PORT"])
+if "other-database" in DEFECTS:
+    nodes[0].call("SELECT", 3)
 
 
 def on_majority(*words):

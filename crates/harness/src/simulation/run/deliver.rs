@@ -183,6 +183,7 @@ impl Run<'_, '_> {
         if connection.connect(server.port)? {
             server.settle()?;
         }
+        server.databases.extend(request.selected_databases());
         connection.forward_request(&request)?;
         server.settle()?;
         let reply = connection.receive_reply().to_vec();
