@@ -67,10 +67,20 @@ fn released_models_load() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn released_models_pass() {
+fn released_models_get_their_verdicts_except_a_corrected_one() {
+    let mut changed = Vec::new();
     for (directory, _) in RELEASED_MODELS {
-        expect_exit(0, &fencepost(&["check", &released(directory)]));
+        let output = fencepost(&["check", &released(directory), "--format", "json"]);
+        let before = changed.len();
+        for run in json(&output)["runs"].as_array().unwrap() {
+            let properties = run["properties"].as_array().unwrap().iter();
+            let failed = properties.filter(|it| it["standing"] == "unexpected");
+            changed.extend(failed.map(|it| format!("{} {}", run["variant"], it["name"])));
+        }
+        expect_exit((changed.len() > before).into(), &output);
     }
+    // The denied client overwrites the holder's value.
+    assert_eq!(changed, [r#""client-ignores-denial" "stale-overwrite""#]);
 }
 
 #[test]
