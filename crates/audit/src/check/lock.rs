@@ -120,21 +120,29 @@ impl Lock {
     ) {
         let timeline = found.timeline;
         let grants = &self.grants[first_grant..];
-        let by_token: BTreeMap<u64, usize> = (grants.iter().enumerate())
-            .filter_map(|(index, it)| Some((it.token?.0, index)))
-            .collect();
+        let of_grants = grants
+            .iter()
+            .enumerate()
+            .map(|(index, it)| (it.token.map(|it| it.0), index));
+        // Some services give each renewal a new token.
+        let leases = self
+            .leases
+            .iter()
+            .rev()
+            .take_while(|it| it.grant >= first_grant);
+        let of_leases =
+            leases.map(|it| (timeline.record(it.event).token(), it.grant - first_grant));
+        let by_token: BTreeMap<Option<u64>, usize> = of_grants.chain(of_leases).collect();
         for write in events.iter().filter_map(|id| versions.write(*id)) {
             let start = timeline.start(write.event);
             let last = grants.partition_point(|it| it.latest <= start);
-            let last = last.checked_sub(1);
             let token = timeline.record(write.event).token();
-            let token_of = |index: usize| grants[index].token.map(|it| it.0);
-            let grant = match token {
-                Some(_) if last.and_then(token_of) == token => last,
-                Some(token) => (by_token.get(&token).copied())
-                    .or(last.filter(|it| token_of(*it).is_none_or(|own| own < token))),
-                None => last,
+            let fits = |index: &usize| {
+                let own = grants[*index].token;
+                own.zip(token).is_none_or(|(own, token)| own.0 == token)
             };
+            let named = || token.and_then(|_| by_token.get(&token).copied());
+            let grant = last.checked_sub(1).filter(fits).or_else(named);
             if grant.is_none() && self.has_calls {
                 found.unmatched(Unmatched::Write, write.event);
             }

@@ -259,6 +259,18 @@ fn tokens_order_grants_only_while_they_are_in_order() {
     let old_thread = "A acquire 0 1 token=1; A release 2 3; A acquire 4 5 token=2;
         A write 6 7 token=2; A write 8 9 token=1";
     assert_verdict(StaleOverwrite, Violated, old_thread);
+    let with = |renewal| {
+        format!(
+            "A acquire 0 1 token=1; {renewal} B acquire 4 5 token=3; B write 6 7; A write 8 9 token="
+        )
+    };
+    assert_verdict(StaleOverwrite, NotSeen, &(with("") + "4"));
+    let renewed = with("A renew 2 3 token=2;") + "2";
+    assert_verdict(StaleOverwrite, Violated, &renewed);
+    assert_eq!(
+        audit(&renewed).property(StaleOverwrite).findings[0].events,
+        [0, 2, 3, 4]
+    );
 }
 
 #[test]

@@ -15,7 +15,6 @@ use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::Rng;
 
 use super::check_program;
-use crate::grants::Grants;
 use crate::history::History;
 use crate::{events_of, violations};
 
@@ -135,16 +134,6 @@ fn widened(exact: &[Event<'static>], dice: &mut Rng) -> Vec<Event<'static>> {
     events
 }
 
-/// The model knows when a thread has left its grant. A history puts each write under the client's last.
-fn has_grant_for_each_write(execution: &Execution) -> bool {
-    let history = History::of(execution);
-    let grants = Grants::of(&history);
-    let mut writes = history
-        .seen()
-        .filter(|it| matches!(it.1, Observation::Wrote { .. }));
-    writes.all(|(at, _)| grants.under(0, at).is_some())
-}
-
 fn json_lines(events: &[Event<'_>]) -> String {
     let lines = events.iter().map(|it| serde_json::to_string(it).unwrap());
     lines.map(|it| it + "\n").collect()
@@ -203,10 +192,7 @@ fn the_audit_agrees_with_the_oracle_and_widening_adds_no_violation() {
                 let (expected, events) = (violations(&execution, None), export(&execution));
                 let exact = verdicts(&events, None);
                 let wide = verdicts(&widened(&events, dice), Some(SKEW));
-                let is_comparable = |it: &(_, Property)| {
-                    it.1 != Property::StaleOverwrite || has_grant_for_each_write(&execution)
-                };
-                for (ours, theirs) in shared().filter(is_comparable) {
+                for (ours, theirs) in shared() {
                     let context =
                         || format!("{ours} in {}:\n{}", variant.name, json_lines(&events));
                     let (result, is_violated) =
