@@ -1,5 +1,8 @@
 //! `fencepost models`: lists the catalogue, or prints a model's source, long form or slot layout.
 
+use std::fs;
+use std::path::{Path, PathBuf};
+
 use clap::{Args, ValueEnum};
 use fencepost::catalogue;
 use fencepost::report::catalogue as report;
@@ -24,7 +27,7 @@ use super::{CliError, CliResult};
   fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
   fencepost models --format json
-  fencepost models --format markdown > models/README.md")]
+  fencepost models --pages catalogue          write it as Markdown pages")]
 pub(super) struct Models {
     /// Built-in model name
     #[arg(value_name = "NAME")]
@@ -41,6 +44,10 @@ pub(super) struct Models {
     /// List the variants and their expected verdicts
     #[arg(long, short, conflicts_with_all = ["expanded", "slots"])]
     verbose: bool,
+
+    /// Write the catalogue to a directory as Markdown pages: a comparison, and each system's verdicts
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["name", "format", "verbose"])]
+    pages: Option<PathBuf>,
 
     #[command(flatten)]
     model_args: ModelArgs,
@@ -62,6 +69,9 @@ enum Format {
 
 impl Models {
     pub(super) fn run(&self) -> CliResult {
+        if let Some(directory) = &self.pages {
+            return write_pages(directory).map(|()| 0);
+        }
         if let Some(name) = self.name.as_deref().filter(|_| self.expanded || self.slots) {
             return emit(&self.expanded_or_slots(name)?).map(|()| 0);
         }
@@ -105,6 +115,21 @@ impl Models {
             .map_err(|message| CliError::InvalidInput(format!("error: {message}")))?;
         Ok(compiled.describe().text())
     }
+}
+
+fn write_pages(directory: &Path) -> Result<(), CliError> {
+    let pages = report::pages(&catalogue::models())
+        .map_err(|error| CliError::Internal(format!("error: {error}")))?;
+    for (name, text) in &pages {
+        let path = directory.join(name);
+        fs::create_dir_all(path.parent().unwrap_or(directory))
+            .and_then(|()| fs::write(&path, text))
+            .map_err(|error| {
+                CliError::InvalidInput(format!("error: cannot write {}: {error}", path.display()))
+            })?;
+    }
+    let written = format!("Wrote {} pages to {}\n", pages.len(), directory.display());
+    emit(Sanitised::plain(&written))
 }
 
 fn render(models: &[ModelFile], format: Format) -> Result<Sanitised, CliError> {

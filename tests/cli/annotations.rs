@@ -132,6 +132,7 @@ fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
     let current = include_str!("../../models/consul.toml");
     let older = current
         .replace("format  = 4", "")
+        .replace("\nkind    =", "\n# kind =")
         .replace("loop indefinitely", "loop");
     let output = check_text(
         &older,

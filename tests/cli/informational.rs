@@ -3,7 +3,6 @@
 use std::process::Command;
 
 use fencepost::catalogue;
-use fencepost::report::catalogue as report;
 use serde_json::Value;
 
 use crate::process::fencepost;
@@ -29,15 +28,6 @@ const SUBCOMMANDS: [&str; 13] = [
     "completions",
     "man",
 ];
-
-#[test]
-fn the_catalogue_readme_is_up_to_date() {
-    let page = include_str!("../../models/README.md");
-    assert!(
-        report::markdown(&catalogue::models()) == page,
-        "models/README.md has drifted: cargo run -- models --format markdown > models/README.md"
-    );
-}
 
 #[test]
 fn models_lists_the_catalogue_as_text() {

@@ -12,6 +12,7 @@ mod server;
 mod annotations;
 mod audit;
 mod authoring;
+mod catalogue_pages;
 mod check;
 mod ci_output;
 mod compatibility;

@@ -45,7 +45,7 @@ pub use origin::path_of;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
 pub use tunable::Tunable;
-pub use variant::Variant;
+pub use variant::{Variant, VariantKind};
 
 pub use expectation::{Expectation, Expected, ExpectedVerdict};
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};

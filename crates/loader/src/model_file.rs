@@ -85,7 +85,7 @@ impl ModelFile {
             errors.extend(failures);
         }
         let model = |root: &Node| with_any_step(root, |root| builder.model(root));
-        let variants = variant::take_all(&mut document, &model, &mut errors);
+        let variants = variant::take_all(&mut document, builder.format, &model, &mut errors);
         let words = |key| {
             let words = document.entry(key).and_then(|entry| entry.node.text());
             words.unwrap_or_default().to_string()

@@ -10,12 +10,52 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use super::expectation::{self, Bounds, Expectation, Expected};
 use super::model::Model;
-use super::{form, short};
+use super::{FileFormat, form, short};
 
 /// Variants override the model, and the command line overrides variants.
 const LAYER: usize = 1;
 
 const MAX_NAME_LEN: usize = 60;
+
+/// How a variant relates to the system that the model describes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum VariantKind {
+    /// The system as released, with no option beyond what turns the lock on.
+    AsShipped,
+    /// The system as released, with other options or added application code.
+    Configurable,
+    /// An earlier release.
+    Historical,
+    /// A repair or a defect that no release has.
+    Hypothetical,
+}
+
+impl VariantKind {
+    pub(super) const ALL: [VariantKind; 4] = [
+        VariantKind::AsShipped,
+        VariantKind::Configurable,
+        VariantKind::Historical,
+        VariantKind::Hypothetical,
+    ];
+
+    /// The value of the `kind` key.
+    #[must_use]
+    pub fn word(self) -> &'static str {
+        match self {
+            VariantKind::AsShipped => "as-shipped",
+            VariantKind::Configurable => "configurable",
+            VariantKind::Historical => "historical",
+            VariantKind::Hypothetical => "hypothetical",
+        }
+    }
+
+    /// Whether a user of the current release can run it.
+    #[must_use]
+    pub fn is_available(self) -> bool {
+        matches!(self, VariantKind::AsShipped | VariantKind::Configurable)
+    }
+}
 
 /// A named variant of a model.
 #[derive(Clone, Debug)]
@@ -24,6 +64,8 @@ pub struct Variant {
     pub name: String,
     /// What is different, in one line.
     pub summary: Option<String>,
+    /// How it relates to the real system, if the file says. It has no effect on verdicts.
+    pub kind: Option<VariantKind>,
     /// The expected verdicts of the built-in properties, except `unknown`.
     pub expect: BTreeMap<Property, Expected>,
     /// Every entry of the `expect` table.
@@ -48,6 +90,7 @@ impl Variant {
 /// each model.
 pub(super) fn take_all(
     root: &mut Node,
+    format: FileFormat,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
 ) -> Vec<Variant> {
@@ -65,7 +108,7 @@ pub(super) fn take_all(
     let nodes = errors.take(client::tables(&field, "variant"));
     let mut variants: Vec<Variant> = Vec::new();
     for node in nodes.unwrap_or_default() {
-        let Some((variant, name)) = read(node, root, model, errors) else {
+        let Some((variant, name)) = read(node, root, format, model, errors) else {
             continue;
         };
         if variants.iter().any(|other| other.name == variant.name) {
@@ -85,6 +128,7 @@ pub(super) fn take_all(
 fn read<'a>(
     node: &'a Node,
     root: &Node,
+    format: FileFormat,
     model: &dyn Fn(&Node) -> Result<Model, Vec<SpecError>>,
     errors: &mut Errors,
 ) -> Option<(Variant, &'a Node)> {
@@ -96,6 +140,7 @@ fn read<'a>(
     let mut variant = Variant {
         name,
         summary: None,
+        kind: None,
         expect: BTreeMap::new(),
         expectations: BTreeMap::new(),
         line,
@@ -105,6 +150,9 @@ fn read<'a>(
     };
     if let Some(summary) = fields.optional("summary") {
         variant.summary = errors.take(summary.text()).map(ToString::to_string);
+    }
+    if let Some(field) = fields.optional("kind") {
+        variant.kind = errors.take(kind(&field, format));
     }
     let mut is_known = true;
     if let Some(set) = fields.optional("set") {
@@ -141,6 +189,15 @@ fn read<'a>(
     }
     variant.model = found;
     Some((variant, field.node))
+}
+
+fn kind(field: &Field<'_>, format: FileFormat) -> Result<VariantKind, SpecError> {
+    if format.number < 4 {
+        let label = format!("this file has format {}", format.number);
+        let error = SpecError::at(&field.node.place, "`kind` needs format 4", label);
+        return Err(error.help(["put `format = 4` at the top of the file"]));
+    }
+    field.choice(&VariantKind::ALL.map(|kind| (kind.word(), kind)))
 }
 
 fn variant_name(field: &Field<'_>, is_long: bool) -> Result<String, SpecError> {

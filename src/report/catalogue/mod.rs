@@ -1,6 +1,7 @@
 //! The catalogue as a table: its models, their variants, and the verdicts expected of each.
 
 mod cell;
+mod comparison;
 mod overview;
 mod page;
 mod replayed;
@@ -10,8 +11,8 @@ use std::path::Path;
 
 use serde::Serialize;
 
-pub use self::page::markdown;
-use fencepost_loader::{ModelFile, Variant, path_of};
+pub use self::page::{markdown, pages};
+use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
 
 use super::json::FORMAT;
 use super::options::wrapped;
@@ -62,7 +63,9 @@ pub fn human(models: &[ModelFile]) -> String {
 fn variant_line(variant: &Variant) -> String {
     let name = format!("  {:<width$}", variant.name, width = NAMES - 4);
     let indent = " ".repeat(NAMES);
-    let lines = variant.summary.iter().cloned().chain([expected(variant)]);
+    let kind = variant.kind.map(|it| format!("kind: {}", it.word()));
+    let lines = variant.summary.iter().cloned().chain(kind);
+    let lines = lines.chain([expected(variant)]);
     let expected = Vec::from_iter(lines.map(|it| wrapped(&it, &indent, &indent))).join("\n");
     if name.trim_end().len() + 2 > NAMES {
         return format!("{}\n{expected}\n", name.trim_end());
@@ -127,6 +130,7 @@ struct ModelView<'a> {
 struct VariantView<'a> {
     name: &'a str,
     summary: Option<&'a str>,
+    kind: Option<&'static str>,
     line: usize,
     expect: serde_json::Map<String, serde_json::Value>,
 }
@@ -145,6 +149,7 @@ fn variant_view(variant: &Variant) -> VariantView<'_> {
     VariantView {
         name: &variant.name,
         summary: variant.summary.as_deref(),
+        kind: variant.kind.map(VariantKind::word),
         line: variant.line,
         expect: variant
             .expectations

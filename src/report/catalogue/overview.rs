@@ -1,8 +1,9 @@
-//! Summary table of one model: its worst verdicts under each set of faults, with known fixes.
+//! Summary table of one model: the worst verdicts of the released system under each set of faults, with known fixes.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Settings, Variant};
+use fencepost_loader::{ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::cell::{cell, violated};
@@ -29,9 +30,11 @@ impl Configuration<'_> {
     }
 }
 
-/// Renders one row for each set of faults among the variants.
+/// Renders one row for each set of faults and kind of variant. Historical and hypothetical variants are left out.
 pub(super) fn table(model: &ModelFile) -> String {
-    let configurations = model.variants.iter().filter_map(|variant| {
+    let variants = model.variants.iter();
+    let available = variants.filter(|it| it.kind.is_none_or(VariantKind::is_available));
+    let configurations = available.filter_map(|variant| {
         let settings = model.settings(Some(&variant.name), &[]).ok()?;
         Some(Configuration { variant, settings })
     });
@@ -45,15 +48,21 @@ pub(super) fn table(model: &ModelFile) -> String {
     }
     let headings = COLUMNS.map(|(_, heading)| heading).join(" | ");
     let mut text = format!(
-        "| Faults | {headings} |\n|---|{}\n",
+        "| Faults | Kind | {headings} |\n|---|---|{}\n",
         "---|".repeat(COLUMNS.len())
     );
     for (faults, group) in by_faults {
-        let verdicts: Vec<_> = COLUMNS
-            .iter()
-            .map(|(it, _)| verdict(model, &group, (*it).into()))
-            .collect();
-        let _ = writeln!(text, "| {} | {} |", cell(&faults), verdicts.join(" | "));
+        let kinds: BTreeSet<_> = group.iter().map(|it| it.variant.kind).collect();
+        for kind in kinds {
+            let verdicts = COLUMNS.map(|(it, _)| verdict(model, &group, kind, it.into()));
+            let _ = writeln!(
+                text,
+                "| {} | {} | {} |",
+                cell(&faults),
+                kind.map_or("–", VariantKind::word),
+                verdicts.join(" | ")
+            );
+        }
     }
     text
 }
@@ -76,20 +85,23 @@ fn faults(settings: &Settings) -> String {
     }
 }
 
-/// The worst verdict among these variants, and the settings that prevent it.
-fn verdict(model: &ModelFile, group: &[Configuration], property: PropertyId) -> String {
-    let known: Vec<_> = group.iter().map(Configuration::known).collect();
-    let broken = known
-        .iter()
-        .position(|it| it.holds(property) == Some(false));
-    let Some(broken) = broken else {
-        return match known.iter().any(|it| it.holds(property) == Some(true)) {
-            true => "proved".to_string(),
-            false => "–".to_string(),
-        };
+/// The worst verdict among the variants of one kind, and the settings with which any of the group prevents it.
+fn verdict(
+    model: &ModelFile,
+    group: &[Configuration],
+    kind: Option<VariantKind>,
+    property: PropertyId,
+) -> String {
+    let with = |holds| {
+        let mut of_kind = group.iter().filter(|it| it.variant.kind == kind);
+        of_kind.find(|it| it.known().holds(property) == Some(holds))
     };
-    let violated = violated(model, group[broken].variant, property);
-    let fixes = known[broken].fixes(property, &known);
+    let Some(broken) = with(false) else {
+        return with(true).map_or("–", |_| "proved").to_string();
+    };
+    let violated = violated(model, broken.variant, property);
+    let known: Vec<_> = group.iter().map(Configuration::known).collect();
+    let fixes = broken.known().fixes(property, &known);
     match fixes.is_empty() {
         true => violated,
         false => format!(

@@ -1,13 +1,13 @@
-//! The catalogue as a page in Markdown: `models/README.md`.
+//! The catalogue in Markdown: as one document, or as the pages in `models/`.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Variant, path_of};
+use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
 use fencepost_semantics::property::PropertyId;
 
 use super::cell::{cell, line, violated};
-use super::{overview, replayed};
+use super::{comparison, overview, replayed};
 
 /// The directory under `models/` and the heading of each group of models.
 const GROUPS: [(&str, &str); 3] = [
@@ -16,31 +16,94 @@ const GROUPS: [(&str, &str); 3] = [
     ("cases/", "Reported bugs and their fixes"),
 ];
 
+const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\n\n";
+
+const LEGEND: &str = "\n## Reading the verdicts\n\n\
+    The tables have the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
+    executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
+    variant. A dash means that the property does not apply. Hover over **violated** for the command that prints \
+    the counterexample: `fencepost check MODEL --variant VARIANT --property PROPERTY`.\n\n\
+    | Kind of variant | Describes |\n|---|---|\n\
+    | as-shipped | The system as released, with no option beyond what turns the lock on |\n\
+    | configurable | The system as released, with other options or added application code |\n\
+    | historical | An earlier release |\n\
+    | hypothetical | A repair or a defect that no release has |\n\n\
+    Each system starts with a summary of the first two kinds: the worst verdict among the variants with the same \
+    faults and kind, and any single setting that another of them shows to prevent the violation. Where an \
+    update is lost and nothing fences the writes, a proof of `stale-overwrite` reflects only the model's pace: \
+    slower work can violate it.\n";
+
 /// Renders an index of the models, followed by their expected verdicts.
 #[must_use]
 pub fn markdown(models: &[ModelFile]) -> String {
     let mut text = String::from(
-        "<!-- Generated: cargo run -- models --format markdown > models/README.md -->\n\n\
-         # Model catalogue\n\n\
+        "# Model catalogue\n\n\
          Run a model with `fencepost check NAME`, or follow its link for the verdicts and fixes.\n",
     );
     for (path, heading) in GROUPS {
-        let group: Vec<_> = models.iter().filter(|it| directory(it) == path).collect();
+        let group = group(models, path);
         if !group.is_empty() {
-            let _ = write!(text, "\n## {heading}\n\n{}", index(&group));
+            let _ = write!(text, "\n## {heading}\n\n{}", index(&group, anchor));
         }
     }
-    text.push_str(
-        "\n## Verdicts\n\n\
-         These are the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
-         executions of any length, within the bounds listed for its variant. A dash means that the property does \
-         not apply. Hover over **violated** for the command that prints the counterexample: \
-         `fencepost check MODEL --variant VARIANT --property PROPERTY`.\n\n\
-         Each system starts with a summary: the worst verdict among the variants with the same faults, and any \
-         single setting that another variant shows to prevent the violation.\n",
-    );
-    text.extend(models.iter().map(section));
+    text.push_str(LEGEND);
+    text.push_str("\n## Verdicts\n");
+    for model in models {
+        let section = section(model, directory(model));
+        let _ = write!(text, "\n### {}\n\n{section}", model.name);
+    }
     text
+}
+
+/// The pages of `models/`, each with its path in that directory: a comparison of the systems, a page for each of
+/// them, and one for each other group.
+///
+/// # Errors
+/// If the built-in data of the comparison is malformed, which the tests exclude.
+pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::Error> {
+    let [(path, heading), others @ ..] = GROUPS;
+    let systems = group(models, path);
+    let mut front = format!(
+        "{GENERATED}# Model catalogue\n\n{}\n## {heading}\n\n\
+         Run a model with `fencepost check NAME`, or follow its link for all verdicts.\n\n{}\n## Other models\n\n",
+        comparison::section(models)?,
+        index(&systems, |name| format!("{name}.md"))
+    );
+    let mut pages = Vec::new();
+    for model in systems {
+        let text = format!(
+            "{GENERATED}# {}\n\n{}\n[How to read these tables](README.md#reading-the-verdicts)\n",
+            model.name,
+            section(model, "")
+        );
+        pages.push((format!("{}.md", model.name), text));
+    }
+    for (path, heading) in others {
+        let group = group(models, path);
+        let _ = writeln!(
+            front,
+            "- [{heading}]({path}README.md): {} models",
+            group.len()
+        );
+        let mut text = format!(
+            "{GENERATED}# {heading}\n\n[How to read these tables](../README.md#reading-the-verdicts)\n\n{}",
+            index(&group, anchor)
+        );
+        for model in group {
+            let _ = write!(text, "\n## {}\n\n{}", model.name, section(model, ""));
+        }
+        pages.push((format!("{path}README.md"), text));
+    }
+    pages.push(("README.md".to_string(), front + LEGEND));
+    Ok(pages)
+}
+
+fn group<'a>(models: &'a [ModelFile], path: &str) -> Vec<&'a ModelFile> {
+    models.iter().filter(|it| directory(it) == path).collect()
+}
+
+fn anchor(name: &str) -> String {
+    format!("#{name}")
 }
 
 /// A model's directory under `models/`.
@@ -50,13 +113,14 @@ fn directory(model: &ModelFile) -> &str {
     path.rfind('/').map_or("", |slash| &path[..=slash])
 }
 
-fn index(models: &[&ModelFile]) -> String {
+fn index(models: &[&ModelFile], link: impl Fn(&str) -> String) -> String {
     let mut text = "| Model | Description | Variants |\n|---|---|---|\n".to_string();
     for model in models {
         let _ = writeln!(
             text,
-            "| [`{0}`](#{0}) | {1} | {2} |",
+            "| [`{}`]({}) | {} | {} |",
             model.name,
+            link(&model.name),
             cell(&model.summary),
             model.variants.len()
         );
@@ -64,13 +128,13 @@ fn index(models: &[&ModelFile]) -> String {
     text
 }
 
-fn section(model: &ModelFile) -> String {
+/// `path` leads from the page to the directory of the model.
+fn section(model: &ModelFile, path: &str) -> String {
     let mut text = format!(
-        "\n### {0}\n\n{1}. Source: {2}. File: [`{0}.toml`]({3}{0}.toml).\n\n",
+        "{1}. Source: {2}. File: [`{0}.toml`]({path}{0}.toml).\n\n",
         model.name,
         line(&model.summary),
         line(&model.source),
-        directory(model)
     );
     if directory(model).is_empty() {
         text.push_str(&replayed::paragraphs(&model.name));
@@ -81,17 +145,24 @@ fn section(model: &ModelFile) -> String {
         .iter()
         .flat_map(|variant| variant.expectations.keys().copied())
         .collect();
-    let names: Vec<_> = properties.iter().map(|property| property.name()).collect();
+    let has_kinds = model.variants.iter().any(|it| it.kind.is_some());
+    let names = properties.iter().map(|property| property.name());
+    let names: Vec<_> = has_kinds
+        .then_some("Kind")
+        .into_iter()
+        .chain(names)
+        .collect();
     let _ = writeln!(text, "| Variant | {} | Description |", names.join(" | "));
     let _ = writeln!(text, "|---|{}---|", "---|".repeat(names.len()));
     for variant in &model.variants {
         let verdicts = properties.iter().map(|it| verdict(model, variant, *it));
-        let verdicts: Vec<_> = verdicts.collect();
+        let kind = has_kinds.then(|| variant.kind.map_or("–", VariantKind::word).to_string());
+        let cells: Vec<_> = kind.into_iter().chain(verdicts).collect();
         let _ = writeln!(
             text,
             "| `{}` | {} | {} |",
             variant.name,
-            verdicts.join(" | "),
+            cells.join(" | "),
             cell(&description(model, variant))
         );
     }

@@ -72,6 +72,7 @@ pub const PAUSES: &[Key] = &[key("count", "1"), key("length", "14")];
 pub const VARIANT: &[Key] = &[
     key("name", r#""fenced""#),
     key("summary", r#""what is different, in one line""#),
+    key("kind", r#""configurable""#),
     key("set", r#"{ "resource.fencing" = "on" }"#),
     key("expect", r#"{ stale-overwrite = "proved" }"#),
 ];

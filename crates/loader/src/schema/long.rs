@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::parts::{
     bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
-    one_of, or_duration, required, table, time, words,
+    one_of, or_duration, required, table, time, variant_kind, words,
 };
 use crate::keys;
 use crate::library::{COMPONENTS, Component, ComponentParameter};
@@ -299,6 +299,7 @@ fn of_variant(key: &str) -> Value {
     match key {
         "name" => described(words(), "The name of the variant."),
         "summary" => described(words(), "What is different, in one line."),
+        "kind" => variant_kind(),
         "set" => described(
             json!({ "type": "object" }),
             "The overrides: parameters, and other keys with their whole dotted name.",

@@ -6,7 +6,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use serde_json::{Map, Value, json};
 
 use crate::expectation::{UNKNOWN, fits};
-use crate::{ExpectedVerdict, FileFormat};
+use crate::{ExpectedVerdict, FileFormat, VariantKind};
 
 /// A table with these keys and no others.
 pub(super) fn table(keys: &[Key], required: &[&str], of: impl Fn(&str) -> Value) -> Value {
@@ -55,6 +55,13 @@ pub(super) fn required() -> Value {
     described(
         json!({ "type": "array", "items": words(), "minItems": 1 }),
         "The properties whose violation fails a check. All others are notes. Needs `format = 4`.",
+    )
+}
+
+pub(super) fn variant_kind() -> Value {
+    described(
+        one_of(VariantKind::ALL.map(VariantKind::word)),
+        "How the variant relates to the real system. Needs `format = 4`.",
     )
 }
 

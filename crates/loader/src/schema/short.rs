@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::parts::{
     bound, client_name, described, expectations, file_format, kebab_case, list, number, one_of,
-    or_duration, required, step, table, time, words,
+    or_duration, required, step, table, time, variant_kind, words,
 };
 use crate::fencing::Fencing;
 use crate::short::read::{lock, program};
@@ -168,6 +168,7 @@ fn of_variant(key: &str) -> Value {
     match key {
         "name" => described(kebab_case(), "The name of the variant."),
         "summary" => described(words(), "What is different, in one line."),
+        "kind" => variant_kind(),
         "set" => described(settings(), "The overrides, each with its whole dotted key."),
         "expect" => described(
             expectations(false),
