@@ -52,11 +52,7 @@ impl Counterexample<'_> {
 
 impl fmt::Display for Counterexample<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let timeline = timeline::draw(
-            &self.case.trace,
-            self.case.row.marker(),
-            timeline::Style::default(),
-        );
+        let timeline = self.case.timeline(timeline::Style::default(), false);
         f.write_str(Sanitised::plain(&format!("{timeline}\n{}", self.explanation())).as_str())
     }
 }

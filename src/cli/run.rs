@@ -31,6 +31,10 @@ pub(super) struct Run {
 
     #[command(flatten)]
     changes: OverrideArgs,
+
+    /// Also show the source lines, calls and changed variables of every step
+    #[arg(long, short)]
+    verbose: bool,
 }
 
 impl Run {
@@ -45,7 +49,14 @@ impl Run {
         let search = report::search(&file, &overrides, &execution, &options.invocation)
             .map_err(spec_error)?;
         emit(painted(&options, |options| {
-            report::run(&self.schedule, &file, &search, &execution, options)
+            report::run_in_detail(
+                &self.schedule,
+                &file,
+                &search,
+                &execution,
+                options,
+                self.verbose,
+            )
         }))?;
         let conclusion = if execution.passed() {
             Conclusion::Holds

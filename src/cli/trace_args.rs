@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost::check::{CheckResult, Conclusion};
-use fencepost::report::formats::files;
+use fencepost::report::formats::{files, schedules};
 use fencepost::report::sanitise::Sanitised;
 use fencepost::report::{Invocation, TraceFormat};
 
@@ -22,14 +22,14 @@ pub(super) struct TraceArgs {
     ///
     /// timeline: the report's text table. svg: an image. html: a self-contained interactive page with
     /// all verdicts and counterexamples. mermaid: a sequence diagram. itf: the Informal Trace Format of
-    /// Apalache and Quint. json: every step and the resulting state. Without --trace-out, it replaces
-    /// the report on standard output.
+    /// Apalache and Quint. json: every step and the resulting state. schedule: a file that `run`
+    /// executes. Without --trace-out, it replaces the report on standard output.
     #[arg(long, value_name = "FORMAT", value_parser = formats())]
     trace_format: Option<String>,
 
     /// Write counterexamples to this file; `-` prints them instead of the report
     ///
-    /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json) selects the format unless
+    /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json, .toml) selects the format unless
     /// --trace-format is given. HTML holds all counterexamples; other formats hold one per file. With
     /// one --property and one configuration, that file is FILE. Otherwise the property (and, for several
     /// configurations, the model and variant) is added to the name: cex.svg becomes cex-lost-update.svg.
@@ -38,7 +38,7 @@ pub(super) struct TraceArgs {
     #[arg(long, value_name = "FILE")]
     trace_out: Option<String>,
 
-    /// Write an HTML page, report.json and every counterexample in every format to this directory
+    /// Write an HTML page, report.json and every counterexample in every format but `schedule` to this directory
     ///
     /// The directory is created if needed. It must be empty or hold an earlier report; files with the
     /// same names are replaced.
@@ -70,12 +70,41 @@ impl ItfDialect {
 }
 
 fn formats() -> PossibleValuesParser {
-    PossibleValuesParser::new(TraceFormat::ALL.iter().map(|format| format.name()))
+    PossibleValuesParser::new(Format::all().map(Format::name))
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Format {
+    Trace(TraceFormat),
+    Schedule,
+}
+
+impl Format {
+    const HTML: Format = Format::Trace(TraceFormat::Html);
+
+    fn all() -> impl Iterator<Item = Format> {
+        let traces = TraceFormat::ALL.into_iter().map(Format::Trace);
+        traces.chain([Format::Schedule])
+    }
+
+    fn name(self) -> &'static str {
+        match self {
+            Format::Trace(format) => format.name(),
+            Format::Schedule => "schedule",
+        }
+    }
+
+    fn extension(self) -> &'static str {
+        match self {
+            Format::Trace(format) => format.extension(),
+            Format::Schedule => schedules::EXTENSION,
+        }
+    }
 }
 
 /// Output destinations, validated before the search starts.
 pub(super) struct Destinations {
-    trace: Option<(TraceFormat, Target)>,
+    trace: Option<(Format, Target)>,
     report: Option<PathBuf>,
     itf_dialect: ItfDialect,
 }
@@ -89,16 +118,13 @@ enum Target {
 impl TraceArgs {
     /// `is_one` means that there can be at most one counterexample.
     pub(super) fn destinations(&self, is_one: bool) -> Result<Destinations, CliError> {
-        let trace = match (self.trace_out.as_deref(), self.format()?) {
+        let trace = match (self.trace_out.as_deref(), self.format()) {
             (None, None) => None,
             (None | Some(STANDARD_OUTPUT), Some(format)) => Some((format, Target::StandardOutput)),
             (Some(file), Some(format)) => {
                 let file = PathBuf::from(file);
                 write::check_file(&file)?;
-                Some((
-                    format,
-                    Target::File(file, is_one || format == TraceFormat::Html),
-                ))
+                Some((format, Target::File(file, is_one || format == Format::HTML)))
             }
             (Some(file), None) => return Err(unknown_format(file)),
         };
@@ -113,13 +139,15 @@ impl TraceArgs {
         })
     }
 
-    fn format(&self) -> Result<Option<TraceFormat>, CliError> {
-        let named = self
-            .trace_format
+    fn format(&self) -> Option<Format> {
+        let named = Format::all().find(|it| Some(it.name()) == self.trace_format.as_deref());
+        let file = self
+            .trace_out
             .as_deref()
-            .and_then(TraceFormat::from_name);
-        let of_file = || self.trace_out.as_deref().and_then(TraceFormat::of_file);
-        Ok(named.or_else(of_file))
+            .unwrap_or_default()
+            .to_ascii_lowercase();
+        // `.itf.json` comes before `.json`, so the longer match wins.
+        named.or_else(|| Format::all().find(|it| file.ends_with(it.extension())))
     }
 }
 
@@ -135,11 +163,22 @@ impl Destinations {
         invocation: &Invocation,
     ) -> Result<(), CliError> {
         if let Some((format, target)) = &self.trace {
-            let drawn = files::in_form(*format, checks, invocation).map_err(internal_error)?;
+            let directory = match target {
+                Target::StandardOutput => Path::new("."),
+                Target::File(file, _) => write::directory_of(file),
+            };
+            let drawn = match *format {
+                Format::Trace(format) => {
+                    files::in_form(format, checks, invocation).map_err(internal_error)?
+                }
+                Format::Schedule => schedules::files(checks, directory).map_err(internal_error)?,
+            };
             let drawn = self.itf_dialect.apply(drawn).map_err(internal_error)?;
             match target {
                 Target::StandardOutput => print(*format, &drawn)?,
-                Target::File(file, exact_name) => write_files(*format, file, *exact_name, drawn)?,
+                Target::File(file, exact_name) => {
+                    write_files(*format, file, *exact_name, drawn, checks)?;
+                }
             }
         }
         if let Some(directory) = &self.report {
@@ -152,14 +191,16 @@ impl Destinations {
     }
 }
 
-fn print(format: TraceFormat, drawn: &[files::File]) -> Result<(), CliError> {
+fn print(format: Format, drawn: &[files::File]) -> Result<(), CliError> {
     match drawn {
         [] => {
             emit_stderr("note: there is no counterexample, so there is nothing to write");
             Ok(())
         }
         [one] => match format {
-            TraceFormat::Json | TraceFormat::Itf => emit(Sanitised::json(&one.content)),
+            Format::Trace(TraceFormat::Json | TraceFormat::Itf) => {
+                emit(Sanitised::json(&one.content))
+            }
             _ => emit(&one.content),
         },
         several => Err(CliError::InvalidInput(format!(
@@ -173,10 +214,11 @@ fn print(format: TraceFormat, drawn: &[files::File]) -> Result<(), CliError> {
 }
 
 fn write_files(
-    format: TraceFormat,
+    format: Format,
     file: &Path,
     exact_name: bool,
     drawn: Vec<files::File>,
+    checks: &[CheckResult],
 ) -> Result<(), CliError> {
     if drawn.is_empty() {
         emit_stderr(&format!(
@@ -190,17 +232,27 @@ fn write_files(
         false => with_suffix(format, file, stem),
     };
     let names: Vec<_> = stems.iter().map(name).collect();
+    let models: Vec<_> = checks
+        .iter()
+        .map(|it| files::place(Path::new(&it.plan().origin)))
+        .collect();
+    if let Some(name) = names.iter().find(|it| models.contains(&files::place(it))) {
+        return Err(CliError::InvalidInput(format!(
+            "error: --trace-out would overwrite {}, a model that is checked; give it another name",
+            name.display()
+        )));
+    }
     let contents = drawn.into_iter().map(|file| file.content);
     write::replace(&names.into_iter().zip(contents).collect::<Vec<_>>())
 }
 
-fn stems(format: TraceFormat, files: &[files::File]) -> Vec<String> {
+fn stems(format: Format, files: &[files::File]) -> Vec<String> {
     let stem = |file: &files::File| file.name.trim_end_matches(format.extension()).to_string();
     files.iter().map(stem).collect()
 }
 
 /// `cex.svg` for `lost-update`: `cex-lost-update.svg`.
-fn with_suffix(format: TraceFormat, file: &Path, stem: &str) -> PathBuf {
+fn with_suffix(format: Format, file: &Path, stem: &str) -> PathBuf {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let end = if name.to_ascii_lowercase().ends_with(format.extension()) {
         name.len() - format.extension().len()
@@ -211,16 +263,15 @@ fn with_suffix(format: TraceFormat, file: &Path, stem: &str) -> PathBuf {
 }
 
 fn unknown_format(file: &str) -> CliError {
-    let known =
-        TraceFormat::ALL.map(|format| format!("{} for {}", format.extension(), format.name()));
+    let known = Format::all().map(|format| format!("{} for {}", format.extension(), format.name()));
     CliError::InvalidInput(format!(
         "error: cannot infer the counterexample format from {file:?}\n  \
          use --trace-format, or one of these extensions: {}",
-        known.join(", ")
+        known.collect::<Vec<_>>().join(", ")
     ))
 }
 
-fn internal_error(error: serde_json::Error) -> CliError {
+fn internal_error(error: impl std::fmt::Display) -> CliError {
     CliError::Internal(format!("error: {error}"))
 }
 
@@ -230,7 +281,8 @@ mod tests {
 
     #[test]
     fn the_suffix_precedes_the_extension() {
-        let with_suffix = |format, file: &str| with_suffix(format, Path::new(file), "lost-update");
+        let with_suffix =
+            |format, file: &str| with_suffix(Format::Trace(format), Path::new(file), "lost-update");
         assert_eq!(
             with_suffix(TraceFormat::Svg, "a/b.svg"),
             Path::new("a/b-lost-update.svg")

@@ -120,7 +120,7 @@ fn temp_file_builder() -> tempfile::Builder<'static, 'static> {
     builder
 }
 
-fn directory_of(file: &Path) -> &Path {
+pub(super) fn directory_of(file: &Path) -> &Path {
     match file.parent() {
         Some(directory) if directory != Path::new("") => directory,
         _ => Path::new("."),

@@ -2,7 +2,7 @@
 
 use fencepost_language::document::Override;
 use fencepost_search::Counterexample;
-use fencepost_trace::{Metadata, Trace};
+use fencepost_trace::{Metadata, Trace, timeline};
 
 use super::command::Invocation;
 use super::explanation::explain;
@@ -28,9 +28,23 @@ impl<'a> Replayed<'a> {
         })
     }
 
+    /// The timeline, with the line numbers of the model file. With `verbose`, it has every step in detail.
+    pub(crate) fn timeline(&self, style: timeline::Style, verbose: bool) -> String {
+        view(self.row, verbose).draw(&self.trace, self.row.marker(), style)
+    }
+
     /// A prose explanation of the violation.
     pub(crate) fn explanation(&self) -> String {
         explain(self.row.model(), &self.trace, self.row.marker())
+    }
+}
+
+/// The view of a timeline that refers to the lines of the model file.
+pub(super) fn view(row: &PropertyResult, verbose: bool) -> timeline::View<'_> {
+    timeline::View {
+        sources: &row.model().sources,
+        file: &row.plan.origin,
+        verbose,
     }
 }
 

@@ -24,10 +24,20 @@ impl Invocation {
     /// The command that checks the model with these overrides.
     #[must_use]
     pub fn check_all(&self, model: &str, overrides: &[Override]) -> String {
+        self.check_variant(model, None, overrides)
+    }
+
+    /// As [`Invocation::check_all`], for a variant.
+    pub(super) fn check_variant(
+        &self,
+        model: &str,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> String {
         format!(
             "{} check {}",
             self.program,
-            arguments(model, None, overrides)
+            arguments(model, variant, overrides)
         )
         .trim_end()
         .to_string()

@@ -5,7 +5,7 @@ use fencepost_search::Verdict;
 use fencepost_trace::{Trace, timeline};
 
 use super::advice;
-use super::case::Replayed;
+use super::case::{Replayed, view};
 use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{CheckResult, PropertyResult, Status};
@@ -15,7 +15,7 @@ use crate::report::explanation::explain;
 /// The timeline and explanation, without commands.
 pub(super) fn narrative(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
-    let drawing = timeline::draw(&trace, row.marker(), timeline::Style::default());
+    let drawing = view(row, false).draw(&trace, row.marker(), timeline::Style::default());
     let words = wrapped(&explain(row.model(), &trace, row.marker()), "", "");
     Some(format!("{drawing}\n{words}\n"))
 }
@@ -45,7 +45,7 @@ pub(super) fn findings(
     let mut commands = Vec::new();
     for (index, case) in drawn.into_iter().filter_map(replayed).enumerate() {
         text += &aligned(&commands);
-        text += &counterexample(&case, options, index == 0);
+        text += &counterexample(&case, options, index == 0, verbose);
         commands = ways_to_see(&case, options, verbose);
     }
     if verbose {
@@ -111,7 +111,7 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
     )
 }
 
-fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool) -> String {
+fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool, verbose: bool) -> String {
     let row = case.row;
     let style = timeline::Style {
         width: WIDTH,
@@ -119,7 +119,7 @@ fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool) -> Str
         legend,
     };
     let heading = heading(row, &title(row, &case.trace), options);
-    let drawing = timeline::draw(&case.trace, row.marker(), style);
+    let drawing = case.timeline(style, verbose);
     let narrative = wrapped(&case.explanation(), "", "");
     format!("\n{heading}\n{drawing}\n{narrative}\n{}", advice_on(row))
 }

@@ -41,5 +41,5 @@ pub(crate) fn wrapped(text: &str, first: &str, rest: &str) -> String {
         .initial_indent(first)
         .subsequent_indent(rest)
         .word_splitter(textwrap::WordSplitter::NoHyphenation);
-    textwrap::fill(text, options)
+    fencepost_trace::wrap::fill(text, options)
 }

@@ -25,8 +25,11 @@ pub fn search(
     execution: &Execution,
     invocation: &Invocation,
 ) -> Result<String, SpecError> {
-    let changes = with_fencing(file.overrides(overrides)?, execution);
-    Ok(invocation.check_all(file.model.argument(), &changes))
+    let mut changes = file.overrides(overrides)?;
+    if file.variant().is_none() {
+        changes = with_fencing(changes, execution);
+    }
+    Ok(invocation.check_variant(file.model.argument(), file.variant(), &changes))
 }
 
 /// Renders the report. `name` is the schedule's command-line argument; `search` comes from [`search`].
@@ -38,14 +41,36 @@ pub fn run(
     execution: &Execution,
     options: &ReportOptions,
 ) -> String {
+    run_in_detail(name, file, search, execution, options, false)
+}
+
+/// As [`run`]. With `verbose`, it also lists the code and data of every step.
+#[doc(hidden)]
+#[must_use]
+pub fn run_in_detail(
+    name: &str,
+    file: &ScheduleFile,
+    search: &str,
+    execution: &Execution,
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
+    let view = timeline::View {
+        sources: &execution.model.sources,
+        file: &file.model.origin,
+        verbose,
+    };
+    let value = match execution.model.program.data.is_empty() {
+        true => String::new(),
+        false => format!("The value at the end is {}.\n\n", execution.value()),
+    };
     // `Execution::of` has reported any error.
     let others = execution.user_properties().unwrap_or_default();
     let all = || [execution].into_iter().chain(&others);
     format!(
-        "{}\n{}\nThe value at the end is {}.\n\n{}{}\n{}\n\n  {search}\n",
+        "{}\n{}\n{value}{}{}\n{}\n\n  {search}\n",
         heading(name, file, execution, options),
-        drawing(execution, options),
-        execution.value(),
+        drawing(execution, &view, options),
         all().map(|it| verdicts(it, options)).collect::<String>(),
         all()
             .map(|it| explanations(it, options))
@@ -86,13 +111,13 @@ fn heading(
     text
 }
 
-fn drawing(execution: &Execution, options: &ReportOptions) -> String {
+fn drawing(execution: &Execution, view: &timeline::View<'_>, options: &ReportOptions) -> String {
     let style = timeline::Style {
         width: WIDTH,
         color: options.color,
         legend: true,
     };
-    timeline::draw_marked(&execution.trace, execution.violations(), style)
+    view.draw_marked(&execution.trace, execution.violations(), style)
 }
 
 fn verdicts(execution: &Execution, options: &ReportOptions) -> String {

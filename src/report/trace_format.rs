@@ -101,7 +101,7 @@ pub(crate) fn draw(
 }
 
 fn text(case: &Replayed<'_>, invocation: &Invocation) -> String {
-    let drawing = timeline::draw(&case.trace, case.row.marker(), timeline::Style::default());
+    let drawing = case.timeline(timeline::Style::default(), false);
     format!(
         "{}\n\n{drawing}\n{}\n\nShow it again:  {}\n",
         finding::title(case.row, &case.trace),

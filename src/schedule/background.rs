@@ -162,7 +162,7 @@ impl Executor<'_> {
     }
 }
 
-fn without_outcome(event: &Event, description: &str) -> String {
+pub(super) fn without_outcome(event: &Event, description: &str) -> String {
     let parts = match event {
         // These descriptions start with "actor: ".
         Event::Serve { .. } | Event::Fault { .. } | Event::Handle { .. } => 2,

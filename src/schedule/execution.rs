@@ -25,13 +25,25 @@ impl Execution {
     /// # Errors
     /// If the model does not allow the plan, or the run does not terminate.
     pub fn of(model: Model, plan: &Plan) -> Result<Execution, Obstacle> {
-        let execution = Execution::watched(model, plan, Property::ALL)?;
+        let events = execute(&model, plan)?;
+        Execution::of_events(model, &events, None)
+    }
+
+    /// Monitors enabled events. With a loop, that includes the liveness properties.
+    pub(super) fn of_events(
+        model: Model,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Execution, Obstacle> {
+        let asked = applicable(&model, Property::ALL, loop_from.is_some());
+        let execution = Execution::replay(model, asked, events, loop_from)?;
         execution.user_properties()?;
         Ok(execution)
     }
 
-    /// The same path once for each user property, except liveness properties, which no finite path violates.
+    /// The same path once for each user property and for `starvation`. Only a loop can violate a liveness property.
     pub(crate) fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
+        let loop_from = self.trace.loop_from;
         let program = &self.model.program;
         let events: Vec<_> = self
             .trace
@@ -39,14 +51,15 @@ impl Execution {
             .iter()
             .map(|step| step.event.clone())
             .collect();
-        let safety = PropertyId::stated_in(program)
+        let starvation = Some(PropertyId::Starvation).filter(|it| it.not_asked(program).is_none());
+        PropertyId::stated_in(program)
             .into_iter()
-            .filter(|id| !id.is_liveness(program));
-        safety
+            .chain(starvation)
+            .filter(|id| loop_from.is_some() || !id.is_liveness(program))
             .filter_map(|id| self.model.select(id))
             .map(|model| {
                 let asked = carrier::asked(&model.program);
-                Execution::replay(model, asked, &events)
+                Execution::replay(model, asked, &events, loop_from)
             })
             .collect()
     }
@@ -76,17 +89,18 @@ impl Execution {
         properties: impl IntoIterator<Item = Property>,
     ) -> Result<Execution, Obstacle> {
         let events = execute(&model, plan)?;
-        let asked: PropertySet = properties
-            .into_iter()
-            .filter(|property| !property.is_about_loops())
-            .filter(|property| model.not_asked(*property).is_none())
-            .collect();
-        Execution::replay(model, asked, &events)
+        let asked = applicable(&model, properties, false);
+        Execution::replay(model, asked, &events, None)
     }
 
-    fn replay(model: Model, asked: PropertySet, events: &[Event]) -> Result<Execution, Obstacle> {
+    fn replay(
+        model: Model,
+        asked: PropertySet,
+        events: &[Event],
+        loop_from: Option<usize>,
+    ) -> Result<Execution, Obstacle> {
         let product = Product::new(&model.program, asked);
-        let trace = Trace::replay(&product, events, None)
+        let trace = Trace::replay(&product, events, loop_from)
             .map_err(|error| Obstacle::of_model(&model, events, &error))?;
         Ok(Execution {
             model,
@@ -108,9 +122,24 @@ impl Execution {
     #[must_use]
     pub fn violations(&self) -> PropertySet {
         let steps = self.trace.steps.iter();
-        steps.fold(self.trace.initial.node.violated, |all, step| {
-            all.union(step.violated)
-        })
+        let in_loop: PropertySet = self
+            .asked
+            .iter()
+            .filter(|it| self.violating_loop(*it).is_some())
+            .collect();
+        steps.fold(
+            in_loop.union(self.trace.initial.node.violated),
+            |all, step| all.union(step.violated),
+        )
+    }
+
+    /// The tick at which the loop starts, if it is fair and violates a liveness property.
+    fn violating_loop(&self, property: Property) -> Option<u64> {
+        let from = self.trace.loop_from.filter(|_| property.is_about_loops())?;
+        let events = self.trace.steps.iter().map(|it| it.event.clone());
+        fencepost_oracle::witness(&self.model.program, property, events.collect(), Some(from))
+            .ok()?;
+        Some(self.trace.steps[from].tick)
     }
 
     /// The ticks in which the run violated the property, in order.
@@ -128,6 +157,7 @@ impl Execution {
         initially
             .into_iter()
             .chain(later.map(Step::seen_at))
+            .chain(self.violating_loop(property))
             .collect()
     }
 
@@ -242,4 +272,14 @@ impl Execution {
         let mut ids = self.model.client_ids();
         ids.find(|client| self.model.client_name(*client) == name)
     }
+}
+
+fn applicable(
+    model: &Model,
+    properties: impl IntoIterator<Item = Property>,
+    has_loop: bool,
+) -> PropertySet {
+    let applies =
+        |it: &Property| (has_loop || !it.is_about_loops()) && model.not_asked(*it).is_none();
+    properties.into_iter().filter(applies).collect()
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::text::SourceText;
-use fencepost_language::document::wording::quoted;
+use fencepost_language::document::wording::{listed, quoted};
 use fencepost_language::document::{
     Errors, Location, Override, SpecError, file_kind, overrides, read, toml,
 };
@@ -15,6 +15,7 @@ use fencepost_trace::time::{instant, short};
 
 use super::client::{self, ParsedClient};
 use super::locations::{ClientLocations, Locations};
+use super::path::EventPath;
 use super::plan::{ClientSchedule, Plan};
 use super::{Execution, events, keys, model, time};
 
@@ -29,6 +30,7 @@ pub struct ScheduleFile {
     pub source: Option<String>,
     /// The model it runs in.
     pub model: ModelFile,
+    variant: Option<String>,
     set: Vec<Entry>,
     document: Node,
 }
@@ -65,7 +67,7 @@ impl ScheduleFile {
                 .map(|field| field.text().map(String::from));
             errors.take(words.transpose()).flatten()
         };
-        let (summary, source) = (words("summary"), words("source"));
+        let (summary, source, variant) = (words("summary"), words("source"), words("variant"));
         let set = fields.optional("set");
         let set = errors.take(set.map_or(Ok(Vec::new()), |set| overrides::settings(&set)));
         let model = errors.take(fields.required("model"));
@@ -74,31 +76,67 @@ impl ScheduleFile {
             errors.extend(model.and_then(Result::err).unwrap_or_default());
             return Err(errors.sorted());
         };
+        if let Some((name, field)) = variant.as_ref().zip(fields.optional("variant"))
+            && model.variant(name).is_err()
+        {
+            let names = || model.variants.iter().map(|it| &it.name);
+            let title = format!("the model has no variant {}", quoted(name));
+            let error = SpecError::at(&field.node.place, title, "unknown variant");
+            let known = names()
+                .next()
+                .map(|_| format!("its variants are {}", listed(names(), "and")));
+            errors.push(error.help(known));
+            return Err(errors.sorted());
+        }
         let file = ScheduleFile {
             origin: origin.to_string(),
             summary,
             source,
             model: model.clone(),
+            variant,
             set: set.clone(),
             document: document.clone(),
         };
-        let plan = file.in_model(&[]).and_then(|model| file.plan(&model));
-        errors.extend(plan.err().unwrap_or_default());
+        let valid = file
+            .in_model(&[])
+            .and_then(|model| match file.path(&model)? {
+                Some(_) => Ok(()),
+                None => file.plan(&model).map(drop),
+            });
+        errors.extend(valid.err().unwrap_or_default());
         errors.unless(|| file)
     }
 
-    /// Builds the model, applying the schedule's `set` and then `overrides`.
+    /// Builds the model, applying the schedule's `variant`, its `set` and then `overrides`.
     ///
     /// # Errors
     /// If a setting is invalid for the model.
     pub fn in_model(&self, overrides: &[Override]) -> Result<Model, Vec<SpecError>> {
-        self.model.of_schedule(&self.set, overrides)
+        match self.variant() {
+            None => self.model.of_schedule(&self.set, overrides),
+            variant => {
+                let overrides = self.overrides(overrides).map_err(|error| vec![error])?;
+                self.model.model(variant, &overrides)
+            }
+        }
+    }
+
+    pub(crate) fn variant(&self) -> Option<&str> {
+        self.variant.as_deref()
+    }
+
+    fn path(&self, model: &Model) -> Result<Option<EventPath>, Vec<SpecError>> {
+        // Unknown keys are reported when the file is parsed.
+        let fields = fields(&self.document, &mut Errors::default());
+        let mut errors = Errors::default();
+        let path = fields.and_then(|it| EventPath::read(&it, &model.program, &mut errors));
+        errors.unless(|| path)
     }
 
     /// Builds the plan for a model from [`ScheduleFile::in_model`].
     ///
     /// # Errors
-    /// All static errors. Only execution shows whether the model allows the plan.
+    /// All static errors. Only execution shows whether the model allows the plan. A schedule with a `path` has none.
     pub fn plan(&self, model: &Model) -> Result<Plan, Vec<SpecError>> {
         Ok(self.plan_with_locations(model)?.0)
     }
@@ -109,6 +147,9 @@ impl ScheduleFile {
     /// If an override is invalid, or the model does not allow the schedule.
     pub fn run(&self, overrides: &[Override]) -> Result<Execution, Vec<SpecError>> {
         let model = self.in_model(overrides)?;
+        if let Some(path) = self.path(&model)? {
+            return path.run(model).map_err(|error| vec![error]);
+        }
         let (plan, locations) = self.plan_with_locations(&model)?;
         Execution::of(model.clone(), &plan)
             .map_err(|obstacle| vec![locations.diagnostic(&obstacle, &model)])

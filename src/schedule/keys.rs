@@ -6,11 +6,14 @@ pub(super) const SCHEDULE: &[Key] = &[
     key("summary", r#""what happens, in one line""#),
     key("source", r#""where this story comes from""#),
     key("model", r#""study-guide""#),
+    key("variant", r#""fenced""#),
     key("set", r#"{ "lock.ttl" = 10 }"#),
     key("first", r#"["A", "B"]"#),
     key("until", "100"),
     key("happens", r#"["3 store crashes", "9 store comes back"]"#),
     key("client", "[[client]]"),
+    key("path", r#"["0 A runs acquire", "1 A pauses"]"#),
+    key("loop", r#"["9 B runs acquire", "10 time passes"]"#),
 ];
 
 pub(super) const CLIENT: &[Key] = &[

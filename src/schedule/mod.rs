@@ -4,6 +4,7 @@
 //! A schedule is therefore always a path that the search explores too.
 //!
 //! A [`ScheduleFile`] yields a [`Plan`]; running that gives an [`Execution`] or an [`Obstacle`].
+//! A file with a `path` needs no plan, because it lists every event. Counterexamples are saved in that form.
 
 mod background;
 pub mod catalogue;
@@ -17,7 +18,9 @@ mod keys;
 mod locations;
 mod model;
 mod obstacle;
+mod path;
 mod plan;
+pub(crate) mod save;
 mod step;
 mod time;
 mod timed;

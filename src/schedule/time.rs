@@ -33,6 +33,17 @@ pub(super) fn entry(
     example: &str,
     program: &Program,
 ) -> Result<(u64, String), SpecError> {
+    entry_until(node, noun, example, program, MAX_TICK.into())
+}
+
+/// As [`entry`], with another limit for ticks.
+pub(super) fn entry_until(
+    node: &Node,
+    noun: &str,
+    example: &str,
+    program: &Program,
+    max_tick: u64,
+) -> Result<(u64, String), SpecError> {
     let malformed = || {
         let allowed = match program.timing {
             Some(_) => format!(
@@ -55,8 +66,8 @@ pub(super) fn entry(
     let tick: u64 = time
         .parse()
         .map_err(|_| malformed().help(needs_step(time)))?;
-    if tick > u64::from(MAX_TICK) {
-        let title = format!("a tick must be a whole number from 0 to {MAX_TICK}, not {tick}");
+    if tick > max_tick {
+        let title = format!("a tick must be a whole number from 0 to {max_tick}, not {tick}");
         return Err(SpecError::at(&node.place, title, ""));
     }
     Ok((tick, what.to_string()))

@@ -590,7 +590,7 @@ fn a_wait_statement_needs_no_scheduled_step() {
     let output = fencepost(&["run", path.to_str().unwrap()]);
     assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
     assert!(
-        stdout(&output).contains("\n3     writes"),
+        stdout(&output).contains("\n3     16    writes"),
         "{}",
         stdout(&output)
     );

@@ -106,7 +106,7 @@ fn a_missed_deadline_is_marked_although_only_time_passes() {
     assert_output(
         &check_text(POOL, &["--property", "prompt"]),
         1,
-        &["<-- prompt", "From tick 0"],
+        &["<-- violates prompt", "From tick 0"],
     );
 }
 

@@ -1,7 +1,7 @@
 //! The variables that a step changes, under the model's names.
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Program, ServiceId, Type, Variable};
+use fencepost_language::program::{Instruction, Program, ServiceId, Type, Variable};
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Value};
 
@@ -9,10 +9,11 @@ use crate::phrase::plain;
 use crate::{Trace, variables};
 
 /// The new value of a variable or table entry of a service.
-pub(crate) struct ServiceChange {
+pub(crate) struct ServiceChange<'a> {
     pub owner: VariableOwner,
     /// "lease[A]".
     pub name: String,
+    pub ty: &'a Type,
     pub value: String,
 }
 
@@ -21,6 +22,8 @@ pub(crate) struct Store {
     pub location: Location,
     pub name: String,
     pub value: String,
+    /// Whether the value is the result of a call.
+    pub is_result: bool,
 }
 
 impl Trace {
@@ -32,7 +35,11 @@ impl Trace {
 }
 
 /// The changes at a service, server by server, without its protected values. Time only changes what it ends.
-pub(crate) fn of_service(trace: &Trace, position: usize, service: ServiceId) -> Vec<ServiceChange> {
+pub(crate) fn of_service(
+    trace: &Trace,
+    position: usize,
+    service: ServiceId,
+) -> Vec<ServiceChange<'_>> {
     let (program, step) = (trace.program(), &trace.steps[position]);
     let is_time = matches!(step.event, Event::Tick | Event::Jump { .. });
     let servers = 0..program.services[usize::from(service)].servers;
@@ -51,7 +58,12 @@ pub(crate) fn of_service(trace: &Trace, position: usize, service: ServiceId) -> 
                 }
                 let value = variables::describe(trace, &step.after, ty, new, 0);
                 if value != variables::describe(trace, trace.before(position), ty, old, 0) {
-                    changes.push(ServiceChange { owner, name, value });
+                    changes.push(ServiceChange {
+                        owner,
+                        name,
+                        ty,
+                        value,
+                    });
                 }
             }
         }
@@ -69,7 +81,7 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
             location,
             old,
             new,
-            at: Some(_),
+            at: Some((code, pc)),
         } = entry
         else {
             continue;
@@ -83,14 +95,43 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
             continue;
         }
         let (name, ty) = part(program, variable, &location.path);
+        let lines = &program.codes[usize::from(code)].lines;
         stores.retain(|it| it.location != location);
         stores.push(Store {
             location,
             name,
             value: variables::describe(trace, trace.before(position), ty, &new, 0),
+            is_result: matches!(lines.get(usize::from(pc)), Some(Instruction::Call(_))),
         });
     }
     stores
+}
+
+/// The names and values of the client's and node's variables that a step reads before it writes them.
+pub(crate) fn inputs(trace: &Trace, position: usize) -> Vec<(String, String)> {
+    let (program, before) = (trace.program(), trace.before(position));
+    let (mut inputs, mut known) = (Vec::new(), Vec::<Location>::new());
+    for entry in trace.journal(position) {
+        let is_load = matches!(entry, Entry::Load(_));
+        let (Entry::Load(location) | Entry::Store { location, .. }) = entry else {
+            continue;
+        };
+        if let Scope::State(owner @ (VariableOwner::Client(_) | VariableOwner::Node(_))) =
+            location.scope
+            && is_load
+            && !known.iter().any(|it| it.overlaps(&location))
+        {
+            let whole = &before.node.state.of(owner)[usize::from(location.variable)];
+            let value = location.path.iter().fold(whole, |value, at| match value {
+                Value::Table(parts) | Value::Record(parts) => &parts[*at],
+                none => none,
+            });
+            let (name, ty) = part(program, declaration(program, &location), &location.path);
+            inputs.push((name, variables::describe(trace, before, ty, value, 0)));
+        }
+        known.push(location);
+    }
+    inputs
 }
 
 fn declaration<'a>(program: &'a Program, location: &Location) -> &'a Variable {

@@ -96,7 +96,7 @@ impl Trace {
 
     /// The repeated steps worth naming, each as the last position and the size of its class. Ordinary deliveries are
     /// implied by the calls.
-    pub(crate) fn repeated(&self, episode: Range<usize>) -> Vec<(usize, usize)> {
+    pub(crate) fn repeated(&self, episode: impl Iterator<Item = usize>) -> Vec<(usize, usize)> {
         let mut classes = self.similar(episode);
         let is_named = |class: &Vec<usize>| {
             let step = &self.steps[class[0]];

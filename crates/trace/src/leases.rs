@@ -162,7 +162,8 @@ impl LeaseTracker {
             } => {
                 let client = self.clients[usize::from(*thread)];
                 let token = values.iter().find_map(|value| match value {
-                    ObservedValue::Counter(token) => Some(*token),
+                    // A counter that was never raised numbers no grant.
+                    ObservedValue::Counter(token @ 1..) => Some(*token),
                     _ => None,
                 });
                 let services = &self.services;

@@ -5,7 +5,7 @@
 //! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `calls`, `changes`, `episodes`, `rule`, `queries`.
+//! - Analysis: `calls`, `changes`, `episodes`, `rule`, `queries`, `slice`.
 //! - The model's own text and data for each step: [`details`].
 //! - Wording: `narrate` for steps, `time` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
@@ -31,6 +31,7 @@ mod phrase;
 mod queries;
 mod replay;
 mod rule;
+mod slice;
 mod snapshot;
 mod state_messages;
 pub mod state_tables;
@@ -41,6 +42,7 @@ pub mod timeline;
 mod value;
 mod variables;
 pub mod view;
+pub mod wrap;
 pub(crate) mod writes;
 
 #[cfg(test)]

@@ -49,6 +49,11 @@ pub(super) fn part_of(program: &Program, of: PauseTarget) -> Option<String> {
     let PauseScope::Thread(thread) = of.scope() else {
         return None;
     };
+    thread_of_several(program, thread)
+}
+
+/// A thread's name, if its client has several.
+pub(super) fn thread_of_several(program: &Program, thread: ThreadId) -> Option<String> {
     let it = &program.threads[usize::from(thread)];
     let threads = program.clients[usize::from(it.client)].threads.len();
     (threads > 1).then(|| printable(&it.name))

@@ -4,7 +4,8 @@
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::pauses::PauseScope;
 use fencepost_language::program::{
-    ClientId, DataId, LockId, Machine, PauseTarget, Program, ServerId, ServiceId, ThreadId,
+    ClientId, DataId, Instruction, LockId, Machine, PauseTarget, Program, ServerId, ServiceId,
+    ThreadId,
 };
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::{Property, PropertyInfo};
@@ -74,6 +75,17 @@ impl Step {
         }
     }
 
+    /// The labels that a thread enters in this step, in order.
+    pub(crate) fn labels<'a>(&'a self, program: &'a Program) -> impl Iterator<Item = &'a str> {
+        // The step ends before its last instruction, if that is a label.
+        let lines = self.lines.split_last().map_or(&[][..], |it| it.1);
+        lines.iter().filter_map(|&(code, pc)| {
+            let code = &program.codes[usize::from(code)];
+            let is_label = code.lines.get(usize::from(pc)) == Some(&Instruction::Step);
+            code.label_of_step(pc).filter(|_| is_label)
+        })
+    }
+
     /// Whether one of the client's threads or handlers takes this step.
     #[must_use]
     pub fn is_step_of(&self, program: &Program, client: ClientId) -> bool {
@@ -131,6 +143,12 @@ impl Trace {
         self.steps
             .iter()
             .position(|step| step.violated.contains(property))
+    }
+
+    /// The number of steps up to the first violation of a safety property; otherwise all.
+    pub(crate) fn length_until(&self, property: Property) -> usize {
+        self.violation(property)
+            .map_or(self.steps.len(), |it| it + 1)
     }
 
     /// The clients that appear in a step, or all if none does.

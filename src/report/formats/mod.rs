@@ -6,6 +6,8 @@ pub mod github;
 pub mod json;
 pub mod junit;
 pub mod links;
+#[doc(hidden)]
+pub mod schedules;
 mod summary;
 pub mod test_suite;
 pub mod text;

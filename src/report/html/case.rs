@@ -68,7 +68,8 @@ fn drawing(case: &Replayed<'_>, diagram: &Diagram) -> String {
     } else {
         ""
     };
-    let text = timeline::draw(&case.trace, case.row.marker(), timeline::Style::default());
+    let marked = [case.row.marker()].into_iter().collect();
+    let text = timeline::draw_marked(&case.trace, marked, timeline::Style::default());
     format!(
         "<div class=\"drawing{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\
          <pre class=\"on-paper{tall}\">{}</pre>\n",

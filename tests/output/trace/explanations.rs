@@ -13,7 +13,7 @@ fn report(model: &Model, property: Property) -> String {
     let trace = violation(model, property);
     let timeline = draw(&trace, property, Style::default());
     let explanation = explain(&trace, property);
-    let explanation = textwrap::fill(&explanation, 80);
+    let explanation = fencepost_trace::wrap::fill(&explanation, textwrap::Options::new(80));
     format!("{timeline}\nFaults: {}\n\n{explanation}\n", trace.faults())
 }
 

@@ -166,5 +166,5 @@ fn a_replicated_promise_counts_towards_a_grant() {
 fn a_picture_shows_the_failover() {
     let cut_off = failover("cut-off", &[0, 0, 0, 6, 0, 0, 0, 3]);
     let picture = svg::draw(&cut_off);
-    assert_mentions(&picture, &["former server 1", "is cut off"], &[]);
+    assert_mentions(&picture, &["former = server 1", "is cut off"], &[]);
 }

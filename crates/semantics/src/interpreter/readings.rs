@@ -5,6 +5,7 @@ use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, 
 
 use super::run::{Frame, Run};
 use super::state::Value;
+use super::thread_status::id_number;
 
 impl Run<'_> {
     /// In source order, without duplicates. Entries with an invalid index are left out.
@@ -137,10 +138,7 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             program.machine_name(Machine::Server(*service, *server))
         }
         (Value::Choice(index) | Value::Server(index), _) => format!("#{}", index + 1),
-        (Value::Id { pool, number }, _) => match program.clients.get(usize::from(*pool)) {
-            Some(client) => format!("id {number} of {}", client.name),
-            None => format!("id {number}"),
-        },
+        (Value::Id { pool, number }, _) => format!("id {}", id_number(*pool, *number)),
         (Value::Instant(offset), _) => describe_instant(ty, *offset),
         (Value::Snapshot { current, .. }, _) => {
             if *current { "current" } else { "outdated" }.to_owned()

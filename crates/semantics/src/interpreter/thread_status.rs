@@ -68,7 +68,7 @@ impl Value {
             Value::Choice(word) => ObservedValue::Choice(*word),
             Value::Client(client) => ObservedValue::Client(*client),
             Value::Server(server) => ObservedValue::Server(*server),
-            Value::Id { pool, number } => ObservedValue::Id(u16::from(*pool) * ID_STEP + number),
+            Value::Id { pool, number } => ObservedValue::Id(id_number(*pool, *number)),
             Value::Counter(number) => ObservedValue::Counter(*number),
             Value::Timer(left) => ObservedValue::Timer(*left),
             Value::Instant(at) => ObservedValue::Number(*at),
@@ -86,3 +86,8 @@ impl Value {
 
 /// The stride between id pools.
 const ID_STEP: u16 = crate::next_state::IDS_PER_POOL;
+
+/// The number by which observations and traces name an id.
+pub(super) fn id_number(pool: u8, number: u16) -> u16 {
+    u16::from(pool) * ID_STEP + number
+}

@@ -1,7 +1,10 @@
 //! States why the events of a witness violate its property.
 
+use std::collections::BTreeMap;
+
 use fencepost_language::program::{ClientId, Machine};
 use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
+use fencepost_semantics::interpreter::Observation;
 
 use crate::phrase::{self, listed, plain};
 use crate::{Trace, time, variables};
@@ -13,8 +16,11 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
             words.overlap(it, "lease")
                 + &phrase::on_some(program, it.new.lock, &[*server])
                 + &words.permits(it)
+                + &words.shortened(it)
         }
-        Witness::DoubleGrant(it) => words.overlap(it, "grant") + &words.permits(it),
+        Witness::DoubleGrant(it) => {
+            words.overlap(it, "grant") + &words.permits(it) + &words.shortened(it)
+        }
         Witness::BeliefOverlap(it) if it.others[0].lock != it.new.lock => {
             let acts = |it: &Claim| {
                 format!(
@@ -161,6 +167,51 @@ impl Words<'_> {
             self.claim(&conflict.new, noun),
             listed(&others)
         )
+    }
+
+    /// Names the renewal after which a server ended an earlier lease of a conflict before its promise.
+    fn shortened(&self, conflict: &Conflict) -> String {
+        let (trace, program) = (self.0, self.0.program());
+        let of_claim = |claim: &Claim| {
+            let (mut ends, mut shortened) = (BTreeMap::new(), None);
+            for (position, step) in trace
+                .steps
+                .iter()
+                .enumerate()
+                .take(conflict.new.step)
+                .skip(claim.step)
+            {
+                for seen in &step.seen {
+                    if let Observation::Granted {
+                        client,
+                        lock,
+                        server,
+                        lease,
+                        ..
+                    } = *seen
+                        && (client, lock) == (claim.client, claim.lock)
+                    {
+                        let end =
+                            lease.map_or(u64::MAX, |it| step.seen_at() + time::length(program, it));
+                        let promised = ends.entry(server).or_insert(end);
+                        *promised = end.max(*promised);
+                        shortened = (end < *promised).then_some((position, end));
+                    }
+                }
+            }
+            let (position, end) =
+                shortened.filter(|it| it.1 <= trace.steps[conflict.new.step].seen_at())?;
+            let lock = &program.locks[usize::from(claim.lock)].name;
+            Some(format!(
+                " {}'s renewal at {} made its lease end at {}, but a renewal never shortens a promise. \
+                 If the holder gives up the rest, write `revoke {}` before the assignment.",
+                self.name(claim.client),
+                self.time(position),
+                time::instant(program, end),
+                plain(lock.split_once('.').map_or(lock, |it| it.1)),
+            ))
+        };
+        conflict.others.iter().filter_map(of_claim).collect()
     }
 
     /// "a version of the value that lacks B's write at tick 3".

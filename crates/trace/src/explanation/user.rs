@@ -3,6 +3,7 @@
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::carrier;
 
+use crate::slice::{Criteria, Slice};
 use crate::{Trace, time};
 
 impl Trace {
@@ -21,18 +22,15 @@ impl Trace {
     }
 }
 
-/// The faults and deciding steps, then when and how the condition was decided.
+/// The slice, then when and how the condition was decided.
 pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
     let after = |steps: usize| match steps.checked_sub(1) {
         Some(last) => time::instant(trace.program(), trace.steps[last].seen_at()),
         None => "the start".to_owned(),
     };
-    let deciding = (0..trace.steps.len()).find(|it| !trace.before(*it).node.violated.is_empty());
-    let length = deciding.unwrap_or(trace.steps.len());
-    let steps = [Some(length), evidence.since]
-        .into_iter()
-        .filter_map(|it| it?.checked_sub(1));
-    let narrative = super::narrative(trace, length, &steps.collect());
+    let criteria = Criteria::of_condition(trace, evidence);
+    let length = criteria.length;
+    let narrative = super::narrative(trace, &Slice::from(trace, criteria));
     let when = match evidence.since {
         Some(steps) => format!("From {}", after(steps)),
         None => format!("At {}", after(length)),

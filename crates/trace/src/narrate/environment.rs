@@ -2,7 +2,7 @@
 
 use fencepost_language::program::clocks::{ClockOwner, Rate};
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Machine, PauseTarget};
+use fencepost_language::program::{ClientId, Instruction, Machine, PauseTarget};
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, Observation};
 
@@ -63,9 +63,29 @@ impl Narrator<'_> {
                 Some(thread) => ("'s", format!("{thread} {verb}")),
                 None => ("", verb.to_string()),
             };
-            out.add_clause(format!("{}{possessive} {text}", self.name(client)));
-            out.row.act(client, &text, TextStyle::Plain);
+            let summary = format!("{}{possessive} {text}", self.name(client));
+            let next = self
+                .interrupted(target, client)
+                .map(|it| format!(" before {it}"));
+            let next = next.unwrap_or_default();
+            out.clauses.push(summary.clone() + &next);
+            out.summary.push(summary);
+            out.row.act(client, &(text + &next), TextStyle::Plain);
         }
+    }
+
+    /// The label in front of which a pause stops a client's only thread, or the thread that it pauses alone.
+    fn interrupted(&self, target: PauseTarget, client: ClientId) -> Option<String> {
+        let threads = self.program.threads_paused_by(target);
+        let threads: Vec<_> = threads
+            .into_iter()
+            .filter(|it| self.program.client_of(*it) == client)
+            .collect();
+        let (&[thread], Event::Pause(_)) = (&threads[..], &self.step.event) else {
+            return None;
+        };
+        let is_at_label = variables::line(self.program, self.before, thread)? == &Instruction::Step;
+        variables::label(self.program, self.before, thread).filter(|_| is_at_label)
     }
 
     pub(super) fn crash(&self, out: &mut Narration, machine: Machine, verb: &str) {

@@ -34,6 +34,12 @@ pub(crate) struct Narration {
     pub is_check: bool,
     /// Whether a message or notice is lost.
     pub has_loss: bool,
+    /// Whether a thread only passes labels, tests and assignments.
+    pub is_quiet: bool,
+    /// Whether a rule or declared fault runs.
+    is_rule: bool,
+    /// The counters that are shown beside a protected value.
+    counters: Vec<String>,
 }
 
 impl Narration {
@@ -45,6 +51,9 @@ impl Narration {
             aliases: Vec::new(),
             is_check: false,
             has_loss: false,
+            is_quiet: false,
+            is_rule: false,
+            counters: Vec::new(),
         };
         let narrator = Narrator {
             trace,
@@ -60,6 +69,17 @@ impl Narration {
 
     fn summary(&self) -> String {
         self.summary.join("; ").replace(NBSP, " ")
+    }
+
+    /// The summary without its outcome: "A acquires", "lock: expire".
+    pub(crate) fn gist(&self) -> String {
+        let summary = self
+            .summary
+            .first()
+            .map_or("", String::as_str)
+            .replace(NBSP, " ");
+        let parts = summary.split(": ").take(if self.is_rule { 2 } else { 1 });
+        parts.collect::<Vec<_>>().join(": ")
     }
 
     /// Adds a clause to both the summary and the explanation.
@@ -150,6 +170,7 @@ impl Narrator<'_> {
                 .push(time::passes(program, step.seen_at() - step.tick)),
             Event::Pause(_) | Event::Resume(_) | Event::Part { .. } | Event::Heal => {}
         }
+        self.variables(out);
         self.losses(out);
         self.environment(out);
         match step.event {
@@ -160,6 +181,14 @@ impl Narrator<'_> {
 
     fn name(&self, client: ClientId) -> String {
         phrase::name(self.program, client)
+    }
+
+    /// The client's name, with that of the thread if it has several.
+    fn actor(&self, client: ClientId) -> String {
+        match self.step.event {
+            Event::Act { thread, .. } => phrase::thread(self.program, thread),
+            _ => self.name(client),
+        }
     }
 
     fn notice(&self, notice: u8) -> String {

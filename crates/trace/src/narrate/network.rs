@@ -215,9 +215,24 @@ impl Narrator<'_> {
         let (texts, clauses): (Vec<_>, Vec<_>) =
             leases.iter().map(|it| self.lease_text(it.0, "")).unzip();
         out.clauses.extend(clauses);
-        let outcome = self.outcome(call, response, texts);
-        message.outcome = Some(outcome.clone());
-        out.cell(call.service, message.text(program), self.style());
+        let has_copy = |it: &Observation| matches!(it, Observation::Joined { .. });
+        let has_access =
+            |it: &Observation| matches!(it, Observation::Read(..) | Observation::Wrote { .. });
+        let is_plain = texts.is_empty() && !self.step.seen.iter().any(has_access);
+        let changes = match is_plain || self.step.seen.iter().any(has_copy) {
+            true => self.changes(call.service, true),
+            false => Vec::new(),
+        };
+        let outcome = self.outcome(call, response, texts.clone(), changes);
+        message.outcome =
+            Some(self.outcome(call, response, texts, self.assignments(out, call.service)));
+        let mut text = message.text(program);
+        if matches!(self.step.event, Event::Proceed { .. })
+            && message.outcome.as_deref() == Some("")
+        {
+            text += ": succeeds without a change";
+        }
+        out.cell(call.service, text, self.style());
         for grant in self.step.began.iter().filter(|it| it.servers.len() > 1) {
             out.cell(
                 call.service,
@@ -239,39 +254,45 @@ impl Narrator<'_> {
             out.aliases.push(format!("{head}: {}", changes.join(", ")));
             out.summary.push(head + &prefixed(": ", &outcome));
         } else {
-            out.summary.push(message.sentence(program));
+            let outcome = Some(outcome);
+            out.summary.push(
+                Delivery {
+                    outcome,
+                    ..message.clone()
+                }
+                .sentence(program),
+            );
             out.row.delivery = Some(message);
         }
         self.outputs(out);
     }
 
     /// What an executed request did. `parts` starts with its lease events.
-    fn outcome(&self, call: &Call, response: Response, mut parts: Vec<String>) -> String {
+    fn outcome(
+        &self,
+        call: &Call,
+        response: Response,
+        mut parts: Vec<String>,
+        changes: Vec<String>,
+    ) -> String {
         for seen in &self.step.seen {
             if let Observation::Read(_, data) | Observation::Wrote { data, .. } = *seen {
                 parts.push(self.value(data));
             }
         }
         let is_plain = parts.is_empty();
-        let has_copy = self
-            .step
-            .seen
-            .iter()
-            .any(|it| matches!(it, Observation::Joined { .. }));
         let skips_write = self
             .step
             .seen
             .iter()
             .any(|it| matches!(it, Observation::WriteRefused(..)));
         parts.extend(self.notices());
-        if is_plain || has_copy {
-            parts.extend(self.changes(call.service, true));
-        }
+        parts.extend(changes);
         parts.extend(self.forwarded(call.service));
         match response {
             Response::Yes if is_plain && skips_write => parts.push("writes nothing".to_string()),
             Response::Yes if is_plain => parts.push(self.results(call)),
-            Response::Yes => {}
+            Response::Yes => parts.push(self.other_results(call)),
             Response::No => parts.extend([
                 "refused".to_string(),
                 refusal::reason(self.trace, self.position, call.service),

@@ -110,8 +110,11 @@ impl Request<'_> {
             let service = phrase::service(program, call.service)
                 + &phrase::some(program, " ", call.service, &self.servers);
             let arguments = self.narrator.details(call, &[]);
+            let shown = format!("{sends}{to}{}", self.arguments());
             return vec![
                 Action::new(format!("{sends}{to}{arguments}"))
+                    .clause(format!("{} {shown}", self.narrator.actor(self.client)))
+                    .shown(shown)
                     .summary(format!("{sends} to {service}{arguments}")),
             ];
         }
@@ -124,9 +127,14 @@ impl Request<'_> {
             write.is_some_and(|at| self.narrator.lease_events(&self.seen[..at]).is_empty());
         let at = if writes_first { 0 } else { actions.len() };
         actions.splice(at..at, self.access(out));
-        if actions.is_empty() {
+        if let Some(first) = actions.first_mut() {
+            *first = self.naming_call(std::mem::take(first));
+            let results = self.results(|it| self.narrator.other_results(it));
+            out.cell(call.service, results, TextStyle::Plain);
+        } else {
             let action = self
                 .attempt(out)
+                .map(|it| self.naming_call(it))
                 .or_else(|| self.empty_release(out))
                 .or_else(|| self.check(out));
             actions.push(action.unwrap_or_else(|| self.plain_call(out)));
@@ -136,6 +144,59 @@ impl Request<'_> {
 
     fn name(&self) -> String {
         self.narrator.name(self.client)
+    }
+
+    /// The text of each different answer, with its servers unless all gave it.
+    fn results(&self, text: impl Fn(&Call) -> String) -> String {
+        let answers = self.calls.iter().map(|it| (text(it), it.server));
+        let answers = grouped(answers.filter(|it| !it.0.is_empty())).into_iter();
+        let with_servers = |(text, servers): (_, Vec<_>)| match servers == self.servers {
+            true => text,
+            false => format!("{text} on {}", phrase::numbers(&servers)),
+        };
+        answers
+            .map(with_servers)
+            .collect::<Vec<String>>()
+            .join(", ")
+    }
+
+    /// " (s = 0)".
+    fn arguments(&self) -> String {
+        phrase::bracketed(&self.narrator.arguments(self.calls[0]))
+    }
+
+    /// Adds the arguments to an action that is worded by its effect, and the operation unless the verb names it.
+    fn naming_call(&self, action: Action) -> Action {
+        let (operation, arguments) = (self.operation(), self.arguments());
+        let (deed, outcome) = [": refused", ", denied", ", waits", ", nobody answers"]
+            .into_iter()
+            .find_map(|it| Some((action.lane.strip_suffix(it)?, it)))
+            .unwrap_or((&action.lane, ""));
+        let verb = deed.split(' ').next().unwrap_or_default();
+        let is_named =
+            verb == self.verb() || operation == "acquire" && ["asks", "gets"].contains(&verb);
+        let via = if is_named {
+            String::new()
+        } else {
+            format!(" via {operation}")
+        };
+        let shown = format!("{deed}{via}{arguments}{outcome}");
+        let clause = action
+            .clause
+            .clone()
+            .unwrap_or_else(|| format!("{} {}", self.name(), action.lane));
+        let clause = if clause.ends_with(&format!(" calls {operation}")) {
+            clause + &arguments
+        } else if verb == "asks" {
+            clause.replacen(" and ", &format!("{via}{arguments} and "), 1)
+        } else if !outcome.is_empty() || is_named && arguments.is_empty() {
+            clause
+        } else if is_named && !clause.ends_with(')') {
+            clause + &arguments
+        } else {
+            format!("{clause} via {operation}{arguments}")
+        };
+        action.shown(shown).clause(clause)
     }
 
     fn verb(&self) -> String {
@@ -312,6 +373,7 @@ impl Request<'_> {
                 .replace(" appended", "\u{a0}appended")
         };
         let counters = variables::compared(program, &step.after, field.service, self.servers[0]);
+        out.counters.clone_from(&counters);
         let counters = counters.iter().map(|it| format!(", {}", non_breaking(it)));
         out.cell(
             field.service,
@@ -422,11 +484,8 @@ impl Request<'_> {
             return None;
         }
         let result = match before.holders[usize::from(lock)].contains(&Some(self.client)) {
-            true => {
-                "keeps its lease".to_string()
-                    + &prefixed(", ", &self.narrator.changes(call.service, true).join(", "))
-            }
-            false => "has no lease".to_string(),
+            true => "keeps its lease",
+            false => "has no lease",
         };
         out.cell(
             call.service,
@@ -434,11 +493,15 @@ impl Request<'_> {
             TextStyle::Plain,
         );
         let lane = format!("releases{}", lock_suffix(program, lock));
-        let clause = format!("{} calls {} but {result}", self.name(), self.operation());
+        let calls = format!("calls {}{}", self.operation(), self.arguments());
         Some(
-            Action::new(&lane)
-                .summary(format!("{lane}: it {result}"))
-                .clause(clause),
+            Action::new(lane)
+                .summary(format!("{calls}: it {result}"))
+                .clause(format!(
+                    "{} {calls} but {result}",
+                    self.narrator.actor(self.client)
+                ))
+                .shown(calls),
         )
     }
 
@@ -482,6 +545,7 @@ impl Request<'_> {
         };
         Some(
             Action::new(format!("{verb}: {meaning}"))
+                .shown(format!("{verb}{}: {meaning}", self.arguments()))
                 .summary(format!("{verb}: {fact}"))
                 .clause(format!("{} learns that {fact}", self.name()))
                 .failing(!yes),
@@ -498,16 +562,10 @@ impl Request<'_> {
             .failure()
             .or(skips_write.then_some("writes nothing"))
             .unwrap_or("");
-        let answered = self.calls.iter().filter(|it| !it.results.is_empty());
-        let results = grouped(answered.map(|it| (narrator.results(it), it.server))).into_iter();
-        let results = results.map(|(text, servers)| match servers == self.servers {
-            true => text,
-            false => format!("{text} on {}", phrase::numbers(&servers)),
-        });
-        let mut outcome: Vec<_> = results
-            .chain(narrator.changes(call.service, true))
-            .collect();
-        out.cell(call.service, outcome.join(", "), TextStyle::Plain);
+        let results = self.results(|it| narrator.results(it));
+        let mut outcome = vec![results.clone()];
+        out.cell(call.service, results.clone(), TextStyle::Plain);
+        outcome.extend(narrator.changes(call.service, true));
         outcome.push(failure.to_string());
         if failure == "refused" {
             outcome.push(self.refusal(out));
@@ -518,12 +576,25 @@ impl Request<'_> {
             self.operation(),
             narrator.details(call, &self.servers)
         );
+        let details = narrator.with_servers(narrator.arguments(call), call, &self.servers);
+        let shown = format!("calls {}{details}", self.operation());
+        let mut facts = vec![
+            details
+                .trim_start_matches(" (")
+                .strip_suffix(')')
+                .unwrap_or_default(),
+            &results,
+            failure,
+        ];
+        facts.retain(|it| !it.is_empty());
+        let facts = phrase::bracketed(&[facts.join("; ")]);
         Action::new(calls.clone() + &prefixed(": ", failure))
+            .shown(shown + &prefixed(": ", failure))
             .summary(calls.clone() + &prefixed(": ", &outcome.join(", ")))
             .clause(format!(
-                "{} {calls}{}",
-                self.name(),
-                phrase::bracketed(&[failure.to_string()])
+                "{} calls {}{facts}",
+                narrator.actor(self.client),
+                self.operation()
             ))
             .failing(!matches!(failure, "" | "waits"))
     }

@@ -41,18 +41,18 @@ impl Narrator<'_> {
                 )
             }
         };
-        out.row.service = Some(service);
+        (out.row.service, out.is_rule) = (Some(service), true);
         out.cell(service, format!("{which}{title}{bindings}"), self.style());
         let leases = self.leases(out);
+        for notice in self.notices() {
+            out.cell(service, notice, TextStyle::Plain);
+        }
         let mut effects = [
             self.notices(),
             self.changes(service, true),
             self.changes(service, false),
         ]
         .concat();
-        for effect in &effects {
-            out.cell(service, effect.clone(), TextStyle::Plain);
-        }
         effects.extend(leases);
         let subject_name = phrase::server(program, service, rule.server.unwrap_or(0));
         let summary = |head: &str| {

@@ -1,16 +1,17 @@
 //! Narrates what a step does at the services: leases, protected values, variables, notices and results.
 
 use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{
     Base, ClientId, DataId, Instruction, LockId, ReplyMode, ServerId, ServiceId, Type, Variable,
 };
-use fencepost_semantics::interpreter::{ClearedBy, Observation, Value};
+use fencepost_semantics::interpreter::{ClearedBy, Event, Observation, Value};
 
 use super::{Narration, Narrator, grouped};
 use crate::calls::{Call, Stage};
 use crate::phrase::{self, bracketed, on_some, plain, prefixed};
-use crate::timeline::cell::{TextStyle, non_breaking};
-use crate::{Grant, time, variables};
+use crate::timeline::cell::{TextStyle, assignment, non_breaking};
+use crate::{Grant, LeaseEnd, LeaseInterval, changes, time, variables};
 
 /// What happens to a client's lease at one server.
 #[derive(Clone, Copy, PartialEq)]
@@ -88,7 +89,19 @@ impl Narrator<'_> {
             LeaseChange::Until(end) => end,
             LeaseChange::Other(verb) => {
                 let text = format!("{name}'s lease{of} {verb}{on}");
-                return (text.clone(), text);
+                let is_early = |it: &LeaseInterval| {
+                    (it.lock, it.client) == (lock, client)
+                        && it.ended == Some(LeaseEnd::TooEarly(self.step.seen_at()))
+                };
+                let is_early = verb == "expires" && self.trace.leases.iter().any(is_early);
+                return (
+                    text.clone(),
+                    text + if is_early {
+                        " before its promised end"
+                    } else {
+                        ""
+                    },
+                );
             }
         };
         let lease = non_breaking(&time::interval(self.program, self.step.seen_at(), end));
@@ -122,7 +135,7 @@ impl Narrator<'_> {
             let service = self.program.locks[usize::from(lock)].service;
             let (text, clause) = self.lease_text(event, &on_some(self.program, lock, &servers));
             out.cell(service, text.clone(), TextStyle::Plain);
-            if !out.clauses.contains(&clause) {
+            if !out.clauses.iter().any(|it| it.starts_with(&clause)) {
                 out.clauses.push(clause);
             }
             texts.push(text);
@@ -156,36 +169,77 @@ impl Narrator<'_> {
         self.step.seen.iter().filter_map(text).collect()
     }
 
-    /// The new values of a service's scalar variables, or of its others: "last 2", "line [B]".
+    /// For summaries, the new values of a service's scalar variables, or of its others: "last 2", "line [B]".
     pub(super) fn changes(&self, service: ServiceId, scalars: bool) -> Vec<String> {
-        let servers = 0..self.program.services[usize::from(service)].servers;
-        let owners = servers.map(|it| VariableOwner::Server(service, it));
-        let mut texts = Vec::new();
-        for owner in owners.chain([VariableOwner::Service(service)]) {
-            for (index, variable) in self.program.variables_of(owner).iter().enumerate() {
-                let is_scalar = matches!(
-                    variable.ty,
-                    Type::YesNo
-                        | Type::Number { .. }
-                        | Type::Client
-                        | Type::Server(_)
-                        | Type::Counter(_)
-                );
-                let [old, new] = [self.before, &self.step.after].map(|now| {
-                    variables::entries(self.trace, now, variable, &now.node.state.of(owner)[index])
-                });
-                for (name, value) in new
-                    .iter()
-                    .filter(|it| is_scalar == scalars && !old.contains(it))
-                {
-                    let text = format!("{name} {}", if value == "nobody" { "none" } else { value });
-                    if !texts.contains(&text) {
-                        texts.push(text);
-                    }
-                }
+        let changes = changes::of_service(self.trace, self.position, service);
+        let texts = changes.iter().filter_map(|it| {
+            let is_scalar = match it.ty {
+                Type::Grant(_) => return None,
+                Type::YesNo
+                | Type::Number { .. }
+                | Type::Client
+                | Type::Server(_)
+                | Type::Counter(_) => true,
+                _ => false,
+            };
+            let value = if it.value == "nobody" {
+                "none"
+            } else {
+                &it.value
+            };
+            (is_scalar == scalars).then(|| (format!("{} {value}", it.name), ()))
+        });
+        grouped(texts).into_iter().map(|it| it.0).collect()
+    }
+
+    /// For rows, the changes at a service that are not shown as a lease, token or counter: "line = [B]".
+    pub(super) fn assignments(&self, out: &Narration, service: ServiceId) -> Vec<String> {
+        let began = self.step.began.iter();
+        let tokens = began.filter(|it| self.program.locks[usize::from(it.lock)].service == service);
+        let tokens: Vec<_> = tokens
+            .flat_map(|it| &it.servers)
+            .filter_map(|it| Some(it.1?.to_string()))
+            .collect();
+        let changes = changes::of_service(self.trace, self.position, service);
+        let changes = changes.iter().filter(|it| match it.ty {
+            Type::Counter(_) => {
+                !tokens.contains(&it.value)
+                    && !out.counters.contains(&format!("{} {}", it.name, it.value))
             }
+            ty => !matches!(ty, Type::Grant(_)),
+        });
+        // The rows of other events name their server.
+        let is_call = matches!(self.step.event, Event::Act { .. } | Event::Handle { .. });
+        let changes = changes.map(|it| match it.owner {
+            VariableOwner::Server(_, server) if is_call => {
+                (assignment(&it.name, &it.value), Some(server))
+            }
+            _ => (assignment(&it.name, &it.value), None),
+        });
+        let text = |(text, servers): (String, Vec<_>)| {
+            let servers: Vec<_> = servers.into_iter().flatten().collect();
+            text + &phrase::some(self.program, " on ", service, &servers)
+        };
+        grouped(changes).into_iter().map(text).collect()
+    }
+
+    /// Shows the changes at each service, except where they are part of a delivery.
+    pub(super) fn variables(&self, out: &mut Narration) {
+        let delivered = match self.step.event {
+            Event::Tick | Event::Jump { .. } | Event::Begin { .. } => return,
+            Event::Deliver { .. } | Event::Proceed { .. } => out.row.service,
+            _ => None,
+        };
+        for service in (0..)
+            .take(self.program.services.len())
+            .filter(|it| Some(*it) != delivered)
+        {
+            out.cell(
+                service,
+                self.assignments(out, service).join(", "),
+                TextStyle::Plain,
+            );
         }
-        texts
     }
 
     /// The messages that a service's servers send: "sends copy to 2, 3".
@@ -221,12 +275,27 @@ impl Narrator<'_> {
     /// "c = A".
     pub(super) fn binding(&self, variable: &Variable, value: &Value) -> String {
         let value = variables::describe(self.trace, self.before, &variable.ty, value, 0);
-        non_breaking(&format!("{} = ", plain(&variable.name))) + &value
+        assignment(&plain(&variable.name), &value)
     }
 
-    /// A request's plain arguments and, unless it goes to all, its servers: " (job = 1, server 2)".
+    /// The arguments that a request's operation reads: "job = 1".
+    pub(super) fn arguments(&self, call: &Call) -> Vec<String> {
+        let code = &self.program.codes[usize::from(call.callee(self.program).code)];
+        let is_read = |local: u16| {
+            let mut operands = code.lines.iter().flat_map(Instruction::operands);
+            operands.any(
+                |it| matches!(it, Operand::Place(place, _) if place.base == Base::Local(local)),
+            )
+        };
+        let bindings = (0..).zip(call.bindings(self.program));
+        bindings
+            .filter(|it| is_read(it.0))
+            .map(|(_, (name, value))| self.binding(name, value))
+            .collect()
+    }
+
+    /// For summaries, a request's plain arguments and its servers.
     pub(super) fn details(&self, call: &Call, servers: &[ServerId]) -> String {
-        let locals = &self.program.codes[usize::from(call.callee(self.program).code)].locals;
         let is_plain = |(_, value): &(_, &Value)| {
             matches!(
                 value,
@@ -238,10 +307,23 @@ impl Narrator<'_> {
                     | Value::Counter(_)
             )
         };
-        let arguments = locals.iter().zip(&call.arguments).filter(is_plain);
-        let mut details: Vec<_> = arguments
-            .map(|(name, value)| self.binding(name, value))
-            .collect();
+        let arguments = call.bindings(self.program).filter(is_plain);
+        self.with_servers(
+            arguments
+                .map(|(name, value)| self.binding(name, value))
+                .collect(),
+            call,
+            servers,
+        )
+    }
+
+    /// Adds the servers, unless the request goes to all: " (job = 1, server 2)".
+    pub(super) fn with_servers(
+        &self,
+        mut details: Vec<String>,
+        call: &Call,
+        servers: &[ServerId],
+    ) -> String {
         let noun = if servers.len() == 1 {
             "server "
         } else {
@@ -266,6 +348,15 @@ impl Narrator<'_> {
             .map(text)
             .collect();
         prefixed("returns ", &results.join(", "))
+    }
+
+    /// As [`Narrator::results`], beside a lease or an access, which already show counters.
+    pub(super) fn other_results(&self, call: &Call) -> String {
+        let is_shown = |it: &Value| matches!(it, Value::Counter(_) | Value::Snapshot { .. });
+        match call.results.iter().all(is_shown) {
+            true => String::new(),
+            false => self.results(call),
+        }
     }
 
     fn receiver(&self, call: &Call, index: usize) -> Option<&Variable> {

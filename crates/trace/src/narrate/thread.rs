@@ -1,18 +1,21 @@
 //! Narrates a step of a client's thread or handler as the list of its actions, in execution order.
 
-use fencepost_language::program::{ClientId, Instruction, ThreadId};
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue};
 
 use super::{Narration, Narrator};
 use crate::phrase::{self, plain, prefixed};
-use crate::timeline::cell::TextStyle;
-use crate::variables;
+use crate::timeline::cell::{TextStyle, assignment};
+use crate::{changes, variables};
 
 /// One thing that a client does, as a verb phrase.
 #[derive(Default)]
 pub(super) struct Action {
-    /// The text in the client's lane.
+    /// Its wording, by which schedules select it.
     pub lane: String,
+    /// The text in the client's lane, if it says more.
+    pub shown: Option<String>,
     /// The text in the step's summary, if it differs.
     pub summary: Option<String>,
     /// The clause in an explanation, with its subject, if it differs.
@@ -25,6 +28,13 @@ impl Action {
         Action {
             lane: lane.into(),
             ..Action::default()
+        }
+    }
+
+    pub(super) fn shown(self, shown: String) -> Action {
+        Action {
+            shown: Some(shown),
+            ..self
         }
     }
 
@@ -54,13 +64,24 @@ impl Narrator<'_> {
         actions.extend(self.actions(out, client));
         let fallback = self.fallback(thread);
         out.aliases.push(fallback.lane.clone());
+        let stops = self.step.seen.contains(&Observation::Stopped(thread));
+        out.is_quiet = actions.is_empty() && !stops;
         if actions.is_empty() {
-            actions.push(self.reaches_label(thread).unwrap_or(fallback));
+            actions.push(self.with_inputs(self.reaches_label(thread).unwrap_or(fallback)));
         }
-        out.aliases.extend(actions.iter().map(|it| it.lane.clone()));
-
-        out.row.is_poll &= actions.len() == 1;
-        self.show(out, client, &phrase::thread(self.program, thread), actions);
+        let lanes: Vec<_> = actions.iter().map(|it| it.lane.clone()).collect();
+        out.aliases.push(lanes.join("; "));
+        out.aliases.extend(lanes);
+        out.row.is_poll &= actions.len() == 1 && !stops;
+        self.show(out, client, &self.actor(client), actions);
+        if stops {
+            out.row.act(client, "stops", TextStyle::Plain);
+        }
+        if let Some((name, (_, lane, _))) =
+            phrase::thread_of_several(self.program, thread).zip(out.row.actions.first_mut())
+        {
+            *lane = format!("{name}: {lane}");
+        }
         self.leases(out);
     }
 
@@ -77,7 +98,7 @@ impl Narrator<'_> {
 
     /// Shows the effects, `serve`s and `hold`s of code that runs outside a client's own step.
     pub(super) fn outputs(&self, out: &mut Narration) {
-        for seen in &self.step.seen {
+        for (at, seen) in self.step.seen.iter().enumerate() {
             let client = match *seen {
                 Observation::Effect { thread, .. } | Observation::Served(thread, ..) => {
                     self.program.client_of(thread)
@@ -85,7 +106,7 @@ impl Narrator<'_> {
                 Observation::Held { client, .. } => client,
                 _ => continue,
             };
-            let action = self.local_action(out, seen);
+            let action = self.local_action(out, at);
             self.show(out, client, &self.name(client), action);
         }
     }
@@ -99,8 +120,9 @@ impl Narrator<'_> {
     ) {
         let mut summary = Vec::new();
         for action in actions {
+            let shown = action.shown.as_ref().unwrap_or(&action.lane);
             out.row
-                .act(client, &action.lane, TextStyle::refused_if(action.fails));
+                .act(client, shown, TextStyle::refused_if(action.fails));
             let clause = action
                 .clause
                 .unwrap_or_else(|| format!("{} {}", self.name(client), action.lane));
@@ -135,15 +157,16 @@ impl Narrator<'_> {
                 _ => false,
             };
             if !is_implied {
-                actions.extend(self.local_action(out, seen).map(|it| (at, it)));
+                actions.extend(self.local_action(out, at).map(|it| (at, it)));
             }
         }
         actions.sort_by_key(|it| it.0);
         actions.into_iter().map(|it| it.1).collect()
     }
 
-    fn local_action(&self, out: &mut Narration, seen: &Observation) -> Option<Action> {
-        let program = self.program;
+    /// The action of the observation at this index, unless it belongs to a call.
+    fn local_action(&self, out: &mut Narration, at: usize) -> Option<Action> {
+        let (program, seen) = (self.program, &self.step.seen[at]);
         Some(Action::new(match *seen {
             Observation::Wanted(_, lock) => format!("wants {}", phrase::lock(program, lock)),
             Observation::Held {
@@ -177,10 +200,76 @@ impl Narrator<'_> {
                 let state = if runs { "running" } else { "expired" };
                 out.is_check |=
                     self.before.believes[usize::from(program.client_of(thread))].contains(&true);
-                return Some(Action::new(format!("finds its timer {state}")).failing(!runs));
+                let shown = format!(
+                    "finds its timer{} {state}",
+                    prefixed(" ", &self.tested_timer(at).unwrap_or_default())
+                );
+                let clause = format!("{} {shown}", self.actor(program.client_of(thread)));
+                let action = Action::new(format!("finds its timer {state}"));
+                return Some(action.shown(shown).clause(clause).failing(!runs));
+            }
+            Observation::Started(thread) | Observation::Stopped(thread)
+                if self.step.thread() != Some(thread) =>
+            {
+                let verb = if *seen == Observation::Started(thread) {
+                    "starts"
+                } else {
+                    "stops"
+                };
+                let text = format!(
+                    "{verb} {}",
+                    plain(&program.threads[usize::from(thread)].name)
+                );
+                let clause = format!("{} {text}", self.name(program.client_of(thread)));
+                return Some(Action::new(text).clause(clause));
             }
             _ => return None,
         }))
+    }
+
+    /// The name of the timer whose test is observed at this index.
+    fn tested_timer(&self, at: usize) -> Option<String> {
+        let (program, step) = (self.program, self.step);
+        let (client, code) = (step.client(program)?, step.lines.first()?.0);
+        let routine = &program.codes[usize::from(code)];
+        let own = step
+            .lines
+            .iter()
+            .filter(|it| it.0 == code && !program.is_assertion(code, it.1));
+        let mut timers = own.filter_map(|it| {
+            let Instruction::Branch(condition, _) = routine.lines.get(usize::from(it.1))? else {
+                return None;
+            };
+            match condition
+                .subexpressions()
+                .find(|it| !matches!(it, Expr::Not(_)))?
+            {
+                Expr::IsRunning(place) => Some(place.base),
+                _ => None,
+            }
+        });
+        let earlier = step.seen[..at]
+            .iter()
+            .filter(|it| matches!(it, Observation::LookedAtTimer(..)));
+        let node = program.clients[usize::from(client)].node;
+        let (variables, index) = match timers.nth(earlier.count())? {
+            Base::Local(index) => (&routine.locals[..], index),
+            Base::Client(index) => (program.variables_of(VariableOwner::Client(client)), index),
+            Base::Node(index) => (program.variables_of(VariableOwner::Node(node)), index),
+            Base::Server(_) | Base::Shared(_) => return None,
+        };
+        Some(plain(&variables[usize::from(index)].name))
+    }
+
+    /// Adds the client's variables that a step without visible actions reads.
+    fn with_inputs(&self, action: Action) -> Action {
+        let inputs = changes::inputs(self.trace, self.position);
+        let inputs: Vec<_> = inputs
+            .iter()
+            .map(|(name, value)| assignment(name, value))
+            .collect();
+        let shown = action.shown.as_ref().unwrap_or(&action.lane).clone();
+        action.shown(shown + &prefixed(", finds ", &inputs.join(", ")))
     }
 
     /// The end of a call on a delayed network that did not get enough positive replies.
@@ -237,12 +326,19 @@ impl Narrator<'_> {
         if let Some(Instruction::NextTick) = variables::line(self.program, self.before, thread) {
             return Action::new("ends its round");
         }
-        let Some(label) = variables::label(self.program, self.before, thread) else {
-            return Action::new("goes on");
+        let first = variables::label(self.program, self.before, thread);
+        let action = Action::new(
+            first
+                .as_ref()
+                .map_or("goes on".to_string(), |it| it.replace('-', " ")),
+        );
+        let Some(label) = self.step.labels(self.program).last().map(plain).or(first) else {
+            let next = variables::label(self.program, &self.step.after, thread);
+            return action
+                .shown("goes on".to_string() + &prefixed(" to ", &next.unwrap_or_default()));
         };
-        let name = self.name(self.program.client_of(thread));
-        Action::new(label.replace('-', " "))
-            .summary(format!("is at {label}"))
-            .clause(format!("{name} is at {label}"))
+        let text = format!("is at {label}");
+        let clause = format!("{} {text}", phrase::thread(self.program, thread));
+        action.shown(text.clone()).summary(text).clause(clause)
     }
 }

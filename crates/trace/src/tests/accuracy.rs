@@ -10,6 +10,7 @@ use fencepost_test_support::rng::Rng;
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
 use crate::explanation::{explain, witness};
+use crate::slice::Slice;
 use crate::timeline;
 use crate::timeline::rows::Line;
 use crate::{Step, Trace};
@@ -178,6 +179,37 @@ pub(super) fn random_traces() -> impl Iterator<Item = Trace> {
         }
         Trace::replay(&product, &path, None).unwrap()
     })
+}
+
+#[test]
+fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
+    let mut folded = 0;
+    for trace in random_traces() {
+        for property in trace.model.asked.iter() {
+            let Some(position) = trace.violation(property) else {
+                continue;
+            };
+            let trace = trace.until(position);
+            let shown = Slice::of(&trace, property).unwrap().shown(&trace);
+            let faults = (0..=position).filter(|it| trace.steps[*it].faults > 0);
+            let mut needed = faults.chain(witness(&trace, property).unwrap().steps());
+            assert!(
+                needed.all(|it| shown.contains(&it)),
+                "{}",
+                explain(&trace, property)
+            );
+            let draw = |verbose| {
+                timeline::View {
+                    verbose,
+                    ..Default::default()
+                }
+                .draw(&trace, property, Default::default())
+            };
+            folded += usize::from(draw(false).contains("\nFolded"));
+            assert!(!draw(true).contains("\nFolded"));
+        }
+    }
+    assert!(folded > 0);
 }
 
 #[test]

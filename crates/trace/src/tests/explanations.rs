@@ -35,7 +35,10 @@ fn report(model: &str, property: Property, expected: &[&str]) -> String {
             "no {text:?} in\n{timeline}\n{explanation}"
         );
     }
-    format!("{timeline}\n{}", textwrap::fill(&explanation, 100))
+    format!(
+        "{timeline}\n{}",
+        crate::wrap::fill(&explanation, textwrap::Options::new(100))
+    )
 }
 
 snapshot_tests! {
@@ -46,7 +49,7 @@ snapshot_tests! {
     a_stuck_lock_needs_no_holder: "fair-lock-drift", StuckLock,
         ["B crashes", "A asks for the lock for ever"];
     a_stale_copy_names_its_server: "zombie-controller", StaleRead,
-        ["At tick 2, A writes 'A' on server 2", "A calls alter (server 1)"];
+        ["At tick 2, A writes 'A' on server 2", "A calls alter (server 1; returns"];
     a_client_can_overwrite_its_own_write: "late-produce", StaleOverwrite,
         ["(sent at tick 2)", "grant from tick 1 has overwritten", "newer grant from tick 8"];
     an_effect_is_shown_beside_a_release: "prefetch-outwaits", DuplicateEffect,

@@ -93,8 +93,19 @@ fn a_write_is_described_before_the_release_that_follows_it() {
     let text = "name = \"commit\"\n[service.db]\ncode = '''\nstate\n  owner: grant\n  value: data\n\
                 operation take\n  read value\n  owner = caller\noperation commit\n  write value\n  owner = nobody\n'''\n\
                 [client.user]\ncopies = 2\ncode = '''\ntake: db.take\ncommit: db.commit\n'''\n";
-    let timeline = timeline(&violation(text, Property::LostUpdate), Property::LostUpdate);
-    assert!(timeline.contains("writes 'A'; releases"), "{timeline}");
+    let style = Style {
+        width: 120,
+        ..Style::default()
+    };
+    let timeline = draw(
+        &violation(text, Property::LostUpdate),
+        Property::LostUpdate,
+        style,
+    );
+    assert!(
+        timeline.contains("writes 'A' via commit; releases"),
+        "{timeline}"
+    );
 }
 
 /// The client retries a payment whose reply was lost.
@@ -126,10 +137,10 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
                 free: lock.free\nstop\n'''\n";
     let trace = violation(text, Property::StuckLock);
     let timeline = timeline(&trace, Property::StuckLock);
-    assert!(timeline.contains("keeps its lease, holds 1"), "{timeline}");
+    assert!(timeline.contains("keeps its lease holds = 1"), "{timeline}");
     assert!(!timeline.contains("no lease"), "{timeline}");
     let events = events(&trace);
-    let expected = |event: &String| event.ends_with("releases: it keeps its lease, holds 1");
+    let expected = |event: &String| event.ends_with("calls free: it keeps its lease");
     assert!(events.iter().any(expected), "{events:?}");
 }
 

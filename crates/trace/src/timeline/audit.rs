@@ -3,6 +3,7 @@
 
 use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
+use crate::wrap::fill;
 use crate::{LeaseEnd, Trace, phrase, time};
 
 const INDENT: &str = "  ";
@@ -95,8 +96,8 @@ fn lines(rows: &[[String; 5]], columns: usize) -> Vec<String> {
             }
             let hanging = " ".repeat(INDENT.len() * 2);
             let options = textwrap::Options::new(columns).subsequent_indent(&hanging);
-            textwrap::wrap(&format!("{begin}{}", row[4]), options)
-                .into_iter()
+            fill(&format!("{begin}{}", row[4]), options)
+                .lines()
                 .map(String::from)
                 .collect::<Vec<_>>()
         })

@@ -1,9 +1,10 @@
 //! Timeline cells: styled paragraphs, wrapped by display width.
 
 use anstyle::{AnsiColor, Style as Ansi};
+use textwrap::{Options, WordSplitter};
 
-/// Printed as an ordinary space.
-pub(crate) const NBSP: char = '\u{a0}';
+pub(crate) use crate::wrap::NBSP;
+use crate::wrap::join_units;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum TextStyle {
@@ -68,14 +69,46 @@ impl Cell {
     }
 
     pub(crate) fn longest_word(&self) -> usize {
-        let words = self.0.iter().flat_map(|(text, _)| text.split(' '));
-        words.map(width).max().unwrap_or(0)
+        let of_text = |text: &str| join_units(text).split(' ').map(width).max();
+        self.0
+            .iter()
+            .filter_map(|it| of_text(&it.0))
+            .max()
+            .unwrap_or(0)
+    }
+
+    /// The width below which a number or time would be broken.
+    pub(crate) fn longest_number(&self) -> usize {
+        let of_text = |text: &str| {
+            let text = join_units(&text.replace(NBSP, " "));
+            let is_number = |it: &&str| {
+                it.trim_start_matches(['[', '(', '-'])
+                    .starts_with(|c: char| c.is_ascii_digit())
+            };
+            text.split(' ').filter(is_number).map(width).max()
+        };
+        self.0
+            .iter()
+            .filter_map(|it| of_text(&it.0))
+            .max()
+            .unwrap_or(0)
     }
 
     pub(crate) fn lines(&self, width: usize) -> Vec<(String, TextStyle)> {
         let wrap = |(text, style): &(String, TextStyle)| {
             let style = *style;
-            textwrap::wrap(text, width)
+            // A phrase that is too wide is broken at its spaces first.
+            let loosen = |it: &str| match self::width(it) > width {
+                true => it.replace(NBSP, " "),
+                false => it.to_string(),
+            };
+            let phrases: Vec<_> = join_units(text).split(' ').map(loosen).collect();
+            let text = join_units(&phrases.join(" "));
+            let splitter = match text.split(' ').all(|it| self::width(it) <= width) {
+                true => WordSplitter::NoHyphenation,
+                false => WordSplitter::HyphenSplitter,
+            };
+            textwrap::wrap(&text, Options::new(width).word_splitter(splitter))
                 .into_iter()
                 .map(move |line| (line.replace(NBSP, " "), style))
                 .collect::<Vec<_>>()
@@ -91,6 +124,15 @@ pub(crate) fn width(text: &str) -> usize {
 
 pub(crate) fn non_breaking(text: &str) -> String {
     text.replace(' ', "\u{a0}")
+}
+
+/// "name = value", which is broken only inside a long value.
+pub(crate) fn assignment(name: &str, value: &str) -> String {
+    const SHORT_VALUE: usize = 8;
+    match width(value) <= SHORT_VALUE {
+        true => non_breaking(&format!("{name} = {value}")),
+        false => non_breaking(&format!("{name} = ")) + value,
+    }
 }
 
 pub(crate) fn padded(text: &str, columns: usize) -> String {

@@ -3,6 +3,8 @@
 //! With few clients, each lane holds text. With more, lanes show only markers and one shared column
 //! has the text.
 
+use std::collections::BTreeMap;
+
 use fencepost_language::program::ClientId;
 
 use super::cell::{Cell, TextStyle, non_breaking, padded, width};
@@ -20,20 +22,37 @@ pub(super) struct Layout {
     clients: Vec<ClientId>,
     /// The skewed clocks, shown beside the tick.
     clocks: Vec<usize>,
+    /// The services in whose column anything stands.
     services: Vec<usize>,
+    /// The source line of each step that has one, by position. Without any, there is no such column.
+    source_lines: BTreeMap<usize, usize>,
     has_words: bool,
 }
 
 impl Layout {
-    pub(super) fn new(trace: &Trace, width: usize, color: bool) -> Layout {
+    pub(super) fn new(
+        trace: &Trace,
+        lines: &[Line],
+        width: usize,
+        color: bool,
+        source_lines: BTreeMap<usize, usize>,
+    ) -> Layout {
         let clients = trace.active_clients();
+        let is_used = |service: &usize| {
+            lines
+                .iter()
+                .any(|it| matches!(it, Line::Row(row) if !row.services[*service].0.is_empty()))
+        };
         Layout {
             width,
             color,
+            source_lines,
             has_words: clients.len() <= MAX_TEXT_LANES,
             clients,
             clocks: clocks::skewed(trace),
-            services: (0..trace.program().services.len()).collect(),
+            services: (0..trace.program().services.len())
+                .filter(is_used)
+                .collect(),
         }
     }
 
@@ -57,7 +76,11 @@ impl Layout {
             };
             columns.clone().map(of_column).collect::<Vec<_>>()
         };
-        let widths = self.fit(widest(Cell::natural_width), &widest(Cell::longest_word));
+        let widths = self.fit(
+            widest(Cell::natural_width),
+            &widest(Cell::longest_word),
+            &widest(Cell::longest_number),
+        );
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);
         let rule = widths.iter().map(|width| Cell::plain("-".repeat(*width)));
@@ -69,6 +92,10 @@ impl Layout {
             }
         }
         text
+    }
+
+    pub(super) fn has_source(&self) -> bool {
+        !self.source_lines.is_empty()
     }
 
     fn gap(&self) -> usize {
@@ -86,6 +113,7 @@ impl Layout {
             let number = u8::try_from(*clock).unwrap_or(u8::MAX);
             title(&clocks::clock(trace.program(), number))
         }));
+        titles.extend(self.has_source().then(|| title("line")));
         titles.extend(names);
         if !self.has_words {
             titles.push(title("what happens"));
@@ -110,6 +138,13 @@ impl Layout {
             Some(_) => Cell::default(),
             None => Cell::plain(time::short(trace.program(), shown[*clock])),
         }));
+        if self.has_source() {
+            let line = self.source_lines.get(&row.position).filter(|_| row.is_step);
+            cells.push(Cell::new(
+                line.map(usize::to_string).unwrap_or_default(),
+                TextStyle::Idle,
+            ));
+        }
         for client in &self.clients {
             cells.push(self.lane(row, *client));
         }
@@ -128,7 +163,7 @@ impl Layout {
         let summary = row.actions.iter().find(|(actor, ..)| *actor == client);
         let paused = row.paused.contains(&client);
         match summary {
-            Some((_, text, style)) if self.has_words && paused => {
+            Some((_, text, style)) if self.has_words && paused && !text.starts_with("pauses") => {
                 Cell::new(format!("zzz {text}"), *style)
             }
             Some((_, text, style)) if self.has_words => Cell::new(text.clone(), *style),
@@ -139,17 +174,25 @@ impl Layout {
         }
     }
 
-    /// Shrinks the widest columns until the table fits, breaking words only as a last resort.
-    fn fit(&self, mut widths: Vec<usize>, longest_words: &[usize]) -> Vec<usize> {
+    /// Shrinks the widest columns until the table fits, breaking words only as a last resort, and numbers never.
+    fn fit(
+        &self,
+        mut widths: Vec<usize>,
+        longest_words: &[usize],
+        longest_numbers: &[usize],
+    ) -> Vec<usize> {
         if !self.has_words {
-            let first = 1 + self.clocks.len();
+            let first = 1 + self.clocks.len() + usize::from(self.has_source());
             for lane in &mut widths[first..first + self.clients.len()] {
                 *lane = NARROW_LANE;
             }
         }
-        let available = self.width - self.gap() * (widths.len() - 1);
+        let available = self.width.saturating_sub(self.gap() * (widths.len() - 1));
         shrink(&mut widths, longest_words, available);
-        let narrowest = vec![NARROWEST_COLUMN; widths.len()];
+        let narrowest: Vec<_> = longest_numbers
+            .iter()
+            .map(|it| NARROWEST_COLUMN.max(*it))
+            .collect();
         shrink(&mut widths, &narrowest, available);
         widths
     }

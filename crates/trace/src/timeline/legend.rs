@@ -2,16 +2,20 @@
 
 use fencepost_semantics::interpreter::Observation;
 
+use super::cell::assignment;
 use super::rows::Line;
 use crate::value::is_abridged;
+use crate::wrap::fill;
 use crate::{Trace, time, variables};
 
-pub(super) fn draw(trace: &Trace, lines: &[Line], width: usize) -> String {
-    let text = entries(trace, lines).join("; ");
+pub(super) fn draw(trace: &Trace, lines: &[Line], has_source: bool, width: usize) -> String {
+    let mut entries = entries(trace, lines);
+    entries.extend(has_source.then(|| "line: in the model file".to_string()));
+    let text = entries.join("; ");
     let options = textwrap::Options::new(width)
         .initial_indent("Legend: ")
         .subsequent_indent("        ");
-    textwrap::fill(&format!("{text}."), options) + "\n"
+    fill(&format!("{text}."), options) + "\n"
 }
 
 fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
@@ -40,7 +44,7 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
     let folds =
         |line: &Line| matches!(line, Line::Row(row) if row.folded.is_some() && !row.is_repetition);
     if lines.iter().any(folds) {
-        entries.push("⋮: idle time".to_string());
+        entries.push("⋮: time passes".to_string());
     }
     if lines
         .iter()
@@ -53,6 +57,15 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
     }
     if variables::has_bar(trace.program()) {
         entries.push("bar: the highest token the resource has seen".to_string());
+    }
+    let has_instant = |line: &Line| {
+        let Line::Row(row) = line else { return false };
+        let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &it.0);
+        let mut texts = cells.chain(row.actions.iter().map(|it| &it.1));
+        texts.any(|it| it.contains(&assignment("", "now")))
+    };
+    if lines.iter().any(has_instant) {
+        entries.push("now: the true time of the row".to_string());
     }
     if trace
         .steps

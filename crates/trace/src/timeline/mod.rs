@@ -5,15 +5,22 @@ pub mod audit;
 pub(super) mod cell;
 mod layout;
 mod legend;
+mod listing;
 pub(super) mod row;
 pub(super) mod rows;
+mod selection;
 mod timed;
 
+use std::collections::BTreeMap;
+
+use fencepost_loader::Source;
 use fencepost_semantics::property::{Property, PropertySet};
 
+use super::wrap::fill;
 use super::{Trace, time};
 use layout::Layout;
 use rows::Line;
+use selection::Selection;
 
 /// Smaller widths are raised to this.
 const NARROWEST: usize = 60;
@@ -39,34 +46,96 @@ impl Default for Style {
     }
 }
 
-/// Renders the timeline with the violation marked, followed by the lease table and optionally a
-/// legend.
+/// What a timeline shows of the model's own text.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct View<'a> {
+    /// The model's sources.
+    pub sources: &'a [Source],
+    /// The origin of the model file. The rows of steps in that file have their line number.
+    pub file: &'a str,
+    /// Whether to fold nothing, and to list the code and data of every step.
+    pub verbose: bool,
+}
+
+/// Renders the steps on which the violation depends, followed by the lease table and optionally a legend.
 #[must_use]
 pub fn draw(trace: &Trace, property: Property, style: Style) -> String {
-    draw_marked(trace, [property].into_iter().collect(), style)
+    View::default().draw(trace, property, style)
 }
 
-/// Like [`draw`], marking the violations of several properties.
+/// Like [`draw`], with all steps, marking the violations of several properties.
 #[must_use]
 pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
-    let width = style.width.max(NARROWEST);
-    let lines = lines(trace, marked);
-    let layout = Layout::new(trace, width, style.color);
-    let mut text = layout.draw(trace, &lines);
-    text.push('\n');
-    text.push_str(&audit::draw(trace, width));
-    if style.legend {
-        text.push('\n');
-        text.push_str(&legend::draw(trace, &lines, width));
-    }
-    text
+    View::default().draw_marked(trace, marked, style)
 }
 
-/// The lines of the table, with the violations of `marked` marked.
+impl View<'_> {
+    /// [`draw`] in this view.
+    #[must_use]
+    pub fn draw(&self, trace: &Trace, property: Property, style: Style) -> String {
+        self.render(
+            &Selection::of_violation(trace, property, !self.verbose),
+            style,
+        )
+    }
+
+    /// [`draw_marked`] in this view.
+    #[must_use]
+    pub fn draw_marked(&self, trace: &Trace, marked: PropertySet, style: Style) -> String {
+        self.render(&Selection::all(trace, marked), style)
+    }
+
+    fn render(&self, selection: &Selection<'_>, style: Style) -> String {
+        let (trace, width) = (selection.trace, style.width.max(NARROWEST));
+        let lines = selected_lines(selection);
+        let layout = Layout::new(
+            trace,
+            &lines,
+            width,
+            style.color,
+            self.source_lines(trace, &lines),
+        );
+        let mut text = layout.draw(trace, &lines);
+        if let Some(folded) = selection.folded() {
+            text += &(fill(
+                &folded,
+                textwrap::Options::new(width).subsequent_indent("  "),
+            ) + "\n");
+        }
+        text.push('\n');
+        text.push_str(&audit::draw(trace, width));
+        if style.legend {
+            text.push('\n');
+            text.push_str(&legend::draw(trace, &lines, layout.has_source(), width));
+        }
+        if self.verbose {
+            text.push('\n');
+            text.push_str(&listing::draw(trace, self, width));
+        }
+        text
+    }
+
+    fn source_lines(&self, trace: &Trace, lines: &[Line]) -> BTreeMap<usize, usize> {
+        let of_row = |line: &Line| {
+            let Line::Row(row) = line else { return None };
+            let line = trace.main_line(row.position, self.sources)?;
+            let is_in_file = self.sources[usize::from(line.source)].origin() == self.file;
+            (row.is_step && is_in_file).then_some((row.position, line.line))
+        };
+        lines.iter().filter_map(of_row).collect()
+    }
+}
+
+/// The lines of the table of all steps, with the violations of `marked` marked.
 pub(crate) fn lines(trace: &Trace, marked: PropertySet) -> Vec<Line> {
+    selected_lines(&Selection::all(trace, marked))
+}
+
+fn selected_lines(selection: &Selection<'_>) -> Vec<Line> {
+    let trace = selection.trace;
     let mut lines = match &trace.program().timing {
-        Some(timing) => timed::rows(trace, timing, marked),
-        None => rows::tick_rows(trace, marked),
+        Some(timing) => timed::rows(selection, timing),
+        None => rows::tick_rows(selection),
     };
     if let Some(from) = trace.loop_from {
         lines.push(Line::Remark(

@@ -16,6 +16,8 @@ pub(crate) struct Row {
     pub folded: Option<u64>,
     /// Whether it stands for repeated steps, which take the time `folded`.
     pub is_repetition: bool,
+    /// Whether it stands for the step at `position`, and not for a span of time.
+    pub is_step: bool,
     /// Whether a client sends a message that arrives later.
     pub is_send: bool,
     /// Whether it is only a denied request for a lock.
@@ -53,7 +55,10 @@ impl Row {
     /// The row of a step, without text.
     pub(crate) fn at(trace: &Trace, position: usize) -> Row {
         let step = &trace.steps[position];
-        Row::new(trace.program(), position, step.seen_at(), &step.after)
+        Row {
+            is_step: true,
+            ..Row::new(trace.program(), position, step.seen_at(), &step.after)
+        }
     }
 
     /// Appends to a client's lane.

@@ -1,15 +1,13 @@
-//! Arranges the rows of a trace's steps: folds idle time, merges identical deliveries, and marks violations and the
-//! cycle.
+//! Arranges the rows of a trace's steps: folds idle time, merges identical deliveries, and marks the cycle.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{LockId, Program};
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
 
-use super::cell::{Cell, TextStyle, non_breaking};
+use super::cell::{Cell, TextStyle};
 use super::row::Row;
-use crate::narrate::Narration;
+use super::selection::Selection;
 use crate::{Trace, phrase, queries, time};
 
 #[derive(Clone, Debug)]
@@ -21,22 +19,9 @@ pub(crate) enum Line {
 
 pub(super) const LOOP_START: &str = "what follows repeats for ever";
 
-pub(super) fn marked_row(trace: &Trace, position: usize, marked: PropertySet) -> Row {
-    let mut row = Narration::of(trace, position).row;
-    for property in trace.steps[position]
-        .violated
-        .iter()
-        .filter(|it| marked.contains(*it))
-    {
-        mark(trace, &mut row, property);
-    }
-    row
-}
-
-pub(super) fn tick_rows(trace: &Trace, marked: PropertySet) -> Vec<Line> {
-    let rows: Vec<Row> = (0..trace.steps.len())
-        .map(|it| marked_row(trace, it, marked))
-        .collect();
+pub(super) fn tick_rows(selection: &Selection<'_>) -> Vec<Line> {
+    let trace = selection.trace;
+    let rows: Vec<Row> = (0..trace.steps.len()).map(|it| selection.row(it)).collect();
     let active_ticks: BTreeSet<u64> = rows
         .iter()
         .filter(|it| !it.is_empty() && !it.is_poll)
@@ -78,6 +63,7 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
     }
     let length = last.tick + u64::from(last.is_poll) - start;
     row.folded = (length > 1 || polls.is_empty()).then_some(length);
+    row.is_step = row.folded.is_none();
     for ((client, text), count) in polls {
         let times = if count > 1 {
             format!(" ×{count}")
@@ -89,17 +75,27 @@ fn fold(trace: &Trace, idle: &mut Vec<&Row>) -> Option<Line> {
     Some(idle_line(trace, row))
 }
 
-/// Adds the length of an idle row and the holders of the locks.
+/// Adds the length of an idle row and the holders of the locks, unless a folded step changes them.
 pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
     let (program, now) = (trace.program(), trace.before(row.position));
     let style = row.folded.map_or(TextStyle::Plain, |_| TextStyle::Idle);
     let first = program.locks.first().map_or(0, |lock| lock.service);
+    let end = row.tick + row.folded.unwrap_or(0);
+    let is_constant = |lock: &LockId| {
+        let mut during = trace.steps[row.position..]
+            .iter()
+            .take_while(|it| it.seen_at() < end);
+        let holders = queries::holders(program, now, *lock);
+        during.all(|it| queries::holders(program, &it.after, *lock) == holders)
+    };
     for (service, cell) in (0..).zip(&mut row.services) {
         let length = row
             .folded
             .filter(|_| service == first)
             .map(|it| time::duration(program, it));
-        let held = queries::locks_of(program, service).map(|lock| phrase::held(program, now, lock));
+        let held = queries::locks_of(program, service)
+            .filter(is_constant)
+            .map(|lock| phrase::held(program, now, lock));
         *cell = Cell::new(
             length
                 .into_iter()
@@ -133,26 +129,6 @@ pub(super) fn merge(program: &Program, last: Option<&mut Line>, row: &Row) -> bo
     paragraphs[0].0 = old.text(program);
     paragraphs.extend_from_slice(&row.services[service].0[1..]);
     true
-}
-
-fn mark(trace: &Trace, row: &mut Row, property: Property) {
-    let text = non_breaking(&format!(
-        "<-- {}",
-        trace.property_name(property).replace('-', " ")
-    ));
-    let is_example = PropertyInfo::of(trace.program(), property).has_examples();
-    let style = if is_example {
-        TextStyle::Note
-    } else {
-        TextStyle::Violation
-    };
-    (row.is_marked, row.is_poll) = (true, false);
-    if let Some(cell) = row.services.get_mut(usize::from(row.service.unwrap_or(0))) {
-        cell.push(text, style);
-    }
-    if !is_example {
-        row.actions.iter_mut().for_each(|it| it.2 = style);
-    }
 }
 
 /// Strips the arrow from a violation mark.

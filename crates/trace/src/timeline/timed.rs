@@ -3,18 +3,18 @@
 use std::ops::Range;
 
 use fencepost_language::program::timing::Timing;
-use fencepost_semantics::property::PropertySet;
 
 use super::cell::NBSP;
 use super::row::Row;
-use super::rows::{LOOP_START, Line, idle_line, marked_row, merge};
-use crate::Trace;
+use super::rows::{LOOP_START, Line, idle_line, merge};
+use super::selection::Selection;
 use crate::narrate::Narration;
 
 /// A wait gets a row if it is longer than a step and than the trace's duration divided by this.
 const MAX_WAITS: u64 = 20;
 
-pub(super) fn rows(trace: &Trace, timing: &Timing, marked: PropertySet) -> Vec<Line> {
+pub(super) fn rows(selection: &Selection<'_>, timing: &Timing) -> Vec<Line> {
+    let trace = selection.trace;
     let long = timing
         .step
         .unsigned_abs()
@@ -36,8 +36,8 @@ pub(super) fn rows(trace: &Trace, timing: &Timing, marked: PropertySet) -> Vec<L
             shown = episode.start;
         }
         let row = match episode.len() {
-            1 => marked_row(trace, episode.start, marked),
-            _ => repetition(trace, episode.clone()),
+            1 => selection.row(episode.start),
+            _ => repetition(selection, episode.clone()),
         };
         if row.is_empty() {
             continue;
@@ -52,7 +52,8 @@ pub(super) fn rows(trace: &Trace, timing: &Timing, marked: PropertySet) -> Vec<L
     lines
 }
 
-fn repetition(trace: &Trace, episode: Range<usize>) -> Row {
+fn repetition(selection: &Selection<'_>, episode: Range<usize>) -> Row {
+    let trace = selection.trace;
     let start = trace.time_before(episode.start);
     let mut row = Row::new(
         trace.program(),
@@ -62,7 +63,7 @@ fn repetition(trace: &Trace, episode: Range<usize>) -> Row {
     );
     row.is_repetition = true;
     row.folded = Some(trace.time_before(episode.end) - start).filter(|it| *it > 0);
-    for (last, count) in trace.repeated(episode) {
+    for (last, count) in trace.repeated(episode.filter(|it| selection.shows(*it))) {
         let one = Narration::of(trace, last).row;
         let counted = |text: &str| format!("{}{NBSP}×{count}", text.replace("; ", ", "));
         for (client, text, style) in &one.actions {

@@ -1,0 +1,403 @@
+//! The dynamic dependence graph of a trace, with one node per step.
+//!
+//! Besides control and data dependences, it has potential dependences: a read depends on a step that could have
+//! written the variable but took another branch. Without them, a release that has no effect would not be in a slice.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{
+    Base, ClientId, CodeId, DataId, Instruction, LockId, Pc, Place, Program, ServerId, ThreadId,
+    Type,
+};
+use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
+use fencepost_semantics::interpreter::{Event, Observation, Response};
+
+use crate::calls::{self, Stage, Tracked};
+use crate::{Step, Trace, queries};
+
+#[derive(Clone, PartialEq)]
+pub(super) enum Kind {
+    /// The other step leads the thread to this one.
+    Control,
+    /// This step reads a location that the other has written, or could have.
+    Data(Location),
+    /// The other step causes this one, or ends what this one has begun.
+    Event,
+}
+
+/// What steps refer to besides variables.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Subject {
+    Lease(LockId, ServerId, ClientId),
+    Belief(ClientId, LockId),
+    Value(DataId),
+    LastRead(ThreadId, DataId),
+    Notice(ClientId, u8),
+    /// Whether a thread runs.
+    Status(ThreadId),
+}
+
+#[derive(Default)]
+struct ThreadHistory {
+    /// The instructions executed since the thread started, with loops erased. Decisions have their step.
+    path: Vec<(Pc, Option<usize>)>,
+    last_step: Option<usize>,
+    /// The steps that have advanced the requests of `last_step`.
+    answers: Vec<usize>,
+    /// Whether one of those requests was refused.
+    has_refusal: bool,
+}
+
+pub(super) struct Dependences<'a> {
+    trace: &'a Trace,
+    /// For each step, those that a slice must have with it.
+    pub edges: Vec<Vec<(usize, Kind)>>,
+    /// The steps that read a variable which others can write.
+    pub readers: BTreeSet<usize>,
+    /// The last write of each location.
+    stores: Vec<(usize, Location)>,
+    /// For each variable and routine, the last step since that write in which the routine left it unwritten.
+    omissions: Vec<(usize, Location, CodeId)>,
+    /// The step that last began or changed each subject.
+    latest: BTreeMap<Subject, usize>,
+    threads: Vec<ThreadHistory>,
+    /// The step that issued each request.
+    issued: BTreeMap<usize, usize>,
+}
+
+impl<'a> Dependences<'a> {
+    /// The graph of the first `length` steps.
+    pub(super) fn of(trace: &'a Trace, length: usize) -> Dependences<'a> {
+        let mut graph = Dependences {
+            trace,
+            edges: vec![Vec::new(); length],
+            readers: BTreeSet::new(),
+            stores: Vec::new(),
+            omissions: Vec::new(),
+            latest: BTreeMap::new(),
+            threads: Vec::new(),
+            issued: BTreeMap::new(),
+        };
+        graph
+            .threads
+            .resize_with(trace.program().threads.len(), ThreadHistory::default);
+        let mut calls = calls::tracked(trace).into_iter().peekable();
+        for (position, step) in trace.steps[..length].iter().enumerate() {
+            if let Event::Act { thread, .. } = step.event {
+                graph.control(position, thread);
+            }
+            while let Some(call) = calls.next_if(|it| it.position == position) {
+                graph.message(&call);
+            }
+            graph.variables(position);
+            graph.events(position);
+        }
+        graph
+    }
+
+    /// The steps that determine the current value of a location.
+    pub(super) fn sources(&self, location: &Location) -> impl Iterator<Item = (usize, Location)> {
+        let omissions = self.omissions.iter().map(|it| (it.0, &it.1));
+        let all = self.stores.iter().map(|it| (it.0, &it.1)).chain(omissions);
+        all.filter(|it| it.1.overlaps(location))
+            .map(|it| (it.0, location.clone()))
+    }
+
+    fn add(&mut self, from: usize, to: Option<usize>, kind: Kind) {
+        let edge = to.filter(|to| *to != from).map(|to| (to, kind));
+        let edges = &mut self.edges[from];
+        edges.extend(edge.filter(|it| !edges.contains(it)));
+    }
+
+    /// A step depends on the decisions on its thread's path. Earlier rounds of a loop matter only through data.
+    fn control(&mut self, position: usize, thread: ThreadId) {
+        let (program, step) = (self.trace.program(), &self.trace.steps[position]);
+        let id = program.threads[usize::from(thread)].code;
+        let code = &program.codes[usize::from(id)].lines;
+        let mut history = std::mem::take(&mut self.threads[usize::from(thread)]);
+        let lines = step.lines.iter().filter(|it| it.0 == id);
+        let lines: Vec<_> = lines
+            .filter_map(|it| Some((it.1, code.get(usize::from(it.1))?)))
+            .collect();
+        if let Some((_, Instruction::Call(_))) = lines.first() {
+            self.add(position, history.last_step, Kind::Control);
+            for answer in &history.answers {
+                self.add(position, Some(*answer), Kind::Event);
+            }
+        }
+        let has_failed = step.seen.iter().any(is_refusal)
+            || history.has_refusal
+                && !self
+                    .trace
+                    .before(position)
+                    .node
+                    .state
+                    .has_positive_answer(program, thread);
+        let mut has_begun = false;
+        for (index, (pc, line)) in lines.iter().enumerate() {
+            let is_last = index + 1 == lines.len();
+            // The first instruction is the one at which the previous step ended.
+            if let Some(round) = history
+                .path
+                .iter()
+                .position(|it| it.0 == *pc)
+                .filter(|_| !is_last || !is_passive(line))
+            {
+                history.path.truncate(round);
+            }
+            if !has_begun && (is_last || !is_passive(line)) {
+                has_begun = true;
+                for (_, decision) in &history.path {
+                    self.add(position, *decision, Kind::Control);
+                }
+            }
+            let decides = match line {
+                Instruction::Branch(..) => !program.is_assertion(id, *pc),
+                Instruction::Either(_) => true,
+                Instruction::WaitUntil(_) | Instruction::Await { .. } => index == 0,
+                // To continue after a failure is a decision, even if the code does not test for it.
+                Instruction::Call(call) => has_failed || index == 0 && program.callee(call).waits,
+                _ => false,
+            };
+            history
+                .path
+                .extend((!is_last || decides).then_some((*pc, decides.then_some(position))));
+        }
+        self.add(
+            position,
+            self.latest.get(&Subject::Status(thread)).copied(),
+            Kind::Control,
+        );
+        (history.last_step, history.answers) = (Some(position), Vec::new());
+        history.has_refusal = false;
+        self.threads[usize::from(thread)] = history;
+    }
+
+    fn message(&mut self, tracked: &Tracked) {
+        let position = tracked.position;
+        self.add(position, tracked.previous.map(|it| it.0), Kind::Event);
+        let issued = *self.issued.entry(tracked.id).or_insert(position);
+        let caller = self.trace.program().sender(tracked.call.thread);
+        let history = &mut self.threads[usize::from(caller)];
+        let is_answer = !matches!(tracked.call.stage, Stage::Executed(_))
+            || matches!(self.trace.steps[position].event, Event::Proceed { .. });
+        if issued != position && history.last_step == Some(issued) {
+            history.answers.extend(is_answer.then_some(position));
+            history.has_refusal |= tracked.call.stage == Stage::Executed(Response::No);
+        }
+    }
+
+    fn variables(&mut self, position: usize) {
+        let (program, step) = (self.trace.program(), &self.trace.steps[position]);
+        let mut branches = client_branches(program, step);
+        for entry in self.trace.journal(position) {
+            match entry {
+                Entry::Load(location) => {
+                    self.readers
+                        .extend(matches!(location.scope, Scope::State(_)).then_some(position));
+                    for (source, location) in self.sources(&location).collect::<Vec<_>>() {
+                        self.add(position, Some(source), Kind::Data(location));
+                    }
+                }
+                // The locals of an operation follow from the stages of its request.
+                Entry::Store { location, .. } if matches!(location.scope, Scope::Routine(_)) => {}
+                Entry::Store { location, .. } => {
+                    let is_replaced = |it: &Location| {
+                        it.overlaps(&location) && it.path.len() >= location.path.len()
+                    };
+                    self.stores.retain(|it| !is_replaced(&it.1));
+                    self.omissions.retain(|it| !it.1.overlaps(&location));
+                    self.stores.push((position, location));
+                }
+                Entry::Status(thread) => {
+                    self.add(
+                        position,
+                        self.latest.get(&Subject::Status(thread)).copied(),
+                        Kind::Event,
+                    );
+                }
+                Entry::Branch(service, server, code) => {
+                    branches.push((
+                        code,
+                        VariableOwner::Server(service, server),
+                        VariableOwner::Service(service),
+                    ));
+                }
+            }
+        }
+        branches.dedup();
+        for (code, own, shared) in branches {
+            self.omit(position, code, own, shared);
+        }
+    }
+
+    /// Notes the variables that a routine can write, but has not written in this step.
+    fn omit(&mut self, position: usize, code: CodeId, own: VariableOwner, shared: VariableOwner) {
+        let (program, step) = (self.trace.program(), &self.trace.steps[position]);
+        let lines = &program.codes[usize::from(code)].lines;
+        let places = || lines.iter().flat_map(Instruction::written_places);
+        // A denied request for a lock, and a release by a client that has no lease, are no omissions.
+        let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. });
+        if lines.iter().any(grants) && step.seen.iter().any(is_refusal) {
+            return;
+        }
+        let has_lease = |service| {
+            let holders = &self.trace.before(position).holders;
+            step.client(program).is_none_or(|client| {
+                queries::locks_of(program, service)
+                    .any(|it| holders[usize::from(it)].contains(&Some(client)))
+            })
+        };
+        let can_matter = |place: &&Place| match place.ty {
+            Type::Grant(lock) => has_lease(program.locks[usize::from(lock)].service),
+            _ => true,
+        };
+        for place in places().filter(can_matter) {
+            let (owner, variable) = match place.base {
+                Base::Server(it) | Base::Client(it) => (own, it),
+                Base::Shared(it) | Base::Node(it) => (shared, it),
+                Base::Local(_) => continue,
+            };
+            let location = Location {
+                scope: Scope::State(owner),
+                variable,
+                path: Vec::new(),
+            };
+            if !self
+                .stores
+                .iter()
+                .any(|it| it.0 == position && it.1.overlaps(&location))
+            {
+                self.omissions
+                    .retain(|it| (&it.1, it.2) != (&location, code));
+                self.omissions.push((position, location, code));
+            }
+        }
+    }
+
+    fn events(&mut self, position: usize) {
+        use Observation as Seen;
+        let step = &self.trace.steps[position];
+        if let Event::Arrive { client, notice } = step.event {
+            let sent = self
+                .latest
+                .insert(Subject::Notice(client, notice), position);
+            self.add(position, sent, Kind::Event);
+        }
+        for seen in &step.seen {
+            match *seen {
+                Seen::Granted {
+                    lock,
+                    server,
+                    client,
+                    ..
+                }
+                | Seen::Joined {
+                    lock,
+                    server,
+                    client,
+                } => {
+                    self.latest
+                        .insert(Subject::Lease(lock, server, client), position);
+                }
+                Seen::Expired {
+                    lock,
+                    server,
+                    client,
+                }
+                | Seen::Cleared {
+                    lock,
+                    server,
+                    client,
+                    ..
+                } => {
+                    self.ends(position, Subject::Lease(lock, server, client));
+                }
+                Seen::Held { client, lock, .. } => {
+                    self.latest.insert(Subject::Belief(client, lock), position);
+                }
+                Seen::Believes { client, lock, .. } => {
+                    self.ends(position, Subject::Belief(client, lock));
+                }
+                Seen::Read(thread, data) => {
+                    self.add(
+                        position,
+                        self.latest.get(&Subject::Value(data)).copied(),
+                        Kind::Event,
+                    );
+                    self.latest
+                        .insert(Subject::LastRead(thread, data), position);
+                }
+                Seen::Wrote { thread, data, .. } => {
+                    let replaced = self.latest.insert(Subject::Value(data), position);
+                    self.add(position, replaced, Kind::Control);
+                    let read = Subject::LastRead(self.trace.program().sender(thread), data);
+                    self.add(position, self.latest.get(&read).copied(), Kind::Control);
+                }
+                Seen::Notified(client, notice) => {
+                    self.latest
+                        .insert(Subject::Notice(client, notice), position);
+                }
+                Seen::TookNotice(client, notice) => {
+                    self.add(
+                        position,
+                        self.latest.get(&Subject::Notice(client, notice)).copied(),
+                        Kind::Event,
+                    );
+                }
+                Seen::Started(thread) | Seen::Stopped(thread) => {
+                    if *seen == Seen::Stopped(thread) {
+                        self.ends(position, Subject::Status(thread));
+                    }
+                    self.latest.insert(Subject::Status(thread), position);
+                    self.threads[usize::from(thread)] = ThreadHistory::default();
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// A slice that has the beginning of a lease, belief or thread also has its end.
+    fn ends(&mut self, position: usize, subject: Subject) {
+        if let Some(&began) = self.latest.get(&subject) {
+            self.add(began, Some(position), Kind::Event);
+        }
+    }
+}
+
+fn is_refusal(seen: &Observation) -> bool {
+    matches!(
+        seen,
+        Observation::Called {
+            answer: Response::No,
+            ..
+        }
+    )
+}
+
+/// Whether an instruction only marks or delays what follows.
+fn is_passive(line: &Instruction) -> bool {
+    use Instruction::{Jump, NextTick, Step, Wait, WaitAny, Want};
+    matches!(
+        line,
+        Step | Jump(_) | Wait { .. } | WaitAny | NextTick | Want(_)
+    )
+}
+
+/// The client's routine in this step, if it evaluates a branch, with the owners of its variables.
+fn client_branches(program: &Program, step: &Step) -> Vec<(CodeId, VariableOwner, VariableOwner)> {
+    let client = step
+        .client(program)
+        .filter(|it| step.is_step_of(program, *it));
+    let Some((client, &(code, _))) = client.zip(step.lines.first()) else {
+        return Vec::new();
+    };
+    let lines = &program.codes[usize::from(code)].lines;
+    let is_branch = |it: &(CodeId, Pc)| {
+        it.0 == code && matches!(lines.get(usize::from(it.1)), Some(Instruction::Branch(..)))
+    };
+    let node = VariableOwner::Node(program.clients[usize::from(client)].node);
+    let branches = step.lines.iter().any(is_branch);
+    Vec::from_iter(branches.then_some((code, VariableOwner::Client(client), node)))
+}

@@ -1,0 +1,135 @@
+//! Decides which steps get a row, completes those rows, and summarises the others.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
+
+use super::cell::{NBSP, TextStyle, non_breaking};
+use super::row::Row;
+use crate::Trace;
+use crate::narrate::{Narration, grouped};
+use crate::slice::Slice;
+
+/// The summary of the folded steps names this many kinds.
+const MAX_KINDS: usize = 3;
+
+pub(super) struct Selection<'a> {
+    pub trace: &'a Trace,
+    /// The properties whose violations are marked.
+    marked: PropertySet,
+    slice: Option<Slice>,
+    /// `None` if all steps are shown.
+    shown: Option<BTreeSet<usize>>,
+}
+
+impl<'a> Selection<'a> {
+    pub(super) fn all(trace: &'a Trace, marked: PropertySet) -> Selection<'a> {
+        Selection {
+            trace,
+            marked,
+            slice: None,
+            shown: None,
+        }
+    }
+
+    /// Shows the variables on which the violation depends and, if it `folds`, only those steps.
+    pub(super) fn of_violation(trace: &'a Trace, property: Property, folds: bool) -> Selection<'a> {
+        let slice = Slice::of(trace, property);
+        // The steps after a violation cannot be judged by it.
+        let later = trace.length_until(property)..trace.steps.len();
+        let shown = slice.as_ref().filter(|_| folds);
+        Selection {
+            trace,
+            marked: [property].into_iter().collect(),
+            shown: shown.map(|it| it.shown(trace).into_iter().chain(later).collect()),
+            slice,
+        }
+    }
+
+    pub(super) fn shows(&self, position: usize) -> bool {
+        self.shown.as_ref().is_none_or(|it| it.contains(&position))
+    }
+
+    /// The row of a step; empty if the step is folded.
+    pub(super) fn row(&self, position: usize) -> Row {
+        let trace = self.trace;
+        if !self.shows(position) {
+            return Row::at(trace, position);
+        }
+        let mut row = Narration::of(trace, position).row;
+        if let Some((slice, client)) = self
+            .slice
+            .as_ref()
+            .zip(trace.steps[position].client(trace.program()))
+        {
+            let mut assignments = slice.assignments(trace, position);
+            // An argument can have the name and value of the variable that is passed.
+            let is_argument = |text: &str| {
+                let ends = [')', ','].map(|end| format!("{text}{end}"));
+                row.actions
+                    .iter()
+                    .any(|it| ends.iter().any(|end| it.1.contains(end)))
+            };
+            assignments.retain(|it| !is_argument(it));
+            if !assignments.is_empty() {
+                row.act(
+                    client,
+                    &format!("sets {}", assignments.join(", ")),
+                    TextStyle::Plain,
+                );
+                row.is_poll = false;
+            }
+        }
+        for property in trace.steps[position].violated.iter() {
+            if self.marked.contains(property) {
+                mark(trace, &mut row, property);
+            }
+        }
+        row
+    }
+
+    /// A sentence on the steps that would have had a row, the most frequent kinds first.
+    pub(super) fn folded(&self) -> Option<String> {
+        let trace = self.trace;
+        let hidden = (0..trace.steps.len()).filter(|it| !self.shows(*it));
+        let gists = trace.similar(hidden).into_iter().filter_map(|class| {
+            let narration = Narration::of(trace, class[0]);
+            (!narration.row.is_empty()).then(|| (narration.gist(), class.len()))
+        });
+        let mut kinds: Vec<(String, usize)> = grouped(gists)
+            .into_iter()
+            .map(|(gist, counts)| (gist, counts.iter().sum()))
+            .collect();
+        kinds.sort_by_key(|it| Reverse(it.1));
+        let text = |(gist, count): &(String, usize)| match count {
+            1 => gist.clone(),
+            _ => format!("{gist}{NBSP}×{count}"),
+        };
+        let mut texts: Vec<_> = kinds.iter().take(MAX_KINDS).map(text).collect();
+        let others: usize = kinds.iter().skip(MAX_KINDS).map(|it| it.1).sum();
+        texts.extend((others > 0).then(|| format!("{others} more")));
+        (!texts.is_empty()).then(|| format!("Folded (--verbose shows all): {}.", texts.join("; ")))
+    }
+}
+
+fn mark(trace: &Trace, row: &mut Row, property: Property) {
+    let info = PropertyInfo::of(trace.program(), property);
+    // A built-in property is named after its violation, and any other after what should be true.
+    let text = match info.id.built_in() {
+        Some(_) => non_breaking(&info.name().replace('-', " ")),
+        None if info.is_goal() => format!("reaches {}", info.name()),
+        None => format!("violates {}", info.name()),
+    };
+    let style = match info.has_examples() {
+        true => TextStyle::Note,
+        false => TextStyle::Violation,
+    };
+    (row.is_marked, row.is_poll) = (true, false);
+    if let Some(cell) = row.services.get_mut(usize::from(row.service.unwrap_or(0))) {
+        cell.push(format!("<--{NBSP}{text}"), style);
+    }
+    if !info.has_examples() {
+        row.actions.iter_mut().for_each(|it| it.2 = style);
+    }
+}

@@ -1,0 +1,62 @@
+//! Wraps text without separating a number from its unit.
+
+use textwrap::Options;
+
+/// Not a place to break a line, and printed as an ordinary space.
+pub(crate) const NBSP: char = '\u{a0}';
+
+const UNITS: [&str; 5] = ["ns", "us", "ms", "s", "h"];
+
+/// The text with a no-break space inside each time, such as `30 ms`.
+pub(crate) fn join_units(text: &str) -> String {
+    let is_inside_time = |at: usize| {
+        let word = text[at + 1..].split(|c: char| !c.is_alphanumeric()).next();
+        text[..at].ends_with(|c: char| c.is_ascii_digit())
+            && word.is_some_and(|it| UNITS.contains(&it))
+    };
+    let joined = |(at, c)| {
+        if c == ' ' && is_inside_time(at) {
+            NBSP
+        } else {
+            c
+        }
+    };
+    text.char_indices().map(joined).collect()
+}
+
+/// As [`textwrap::fill`], but a time, the bounds of an interval and the sides of `=` stay together.
+#[must_use]
+pub fn fill(text: &str, options: Options<'_>) -> String {
+    let text = join_units(text).replace(" = ", &format!("{NBSP}={NBSP}"));
+    let starts_interval = |word: &str| {
+        let bound = word.strip_prefix('[').and_then(|it| it.strip_suffix(','));
+        bound.is_some_and(|it| it.starts_with(|c: char| c.is_ascii_digit()))
+    };
+    let words = text
+        .split_inclusive(' ')
+        .map(|it| match it.strip_suffix(' ') {
+            Some(word) if starts_interval(word) => format!("{word}{NBSP}"),
+            _ => it.to_string(),
+        });
+    textwrap::fill(&words.collect::<String>(), options).replace(NBSP, " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_stays_on_one_line() {
+        for width in 11..40 {
+            let text = fill(
+                "at 30.001 s, A waits 50 ms for [10, 20)",
+                Options::new(width),
+            );
+            assert!(
+                text.contains("30.001 s") && text.contains("50 ms") && text.contains("[10, 20)"),
+                "{text}"
+            );
+        }
+        assert_eq!(fill("2 servers", Options::new(8)), "2\nservers");
+    }
+}

@@ -1,0 +1,256 @@
+//! A schedule that lists every event in order: its `path`, and the `loop` that repeats after it.
+//!
+//! An entry names an event without its outcome, so that the same path can run in a repaired model.
+
+use std::collections::BTreeMap;
+
+use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::wording::{listed, quoted};
+use fencepost_language::document::{Errors, Location, SpecError};
+use fencepost_language::program::Program;
+use fencepost_loader::Model;
+use fencepost_semantics::interpreter::timed::TimeEvent;
+use fencepost_semantics::interpreter::{Event, Product, ProductState};
+use fencepost_semantics::property::PropertySet;
+use fencepost_trace::event_wordings;
+use fencepost_trace::time::{instant, title};
+
+use super::background::without_outcome;
+use super::{Execution, time};
+
+/// The entry that only advances the time.
+pub(super) const TIME_PASSES: &str = "time passes";
+
+/// The keys of a schedule by clients.
+const EXCLUDED: [&str; 4] = ["client", "first", "happens", "until"];
+
+/// An error lists at most this many enabled events.
+const MAX_SUGGESTIONS: usize = 12;
+
+struct Entry {
+    time: u64,
+    name: String,
+    place: Location,
+}
+
+pub(super) struct EventPath {
+    stem: Vec<Entry>,
+    cycle: Vec<Entry>,
+    /// The list that ends it.
+    place: Location,
+}
+
+impl EventPath {
+    /// `None` if the schedule has no `path` and no `loop`.
+    pub(super) fn read(
+        fields: &Fields<'_>,
+        program: &Program,
+        errors: &mut Errors,
+    ) -> Option<EventPath> {
+        let (stem, cycle) = (fields.optional("path"), fields.optional("loop"));
+        let place = cycle.as_ref().or(stem.as_ref())?.node.place.clone();
+        for key in EXCLUDED {
+            if let Some(field) = fields.optional(key) {
+                let title = format!("a schedule with a `path` or `loop` cannot have `{key}`");
+                let error = SpecError::at(&field.node.place, title, "not allowed here");
+                errors.push(error.note("these lists already have every event"));
+            }
+        }
+        let mut now = 0;
+        let mut entries = |field: Option<Field<'_>>| {
+            let nodes =
+                field.and_then(|it| errors.take(it.list("events, as in `[\"0 A runs acquire\"]`")));
+            let mut entries = Vec::new();
+            for node in nodes.unwrap_or_default() {
+                let entry =
+                    time::entry_until(node, "an event", "0 A runs acquire", program, MAX_TICK);
+                let Some((time, name)) = errors.take(entry) else {
+                    continue;
+                };
+                if time < now {
+                    let title = format!(
+                        "{} comes after {}",
+                        instant(program, time),
+                        instant(program, now)
+                    );
+                    errors.push(SpecError::at(
+                        &node.place,
+                        title,
+                        "earlier than the entry before",
+                    ));
+                }
+                now = time;
+                entries.push(Entry {
+                    time,
+                    name,
+                    place: node.place.clone(),
+                });
+            }
+            entries
+        };
+        Some(EventPath {
+            stem: entries(stem),
+            cycle: entries(cycle),
+            place,
+        })
+    }
+
+    /// Executes the path, and the loop once.
+    pub(super) fn run(&self, model: Model) -> Result<Execution, SpecError> {
+        let mut walk = Walk::new(&model);
+        self.stem.iter().try_for_each(|it| walk.follow(it))?;
+        let loop_from = Some(walk.events.len()).filter(|_| !self.cycle.is_empty());
+        self.cycle.iter().try_for_each(|it| walk.follow(it))?;
+        if loop_from.is_some_and(|from| !walk.returns_to(from)) {
+            let title = "the loop does not return to the state in which it starts";
+            let error = SpecError::at(&self.place, title, "cannot repeat");
+            return Err(error.help(["to run these events once, move them to `path`"]));
+        }
+        Execution::of_events(model.clone(), &walk.events, loop_from).map_err(|obstacle| {
+            SpecError::at(&self.place, obstacle.title(&model), obstacle.label())
+        })
+    }
+}
+
+/// A path can be as long as the run of any other schedule, and as a counterexample with the longest lease.
+const MAX_TICK: u64 = 200_000;
+
+/// An execution under construction.
+pub(super) struct Walk {
+    product: Product,
+    node: ProductState,
+    now: u64,
+    events: Vec<Event>,
+}
+
+impl Walk {
+    pub(super) fn new(model: &Model) -> Walk {
+        let product = Product::new(&model.program, PropertySet::EMPTY);
+        Walk {
+            node: product.initial(),
+            product,
+            now: 0,
+            events: Vec::new(),
+        }
+    }
+
+    /// The enabled events that take no time, with their names. Equal names are numbered: `A runs ask #2`.
+    pub(super) fn choices(&self) -> Vec<(Event, String)> {
+        let mut counts = BTreeMap::<String, usize>::new();
+        let events = self.product.events(&self.node).into_iter();
+        let numbered = |event: Event| {
+            let name = self.name(&event);
+            let count = counts.entry(name.clone()).or_default();
+            *count += 1;
+            (
+                event,
+                if *count == 1 {
+                    name
+                } else {
+                    format!("{name} #{count}")
+                },
+            )
+        };
+        events
+            .filter(|it| it.duration() == 0)
+            .map(numbered)
+            .collect()
+    }
+
+    fn name(&self, event: &Event) -> String {
+        let program = &self.product.world.program;
+        if let Event::Act { thread, .. } = *event {
+            let pc = self.node.state.threads[usize::from(thread)].pc;
+            let point = program
+                .thread_code(thread)
+                .rests
+                .iter()
+                .find(|it| it.pc == pc);
+            let label = point.and_then(|it| it.label.as_deref()).unwrap_or_default();
+            return format!("{} runs {label}", program.thread_name(thread))
+                .trim()
+                .to_string();
+        }
+        let wordings = event_wordings(&self.product, &self.node, event);
+        match wordings.first().filter(|it| !it.is_empty()) {
+            Some(summary) => without_outcome(event, summary).trim().to_string(),
+            None => "an event without effect".to_string(),
+        }
+    }
+
+    /// Returns the message of a model error.
+    pub(super) fn fire(&mut self, event: &Event) -> Result<(), String> {
+        let step = self
+            .product
+            .step_for_people(&self.node, event, &mut Vec::new());
+        self.node = step
+            .map_err(|error| format!("the model fails: {error}"))?
+            .node;
+        self.now += event.duration();
+        self.events.push(event.clone());
+        Ok(())
+    }
+
+    fn follow(&mut self, entry: &Entry) -> Result<(), SpecError> {
+        let program = &*std::sync::Arc::clone(&self.product.world.program);
+        let failure = |title| SpecError::at(&entry.place, title, "in this event");
+        while self.now < entry.time {
+            let delay = match program.timing {
+                Some(_) => TimeEvent::Delay((entry.time - self.now).cast_signed()).into(),
+                None => Event::Tick,
+            };
+            if self.product.choice(&self.node, &delay).is_none() {
+                let title = format!(
+                    "time cannot pass from {} to {}, because another event is due",
+                    instant(program, self.now),
+                    instant(program, entry.time)
+                );
+                return Err(self.obstacle(entry, title));
+            }
+            self.fire(&delay).map_err(failure)?;
+        }
+        if entry.name == TIME_PASSES {
+            return Ok(());
+        }
+        let Some((event, _)) = self.choices().into_iter().find(|it| it.1 == entry.name) else {
+            let title = format!(
+                "at {} it cannot happen that {}",
+                instant(program, self.now),
+                quoted(&entry.name)
+            );
+            return Err(self.obstacle(entry, title));
+        };
+        self.fire(&event).map_err(failure)
+    }
+
+    fn obstacle(&self, entry: &Entry, message: String) -> SpecError {
+        let mut names: Vec<_> = self.choices().into_iter().map(|it| it.1).collect();
+        let more = names.len().saturating_sub(MAX_SUGGESTIONS);
+        names.truncate(MAX_SUGGESTIONS);
+        let help = (!names.is_empty()).then(|| {
+            let more = if more > 0 {
+                format!(", and {more} more")
+            } else {
+                String::new()
+            };
+            let time = title(&self.product.world.program);
+            format!(
+                "events enabled at that {time}: {}{more}",
+                listed(&names, "and")
+            )
+        });
+        SpecError::at(&entry.place, message, "the model leaves the path here").help(help)
+    }
+
+    /// Whether the walk ends in the state that it had before this position, up to the names of counters and ids.
+    fn returns_to(&self, position: usize) -> bool {
+        let after = |events: &[Event]| {
+            let step = |node: ProductState, event| self.product.step(&node, event).ok();
+            events
+                .iter()
+                .try_fold(self.product.initial(), step)
+                .map(|it| it.state)
+        };
+        position < self.events.len() && after(&self.events[..position]) == after(&self.events)
+    }
+}

@@ -1,0 +1,243 @@
+//! What the text of a counterexample shows: the step that is the bug, in the model's own terms, and little else.
+
+use std::collections::BTreeSet;
+
+use crate::process::{check_text, fencepost, stderr, stdout};
+
+/// The counterexample in a report, and the table that it starts with.
+fn counterexample(arguments: &[&str]) -> (String, String) {
+    let output = fencepost(&[&["check", "--threads", "1"], arguments].concat());
+    parts(&stdout(&output), &stderr(&output))
+}
+
+fn parts(report: &str, errors: &str) -> (String, String) {
+    let (_, text) = report
+        .split_once("\n── ")
+        .unwrap_or_else(|| panic!("{report}{errors}"));
+    let table = text
+        .split("\n\n")
+        .next()
+        .unwrap()
+        .split("\nFolded")
+        .next()
+        .unwrap();
+    (text.to_string(), table.to_string())
+}
+
+fn on_one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The text of each column of a table, read downwards.
+fn columns(table: &str) -> Vec<String> {
+    let mut lines = table.lines().skip_while(|it| !it.starts_with("---"));
+    let (rule, mut start) = (lines.next().unwrap(), 0);
+    let rows: Vec<_> = lines.filter(|it| !it.starts_with('~')).collect();
+    let column = |dashes: &str| {
+        let cell = |row: &&str| {
+            row.chars()
+                .skip(start)
+                .take(dashes.len())
+                .collect::<String>()
+        };
+        let text = rows.iter().map(cell).collect::<Vec<_>>().join(" ");
+        start += dashes.len() + 2;
+        on_one_line(&text)
+    };
+    rule.split("  ").map(column).collect()
+}
+
+fn assert_rows(table: &str, expected: &[&str]) {
+    let columns = columns(table);
+    for text in expected {
+        assert!(
+            columns.iter().any(|it| it.contains(text)),
+            "no {text:?} in\n{table}"
+        );
+    }
+}
+
+/// For each case: a variant, a property, and the texts of the step that its file names as the bug.
+#[rustfmt::skip]
+const BUGS: [(&str, &str, &str, &[&str]); 39] = [
+    ("child-outlives-its-lock", "as-reported", "lost-update", &["tells A: lost", "delayed = 1 tick left", "child: writes 'A'"]),
+    ("commit-record-cleaned-up-too-early", "as-reported", "lost-update", &["calls complete (version = 1)", "life[1] = 1 tick left"]),
+    ("elected-by-a-faster-clock", "half-as-fast-again", "double-grant", &["clock runs at 3/2", "finds its timer unchanged expired; acquires via put"]),
+    ("every-instance-its-own-name", "as-reported", "lost-update", &["acquires via begin (name = 1)", "acquires via begin (name = 2)"]),
+    ("extend-sets-the-key-again", "as-reported", "lost-update", &["acquires via extend"]),
+    ("failover-forgets-a-lock", "as-reported", "double-grant", &["server 1 crashes", "primary = server 2", "copy[server 2] = nobody"]),
+    ("fence-forgotten-by-a-restart", "as-reported", "lost-update", &["restarts seen = 0"]),
+    ("fischer-mutex", "short-wait", "belief-overlap", &["calls is-empty calls sign", "name = B"]),
+    ("free-by-anothers-clock", "as-reported", "double-grant", &["lock-until = now + 4", "acquires via lock (told = now + 4)"]),
+    ("get-then-del", "two-commands", "foreign-release", &["calls get releases via del", "returns seen = A"]),
+    ("granted-after-its-lease-ended", "as-reported", "lost-update", &["runs revoke-lease (c = B)", "B's lock: succeeds without a change"]),
+    ("handed-out-past-its-validity", "as-reported", "belief-overlap", &["A's lease expires", "acts as holder"]),
+    ("heartbeat-revives-a-released-lock", "as-reported", "belief-overlap", &["finds released = no", "heart: calls heartbeat (old = id 1, new = id 2); acts as holder"]),
+    ("leader-quits-in-an-outage", "as-reported", "leader-stays", &["fault: blackout", "calls put (seen = 1): refused", "reaches quit"]),
+    ("lease-judged-by-anothers-length", "as-reported", "double-grant", &["unchanged = 2 ticks left", "written = 6"]),
+    ("lease-shorter-than-the-work", "as-reported", "work-done", &["A's lease expires", "via complete: refused"]),
+    ("majority-of-lost-keys", "as-reported", "double-grant", &["server 1 restarts A's lease is forgotten"]),
+    ("one-path-without-a-fence", "as-reported", "lost-update", &["writes 'AA' via delete-range"]),
+    ("paid-twice-after-a-collection", "as-reported", "duplicate-effect", &["pauses before mark", "performs pay for 1"]),
+    ("reaper-frees-a-living-lock", "as-reported", "foreign-release", &["calls not-worked-on calls not-queued (owner = A) releases via delete", "job[A] = worked-on"]),
+    ("released-while-the-work-runs", "as-reported", "lost-update", &["elector: releases via give-up", "worker: writes 'A'"]),
+    ("retried-acquire-counted-twice", "as-reported", "stuck-lock", &["count = 2", "A keeps its lease count = 1", "watchdog: renews via extend"]),
+    ("retried-unlock-deletes-the-next-lock", "as-reported", "foreign-release", &["releases via unlock (of = 1, mine = 1)", "second's lease ends"]),
+    ("revoked-by-a-deposed-leader", "as-reported", "double-grant", &["runs expire-old-timer A's lease is forgotten"]),
+    ("row-moved-on-twice", "as-reported", "duplicate-effect", &["calls select calls update"]),
+    ("semaphore-refilled", "reported", "double-grant", &["calls try-set-permits", "free = 0 free = 2"]),
+    ("setnx-then-expire", "as-reported", "stuck-lock", &["acquires via setnx pauses before expire"]),
+    ("stale-lock-removed-by-two", "as-reported", "lost-update", &["calls look releases via remove-stale"]),
+    ("success-before-the-record", "as-reported", "lost-update", &["calls get; acts as holder calls put (seen = 2): refused"]),
+    ("tested-by-taking", "as-reported", "stuck-lock", &["acquires cache.overlap via take", "asks cache.overlap via take, denied"]),
+    ("token-fetched-before-the-write", "as-reported", "lost-update", &["calls look writes 'A' (token = 2)"]),
+    ("token-that-never-rises", "as-reported", "lost-update", &["A [0, 4), token 0", "B [4, 8), token 0"]),
+    ("unlock-deletes-anothers-lock", "as-reported", "foreign-release", &["releases via delete", "B's lease ends"]),
+    ("updates-lost-under-a-lock", "granted-without-a-lease", "lost-update", &["fault: starve", "lock: succeeds without a change"]),
+    ("waiter-overtaken", "reported", "starvation", &["releases acquires", "asks, denied"]),
+    ("watch-begins-too-late", "as-reported", "belief-without-end", &["fault: delete-key", "calls watch"]),
+    ("write-lands-after-the-fence", "as-reported", "lost-update", &["calls put (epoch = 1): waits", "lowest = 2", "A's put: 'A'"]),
+    ("writer-beside-a-reader", "reported", "double-grant", &["via downgrade", "line = [B, A]"]),
+    ("zombie-serves-and-fences", "as-reported", "stale-overwrite", &["resumes reads 'B' via take-over"]),
+];
+
+#[test]
+fn every_case_shows_its_bug() {
+    let stem = |it: std::io::Result<std::fs::DirEntry>| {
+        it.unwrap()
+            .path()
+            .file_stem()
+            .unwrap()
+            .to_string_lossy()
+            .into_owned()
+    };
+    let files: BTreeSet<_> = std::fs::read_dir("models/cases")
+        .unwrap()
+        .map(stem)
+        .collect();
+    assert_eq!(files, BUGS.iter().map(|it| it.0.to_string()).collect());
+    for (model, variant, property, expected) in BUGS {
+        let (_, table) = counterexample(&[model, "--variant", variant, "--property", property]);
+        assert_rows(&table, expected);
+    }
+}
+
+const MISMATCH: [&str; 3] = [
+    "tests/cli/models/release-of-another-session.toml",
+    "--property",
+    "stuck-lock",
+];
+
+#[test]
+fn a_release_without_effect_is_shown_with_its_argument_and_line() {
+    let (text, table) = counterexample(&MISMATCH);
+    assert_rows(&table, &["acquires (s = 0) calls release (s = 1)", "25 28"]);
+    let told = "worker calls release (s = 1) but keeps its lease";
+    assert!(on_one_line(&text).contains(told), "{text}");
+}
+
+#[test]
+fn verbose_lists_the_code_and_data_of_each_step() {
+    let (text, _) = counterexample(&[&MISMATCH[..], &["--verbose"]].concat());
+    for line in [
+        "  line 17: if owner is caller and session is s\n  call: lock.release(s = 1): yes\n",
+        "  changes: lock.owner = worker (no end)\n",
+    ] {
+        assert!(text.contains(line), "{text}");
+    }
+}
+
+#[test]
+fn a_renewal_that_shortens_a_lease_is_named() {
+    let (text, table) = counterexample(&[
+        "tests/cli/models/shortened-lease.toml",
+        "--property",
+        "grant-overlap",
+    ]);
+    assert_rows(&table, &["renews via set-ttl; stops"]);
+    for told in [
+        "A's renewal at tick 1 made its lease end at tick 3",
+        "write `revoke owner` before",
+    ] {
+        assert!(on_one_line(&text).contains(told), "{text}");
+    }
+}
+
+#[test]
+fn heartbeats_are_folded_unless_verbose() {
+    let arguments = [
+        "updates-lost-under-a-lock",
+        "--variant",
+        "as-reported",
+        "--property",
+        "lost-update",
+    ];
+    let (text, table) = counterexample(&arguments);
+    assert_rows(&table, &["adder: calls open; starts heart"]);
+    assert!(!table.contains("heart:"), "{table}");
+    let (folded, rest) = text.split_once("\nLeases granted").unwrap();
+    assert!(
+        on_one_line(folded).contains("B's heart calls keep-alive ×3"),
+        "{text}"
+    );
+    assert!(!rest.contains("keep-alive"), "{text}");
+    let (text, table) = counterexample(&[&arguments[..], &["--verbose"]].concat());
+    assert_rows(&table, &["heart: calls keep-alive"]);
+    assert!(!text.contains("Folded"), "{text}");
+}
+
+/// The property reads `level`. `A` sets it from `step`, which `B` has raised. Nothing depends on `noise`.
+#[test]
+fn a_condition_depends_on_what_flows_into_its_variables() {
+    let model = "name = \"flow\"\n[service.tank]\ncode = '''\nstate\n  level: 0..2\n  step: 0..2\n  noise: yes/no\n\
+                 operation fill\n  level = step\noperation widen\n  step = 2\noperation hum\n  noise = not noise\n'''\n\
+                 [client.A]\ncode = '''\nhum: tank.hum\nagain: tank.hum\nfill: tank.fill\n'''\n\
+                 [client.B]\ncode = '''\nwiden: tank.widen\n'''\n[property.low]\nalways = \"tank.level < 2\"\n";
+    let output = check_text(model, &[]);
+    let (text, table) = parts(&stdout(&output), &stderr(&output));
+    assert_rows(&table, &["step = 2 1 tick level = 2 <-- violates low"]);
+    assert!(!table.contains("hum"), "{table}");
+    assert!(
+        text.contains("Folded (--verbose shows all): A calls hum ×2."),
+        "{text}"
+    );
+    assert!(
+        on_one_line(&text).contains("At tick 0, B calls widen. At tick 2, A calls fill."),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_step_is_at_the_last_label_that_it_enters() {
+    let (text, table) = counterexample(&["tests/cli/models/timed-out.toml"]);
+    assert_rows(
+        &table,
+        &["is at timed-out; stops", "<-- violates no-timeout"],
+    );
+    assert!(!text.contains("is at acquire"), "{text}");
+}
+
+#[test]
+fn an_instant_is_shown_relative_to_now() {
+    let (_, table) = counterexample(&["tests/cli/models/returned-instant.toml"]);
+    assert_rows(&table, &["returns end = now + 3"]);
+}
+
+#[test]
+fn a_counter_that_is_never_raised_is_no_token() {
+    let (text, _) = counterexample(&[
+        "redlock",
+        "--variant",
+        "forgetful-restart",
+        "--property",
+        "belief-overlap",
+    ]);
+    assert!(!text.contains("token"), "{text}");
+}
+
+#[test]
+fn the_counterexample_of_the_study_guide_takes_at_most_32_lines() {
+    let (text, _) = counterexample(&["--fencing", "off"]);
+    let (story, _) = text.split_once("\n\nBrowse it").unwrap();
+    assert!(story.lines().skip(1).count() <= 32, "{story}");
+}
