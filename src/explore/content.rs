@@ -10,10 +10,11 @@ use std::sync::Arc;
 use fencepost_loader::Source;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
-use fencepost_semantics::property::{PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
+use fencepost_trace::svg::Diagram;
 use serde::Serialize;
 
 use super::address::fragment;
@@ -60,6 +61,9 @@ pub(super) struct Entry {
     /// The counterexample, replayed in the search that found it.
     #[serde(skip)]
     trace: Option<Arc<Trace>>,
+    /// The property under which that search marks the violation.
+    #[serde(skip)]
+    marker: Option<Property>,
 }
 
 /// A verdict to show.
@@ -158,6 +162,13 @@ impl Content {
     /// Escaped so that text from the model cannot close the enclosing `<script>` element.
     pub(super) fn json(&self) -> serde_json::Result<String> {
         Ok(json_in_html(&serde_json::to_string(self)?))
+    }
+
+    /// Draws a trace. In a counterexample, the steps on which its violation does not depend are grey.
+    pub(super) fn diagram(&self, trace: &Arc<Trace>) -> Diagram {
+        let mut findings = self.findings.iter();
+        let own = findings.find(|it| it.trace.as_ref().is_some_and(|it| Arc::ptr_eq(it, trace)));
+        Diagram::of(trace, own.and_then(|it| it.marker), "")
     }
 
     /// The code and data of an action's last step; empty if it has no steps.
@@ -275,6 +286,8 @@ impl Entry {
             explanation: finding.explanation.clone(),
             path,
             trace,
+            marker: (searched.asked.iter())
+                .find(|it| PropertyInfo::of(&searched.world.program, *it).id == finding.id),
         }
     }
 }

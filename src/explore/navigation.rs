@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use fencepost_trace::svg::Diagram;
 use serde::Serialize;
 
 use super::content::Content;
@@ -63,7 +62,7 @@ impl Navigator {
                 Some(Move { choice, step })
             });
         let trace = content.trace(choices, &path)?;
-        let diagram = Diagram::of(&trace, "");
+        let diagram = content.diagram(&trace);
         Some(Response {
             account: PathView::of(content, &path, &positions, &trace, &diagram),
             moves: moves.collect(),

@@ -86,7 +86,7 @@ pub(crate) fn draw(
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
-        TraceFormat::Svg => svg::draw(trace),
+        TraceFormat::Svg => svg::Diagram::of(trace, Some(case.row.marker()), "").svg,
         TraceFormat::Html => {
             super::html::page::render(std::slice::from_ref(case.check), invocation)?
         }

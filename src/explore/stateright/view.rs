@@ -1,7 +1,6 @@
 //! What stateright's page shows for a state. It inserts the drawing as HTML and the rest as text.
 
 use fencepost_search::Counterexample;
-use fencepost_trace::svg::Diagram;
 use fencepost_trace::time;
 
 use super::state::State;
@@ -81,6 +80,6 @@ pub(super) fn drawing(state: &State) -> String {
         fragment(&Counterexample { choices, loop_from })
     );
     let Some(trace) = trace else { return link };
-    let diagram = Diagram::of(&trace, "").html();
+    let diagram = content.diagram(&trace).html();
     format!("<style>{STYLE}</style><div class=\"drawing\">{diagram}</div>{link}")
 }

@@ -40,7 +40,7 @@ pub(crate) fn render(
         for row in check.rows_by_weight() {
             if let Some(case) = Replayed::of(check, row) {
                 let id = &ids[&row.id];
-                let diagram = Diagram::of(&case.trace, &format!("-{id}"));
+                let diagram = Diagram::of(&case.trace, Some(row.marker()), &format!("-{id}"));
                 cases += &case::section(&case, id, &diagram, invocation);
                 moves.push(Moves::of(&case, id, &diagram));
             }

@@ -138,7 +138,9 @@ fn each_request_of_redlock_ends_on_the_server_that_receives_it() {
             .collect();
         assert_eq!(requests.len(), 6, "two clients ask three servers");
         for (server, row) in requests {
-            assert_contains(row, &format!(" on {server}"));
+            // "redis: A's set on 1, 2: …"
+            let receivers = row.split(" on ").nth(1).unwrap();
+            assert_contains(receivers.split(':').next().unwrap(), server);
         }
         for mark in ["refused", "crash or restart"] {
             assert!(chrome.holds(&format!("document.querySelector('[data-mark=\"{mark}\"]')")));

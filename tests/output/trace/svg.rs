@@ -132,6 +132,19 @@ fn a_message_that_has_not_arrived_is_drawn_and_listed() {
     assert!(describe_node(&trace, &trace.initial).ends_with("no messages in flight\n"));
 }
 
+/// An overlap of leases depends on the acquisitions, but not on what a holder reads.
+#[test]
+fn steps_on_which_the_violation_does_not_depend_are_grey() {
+    let model = of_catalogue("writer-beside-a-reader", "reported", &[]);
+    let trace = violation(&model, Property::GrantOverlap);
+    let sliced = svg::Diagram::of(&trace, Some(Property::GrantOverlap), "").svg;
+    // A grey row has no bold subject.
+    assert!(sliced.contains(">A: reads "), "{sliced}");
+    assert!(sliced.contains(">B:</tspan> "), "{sliced}");
+    assert!(sliced.contains("does not depend"));
+    assert!(!svg::draw(&trace).contains(">A: reads "));
+}
+
 /// A clock that runs at 3/2 shows 6 when 4 ticks have passed.
 #[test]
 fn drifting_clocks_are_shown_with_each_time() {

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::figures::{Actor, Fate, Figures, Symbol};
 use super::lanes::Lanes;
 use super::paint::{Canvas, Colour, Point, text_width};
+use super::rows::Rows;
 use super::spans::Condition;
 use crate::timeline::cell::TextStyle;
 
@@ -21,6 +22,7 @@ pub(super) enum Sign {
     /// With whether it is a reply.
     Arrow(Fate, bool),
     Bar(Condition),
+    Unrelated,
 }
 
 impl Sign {
@@ -40,6 +42,7 @@ impl Sign {
             Sign::Bar(Condition::Holder(..)) => "acts as holder",
             Sign::Bar(Condition::Lease(..)) => "lease",
             Sign::Bar(Condition::Promise(..)) => "lease that is valid but no longer recorded",
+            Sign::Unrelated => "grey text: the violation does not depend on it",
         }
     }
 }
@@ -51,7 +54,13 @@ pub(super) struct Legend {
 }
 
 impl Legend {
-    pub(super) fn new(figures: &Figures, lanes: &Lanes, top: f64, width: f64) -> Legend {
+    pub(super) fn new(
+        rows: &Rows<'_>,
+        figures: &Figures,
+        lanes: &Lanes,
+        top: f64,
+        width: f64,
+    ) -> Legend {
         let marks = figures.marks.values().map(|it| Sign::Mark(*it));
         let arrows = figures.arrows.iter();
         let arrows = arrows.map(|it| Sign::Arrow(it.fate, it.is_reply));
@@ -65,6 +74,8 @@ impl Legend {
         }
         let mut signs: Vec<_> = first.into_values().collect();
         signs.sort_unstable();
+        let has_unrelated = (0..rows.all.len()).any(|it| rows.is_unrelated(it));
+        signs.extend(has_unrelated.then_some(Sign::Unrelated));
         let (mut entries, mut x, mut y) = (Vec::new(), MARGIN, top + 4.0 + LINE / 2.0);
         for sign in signs {
             let needed = SYMBOL + text_width(sign.meaning());
@@ -89,6 +100,7 @@ impl Legend {
                     canvas.arrow([(x, y), (x + 16.0, y)], is_reply, fate, colour);
                 }
                 Sign::Bar(condition) => canvas.bar(x + 13.0, (y - 8.0, y + 8.0), condition),
+                Sign::Unrelated => {}
             }
             canvas.text((x + SYMBOL, y), "", sign.meaning(), TextStyle::Idle);
         }

@@ -18,6 +18,8 @@ mod spans;
 
 use std::ops::Range;
 
+use fencepost_semantics::property::Property;
+
 use super::Trace;
 use scene::Scene;
 
@@ -35,10 +37,11 @@ pub struct Diagram {
 }
 
 impl Diagram {
-    /// Draws the trace. `id` must be unique among the diagrams on a page.
+    /// Draws the trace. If it is a counterexample to `violated`, the steps on which that does not depend
+    /// are grey. `id` must be unique among the diagrams on a page.
     #[must_use]
-    pub fn of(trace: &Trace, id: &str) -> Diagram {
-        let scene = Scene::new(trace);
+    pub fn of(trace: &Trace, violated: Option<Property>, id: &str) -> Diagram {
+        let scene = Scene::new(trace, violated);
         Diagram {
             svg: scene.paint(id),
             header: scene.header(),
@@ -83,13 +86,13 @@ pub struct Picture {
 /// Renders the trace's steps, messages, leases, pauses and violations.
 #[must_use]
 pub fn draw(trace: &Trace) -> String {
-    Scene::new(trace).paint("")
+    Scene::new(trace, None).paint("")
 }
 
 /// Like [`draw`], with geometry. `id` must be unique among the pictures on a page.
 #[must_use]
 pub fn picture(trace: &Trace, id: &str) -> Picture {
-    let scene = Scene::new(trace);
+    let scene = Scene::new(trace, None);
     Picture {
         svg: scene.paint(id),
         width: scene.width,

@@ -21,7 +21,7 @@ pub(super) struct Colour(&'static str);
 
 impl Colour {
     pub(super) const TEXT: Colour = Colour("#1a1a1a");
-    pub(super) const FAINT: Colour = Colour("#6b6b6b");
+    pub(super) const FAINT: Colour = Colour("#767676");
     pub(super) const LIFELINE: Colour = Colour("#bbbbbb");
     pub(super) const GRID: Colour = Colour("#e2e2e2");
     pub(super) const HEADER: Colour = Colour("#f4f5f7");
@@ -222,6 +222,7 @@ impl Canvas {
         };
         let subject = match subject {
             "" => String::new(),
+            _ if style == TextStyle::Idle => markup(subject),
             _ => format!("<tspan font-weight=\"bold\">{}</tspan>", markup(subject)),
         };
         self.put(format_args!(

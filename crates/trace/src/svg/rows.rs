@@ -1,5 +1,7 @@
 //! The rows of a diagram: which steps each stands for, its text, and its y range in pixels.
 
+use std::collections::BTreeSet;
+
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{Property, PropertyInfo};
 
@@ -42,12 +44,21 @@ pub(super) struct Rows<'a> {
     pub all: Vec<Row>,
     /// Each remark, with the index of the row that follows it.
     remarks: Vec<(usize, String)>,
+    /// The steps on which a counterexample's violation depends.
+    slice: Option<BTreeSet<usize>>,
 }
 
 impl<'a> Rows<'a> {
-    pub(super) fn of(trace: &'a Trace) -> Rows<'a> {
+    pub(super) fn of(trace: &'a Trace, violated: Option<Property>) -> Rows<'a> {
+        let (lines, slice) = match violated {
+            Some(property) => timeline::lines_and_slice(trace, property),
+            None => (
+                timeline::lines(trace, Property::ALL.into_iter().collect()),
+                None,
+            ),
+        };
         let (mut all, mut remarks) = (Vec::new(), Vec::new());
-        for line in timeline::lines(trace, Property::ALL.into_iter().collect()) {
+        for line in lines {
             match line {
                 Line::Row(row) => all.push(row),
                 Line::Remark(text) => remarks.push((all.len(), text)),
@@ -57,6 +68,7 @@ impl<'a> Rows<'a> {
             trace,
             all,
             remarks,
+            slice,
         }
     }
 
@@ -84,6 +96,18 @@ impl<'a> Rows<'a> {
             true => Moment::at(index),
             false => Moment::above(index + 1),
         }
+    }
+
+    /// Whether a row has only steps on which the violation does not depend.
+    pub(super) fn is_unrelated(&self, index: usize) -> bool {
+        let (row, Some(slice)) = (&self.all[index], &self.slice) else {
+            return false;
+        };
+        let own = slice.range(row.position..);
+        let mut own = own.take_while(|it| self.index(**it) == Some(index));
+        (row.is_step || row.is_repetition)
+            && !row.is_marked
+            && !own.any(|it| row.is_repetition || self.moment(*it).is_at_marks)
     }
 
     pub(super) fn end(&self) -> Moment {
@@ -118,6 +142,9 @@ impl<'a> Rows<'a> {
                 let name = phrase::service(program, service);
                 texts.push(Text::about(&name, &parts.join("; ")));
             }
+        }
+        if self.is_unrelated(index) {
+            texts.iter_mut().for_each(|it| it.style = TextStyle::Idle);
         }
         if row.is_marked {
             let violated = self.trace.steps[row.position].violated.iter();

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::document::wording::counted;
+use fencepost_semantics::property::Property;
 
 use super::figures::{Actor, Arrow, Fate, Figures};
 use super::lanes::{Lane, Lanes};
@@ -31,8 +32,8 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    pub(super) fn new(trace: &'a Trace) -> Scene<'a> {
-        let rows = Rows::of(trace);
+    pub(super) fn new(trace: &'a Trace, violated: Option<Property>) -> Scene<'a> {
+        let rows = Rows::of(trace, violated);
         let figures = Figures::of(&rows);
         let times = (0..rows.all.len()).filter_map(|it| rows.time_label(it));
         let times = times.map(|it| text_width(&it));
@@ -47,7 +48,7 @@ impl<'a> Scene<'a> {
         let width = needed(columns).max(WIDTH).ceil();
         let layout = Layout::new(&rows, lanes.header_height, columns);
         Scene {
-            legend: Legend::new(&figures, &lanes, layout.bottom, width),
+            legend: Legend::new(&rows, &figures, &lanes, layout.bottom, width),
             rows,
             figures,
             lanes,

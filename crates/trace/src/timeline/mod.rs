@@ -11,7 +11,7 @@ pub(super) mod rows;
 mod selection;
 mod timed;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_loader::Source;
 use fencepost_semantics::property::{Property, PropertySet};
@@ -129,6 +129,15 @@ impl View<'_> {
 /// The lines of the table of all steps, with the violations of `marked` marked.
 pub(crate) fn lines(trace: &Trace, marked: PropertySet) -> Vec<Line> {
     selected_lines(&Selection::all(trace, marked))
+}
+
+/// The lines of all steps with all violations, and the steps on which that of `property` depends.
+pub(crate) fn lines_and_slice(
+    trace: &Trace,
+    property: Property,
+) -> (Vec<Line>, Option<BTreeSet<usize>>) {
+    let selection = Selection::unfolded(trace, property);
+    (selected_lines(&selection), selection.into_slice())
 }
 
 fn selected_lines(selection: &Selection<'_>) -> Vec<Line> {

@@ -47,6 +47,19 @@ impl<'a> Selection<'a> {
         }
     }
 
+    /// Like [`Selection::of_violation`] without folding, but marks every violation.
+    pub(super) fn unfolded(trace: &'a Trace, property: Property) -> Selection<'a> {
+        Selection {
+            marked: Property::ALL.into_iter().collect(),
+            ..Selection::of_violation(trace, property, false)
+        }
+    }
+
+    /// The steps on which the violation depends, if they are known.
+    pub(super) fn into_slice(self) -> Option<BTreeSet<usize>> {
+        self.slice.map(|it| it.steps)
+    }
+
     pub(super) fn shows(&self, position: usize) -> bool {
         self.shown.as_ref().is_none_or(|it| it.contains(&position))
     }
