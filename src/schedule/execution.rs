@@ -1,5 +1,7 @@
 //! An executed schedule, with queries on its violations, grants, reads and writes.
 
+use std::sync::Arc;
+
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
@@ -99,7 +101,9 @@ impl Execution {
         events: &[Event],
         loop_from: Option<usize>,
     ) -> Result<Execution, Obstacle> {
-        let product = Product::new(&model.program, asked);
+        // A search may forget grants, because it can start again if one was needed.
+        let kept = model.program.with_kept_grants().map(Arc::new);
+        let product = Product::new(kept.as_ref().unwrap_or(&model.program), asked);
         let trace = Trace::replay(&product, events, loop_from)
             .map_err(|error| Obstacle::of_model(&model, events, &error))?;
         Ok(Execution {

@@ -103,6 +103,18 @@ fn loops_run_again() {
 }
 
 #[test]
+fn a_write_under_a_grant_from_an_earlier_round_is_stale_again() {
+    let arguments = [
+        "success-before-the-record",
+        "--variant",
+        "as-reported",
+        "--property",
+        "stale-overwrite",
+    ];
+    assert_eq!(round_trip(&arguments), 1);
+}
+
+#[test]
 fn timed_counterexamples_run_again() {
     let timed = [
         "--fencing",
