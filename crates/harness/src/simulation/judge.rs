@@ -182,8 +182,12 @@ impl Judge<'_> {
                         Property::Audited(ForeignRelease | RegrantWhileHolding)
                     ) && it.2 <= steps
                 };
+                // A library that stops its holder in time cannot recall a write that is in flight.
+                let is_late_write = self.has_delayed_data()
+                    && property != Property::Audited(Audited::BeliefOverlap);
                 !found.iter().any(breaks_lock)
                     && (has_forgotten && self.options.nodes == 1
+                        || is_late_write
                         || self.has_lapsed_unnoticed(steps))
             }
         };
@@ -194,6 +198,11 @@ impl Judge<'_> {
         }
     }
 
+    /// Whether a request to the store was delayed.
+    fn has_delayed_data(&self) -> bool {
+        self.record.applied.iter().any(|it| it.is_data) && self.schedule.has(|it| it == Kind::Delay)
+    }
+
     /// Whether a lease had ended under a worker that its library could not stop.
     fn has_lapsed_unnoticed(&self, steps: usize) -> bool {
         let outlasts_lease = self.schedule.workload.0.iter().any(|it| *it != Work::Short);
@@ -202,9 +211,7 @@ impl Judge<'_> {
             return may_lapse;
         }
         // A library that renews is running, and can warn its holder in time, unless the holder or its write is held up.
-        let is_held_up = self.schedule.has(Kind::is_pause)
-            || self.record.applied.iter().any(|it| it.is_data)
-                && self.schedule.has(|it| it == Kind::Delay);
+        let is_held_up = self.schedule.has(Kind::is_pause) || self.has_delayed_data();
         self.record.first_lapse.is_some_and(|it| it <= steps) && (is_held_up || !self.traits.renews)
     }
 }

@@ -161,3 +161,15 @@ fn the_key_is_found_in_any_database() {
     let report = seeded("--workload short --faults 0", "other-database");
     assert_eq!(json(&report)["lock_key"], "db3:job");
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_write_that_is_delayed_past_the_drop_is_not_blamed_on_the_library() {
+    let report = json(&seeded(
+        "--schedule short,short/A:3:delay",
+        "drops-in-flight",
+    ));
+    let properties = report["properties"].as_array().unwrap();
+    let stale = properties.iter().find(|it| it["name"] == "stale-overwrite");
+    assert_eq!(stale.unwrap()["findings"][0]["cause"], "lease");
+}

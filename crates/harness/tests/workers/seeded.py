@@ -94,6 +94,8 @@ deadline = acquire()
 print(f"hold {nodes[0].call('INCR', 'tokens')}" if "late-token" in DEFECTS else "hold")
 value = store.call("GET", "data") or ""
 if work(deadline):
+    if "drops-in-flight" in DEFECTS:
+        print("drop", flush=True)
     store.call("SET", "data", value + NAME)
 if "drops-late" in DEFECTS:
     release()
