@@ -73,10 +73,11 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<F
     Ok(Some(findings))
 }
 
+/// Stays within the counter bounds of the program, which its verdicts print.
 pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
     let mut found = Found::new();
     let exact = program.without_merged_notices();
-    let mut execution = Execution::new(exact.as_ref().unwrap_or(program));
+    let mut execution = Execution::within_counter_bounds(exact.as_ref().unwrap_or(program));
     for depth in (4..effort.length).step_by(4) {
         if !all_executions(
             &mut execution,

@@ -72,6 +72,7 @@ fn small_models_get_their_known_verdicts() {
     {
         let text = std::fs::read_to_string(entry.unwrap().path()).unwrap();
         let program = model(&text).unwrap().program;
+        let mut built_in = Vec::new();
         for expectation in text
             .lines()
             .filter_map(|line| line.strip_prefix("# expect "))
@@ -80,6 +81,7 @@ fn small_models_get_their_known_verdicts() {
             let (program, property) = match Property::from_name(name) {
                 Some(property) => {
                     assert_eq!(property.not_asked(&program), None, "{text}");
+                    built_in.push((property, verdict));
                     (program.clone(), property)
                 }
                 None => {
@@ -102,6 +104,15 @@ fn small_models_get_their_known_verdicts() {
                 assert_eq!(confirm_all(&program, &findings), Ok(()), "{text}");
             }
             checked += 1;
+        }
+        // The monitors share their ghost state, so one property could disturb another.
+        if built_in.len() > 1 {
+            let asked = built_in.iter().map(|it| it.0).collect();
+            let (findings, _) =
+                check_program(&Fast::default(), &program, asked, &Limits::default()).unwrap();
+            for (property, expected) in built_in {
+                assert_eq!(findings.verdict(property, &[]).word(), expected, "{text}");
+            }
         }
     }
     assert!(checked >= 45, "{checked}");

@@ -40,8 +40,22 @@ pub struct Step {
 impl Execution {
     /// The empty execution of a program.
     pub fn new(program: &Program) -> Execution {
+        Execution::of_concrete(program.concrete())
+    }
+
+    /// As [`Execution::new`], but an event that raises a bounded counter above its bound is not enabled, as in the search.
+    pub fn within_counter_bounds(program: &Program) -> Execution {
+        let mut concrete = program.concrete();
+        let classes = concrete.classes.iter_mut().zip(&program.classes);
+        for (class, searched) in classes.filter(|it| !it.1.ranks) {
+            class.bound = searched.bound;
+        }
+        Execution::of_concrete(concrete)
+    }
+
+    fn of_concrete(program: Program) -> Execution {
         let interpreter = Interpreter {
-            program: Arc::new(program.concrete()),
+            program: Arc::new(program),
             keeps_everything: true,
         };
         Execution {
