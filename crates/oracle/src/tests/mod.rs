@@ -85,8 +85,7 @@ fn small_models_get_their_known_verdicts() {
                     (program.clone(), property)
                 }
                 None => {
-                    assert_eq!(name, "assertions");
-                    let selected = PropertyId::stated_in(&program)[0].select(&program).unwrap();
+                    let selected = PropertyId::from_name(name).select(&program).unwrap();
                     let property = carrier::of(&selected).unwrap();
                     (selected, property)
                 }

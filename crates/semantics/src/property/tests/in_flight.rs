@@ -191,6 +191,14 @@ fn a_removed_message_leaves_no_state() {
         after(&[sent(A, L1, RELEASE), sent(A, S1, WRITE), Gone(L1), Gone(S1)]),
         after(&[])
     );
+    let renumbered = [
+        sent(A, S1, WRITE),
+        sent(A, S2, WRITE),
+        Gone(S1),
+        Renumbered { from: S2, to: S1 },
+        Gone(S1),
+    ];
+    assert_eq!(after(&renumbered), after(&[]));
 }
 
 #[test]
