@@ -546,10 +546,22 @@ fn a_write_under_no_grant_or_the_same_grant_is_not_stale() {
     assert!(!stale(&[granted(B, 9), wrote(B), wrote(B)]));
     let overtaken = [granted(A, 1), Ticked, granted(B, 9), wrote(B)];
     assert!(!stale(&[&overtaken[..], &[Idle(A, 0), wrote(A)]].concat()));
-    assert!(
-        stale(&[&overtaken[..], &[Wanted(A, 0), wrote(A)]].concat()),
-        "it has sent no release"
-    );
+}
+
+#[test]
+fn a_grant_is_forgotten_at_want_unless_the_search_keeps_all_grants() {
+    let history = [
+        granted(A, 1),
+        Ticked,
+        granted(B, 9),
+        wrote(B),
+        Wanted(A, 0),
+        wrote(A),
+    ];
+    let stale = |program: &Program| violated_in(program, &history).contains(&"stale-overwrite");
+    let program = Small::default().program();
+    assert!(!stale(&program));
+    assert!(stale(&program.with_kept_grants().unwrap()));
 }
 
 #[test]
@@ -574,13 +586,6 @@ fn a_grant_ends_early_only_if_its_client_cannot_use_it() {
         "acquiring again renews the lease"
     );
     assert!(!stale(&small, 1, Idle(A, 0)));
-    small
-        .worker
-        .retain(|it| *it != fixtures::call(fixtures::LOCK, fixtures::RELEASE, None));
-    assert!(
-        stale(&small, 1, Wanted(A, 0)),
-        "no release separates the rounds"
-    );
 }
 
 #[test]
