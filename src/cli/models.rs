@@ -23,7 +23,7 @@ use super::{CliError, CliResult};
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost models                            the catalogue
-  fencepost models redlock --verbose          its variants and expected verdicts
+  fencepost models study-guide --verbose      its variants and expected verdicts
   fencepost models study-guide > my-lock.toml copy a model as a starting point
   fencepost models study-guide --expanded     the same in the long form
   fencepost models --format json

@@ -415,6 +415,9 @@ fn invalid_arguments_give_one_error() {
     let schedule_text = path("a story.toml", VALID);
     let model_path = path("a model.toml", include_str!("../common/valid.toml"));
     let folder = directory.path().to_str().unwrap();
+    let schedules = format!("{folder}/schedules");
+    std::fs::create_dir(&schedules).unwrap();
+    path("schedules/only.toml", VALID);
     let cases: [(&[&str], &[&str]); 14] = [
         (&["run"], &["SCHEDULE"]),
         (
@@ -449,10 +452,7 @@ fn invalid_arguments_give_one_error() {
                 "a story.toml'",
             ],
         ),
-        (
-            &["check", "models/schedules"],
-            &["fencepost run models/schedules/kleppmann-2016.toml"],
-        ),
+        (&["check", &schedules], &["fencepost run ", "only.toml"]),
         (
             &["run", &model_path],
             &["this is a model, not a schedule", "fencepost check '"],

@@ -62,7 +62,11 @@ pub(crate) fn until_refusal(
     property: Property,
 ) -> Result<Execution> {
     let unsuitable = |why: &str| Error::setup(format!("the repair {why}; choose another --repair"));
-    let product = Product::new(repair, PropertySet::from_iter([property]));
+    let exact = repair.with_kept_grants().map(Arc::new);
+    let product = Product::new(
+        exact.as_ref().unwrap_or(repair),
+        PropertySet::from_iter([property]),
+    );
     let (mut state, mut execution) = (product.initial(), Execution::new(repair));
     for Step { event, .. } in &original.steps {
         if !product.events(&state).contains(event) {
