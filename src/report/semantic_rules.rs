@@ -28,13 +28,20 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
         .any(|it| matches!(it, Instruction::Notify { .. }));
     let shares_connection = clients(program).any(|client| {
         let mut lines = handlers(program, client).flat_map(|it| &program.codes[usize::from(it)].lines);
-        program.clients[usize::from(client)].threads.len() > 1
-            && lines.any(|it| matches!(it, Instruction::Send(call) if program.network.delay(call.service).is_some()))
+        lines.any(|it| matches!(it, Instruction::Send(call) if program.network.delay(call.service).is_some()))
     });
     let mut jumps = program.adversary.clocks.jumps.iter();
     let jumps_ahead =
         program.timing.is_some() && jumps.any(|it| it.times != Some(0) && it.ahead > 0);
+    let renews = Property::ForeignRelease.not_asked(program).is_none()
+        && (0..)
+            .take(program.locks.len())
+            .any(|it| program.may_extend(it));
     let rules = [
+        (
+            renews,
+            "acquiring a lock that the client still has is a renewal, which makes no release late",
+        ),
         (notifies, "only crashes and partitions lose notices"),
         (
             awaits_late,

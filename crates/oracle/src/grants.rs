@@ -201,7 +201,7 @@ impl<'a> Grants<'a> {
     }
 
     /// Whether a release was meant for an earlier lease: it precedes the acquiring request on their connection,
-    /// or it came another way and was sent while the earlier lease ran, or its thread was under an older grant.
+    /// or it came another way and does not cancel that request, or its thread was under an older grant.
     fn is_late(
         &self,
         agents: &Agents<'_>,
@@ -226,8 +226,18 @@ impl<'a> Grants<'a> {
             (it.lock, it.client) == (lock, client) && (everywhere || it.server == server)
         };
         let is_leased = |at| self.running(lock, client, at).any(is_here);
-        let (mut means_a_lease, mut is_late) =
-            (is_leased(sent) || has_missed_grant, has_missed_grant);
+        let links = &history.program.network.links;
+        let sender = history.route(release).0.map(|it| links[it].from.thread);
+        let can_cancel = sender.is_none_or(|it| history.program.is_only_asker(it, lock));
+        let is_wanted_again = |until: Position| {
+            history.seen().any(|it| {
+                (sent..until).contains(&it.0) && *it.1 == Observation::Wanted(client, lock)
+            })
+        };
+        let (mut means_a_lease, mut is_late) = (
+            is_leased(sent) || has_missed_grant || !can_cancel,
+            has_missed_grant,
+        );
         for lease in self
             .leases
             .iter()
@@ -240,7 +250,7 @@ impl<'a> Grants<'a> {
                 .map(|it| history.route(it));
             match request.filter(|(other, _)| *other == link) {
                 Some((_, request)) => (means_a_lease, is_late) = (true, order < request),
-                None => is_late = means_a_lease,
+                None => is_late = means_a_lease || is_wanted_again(lease.from),
             }
         }
         is_late

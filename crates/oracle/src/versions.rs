@@ -314,6 +314,10 @@ impl<'a> Versions<'a> {
         // Whether this is the same version as wherever else the call is applied.
         let is_shared =
             self.replicas.len() > 1 && (is_duplicate || !replaced.inherited.contains(&call));
+        let is_blind = from == Provenance::Nothing && self.source.is_none();
+        let arrives_later = self.replicas.len() > 1
+            && matches!(by, Holder::Message(_))
+            && own.inherited.contains(&call);
         let mut basis = match (from, self.source.take()) {
             (Provenance::LastRead, _) => Basis {
                 inherited: &own.inherited | &own.issued,
@@ -322,9 +326,10 @@ impl<'a> Versions<'a> {
             (Provenance::Kept(_), _) if is_shared && own.inherited.contains(&call) => own,
             (_, Some(source)) => source,
             (Provenance::Kept(is_current), None) => self.snapshot(replica, is_current),
+            (Provenance::Nothing, None) if arrives_later => own,
             (Provenance::Nothing, None) => replaced,
         };
-        let lost = self.lacks(&basis, replica);
+        let lost = !is_blind && self.lacks(&basis, replica);
         let lost = lost.then(|| self.missed(basis.clone(), replica));
 
         for (holder, other) in &mut self.bases {
@@ -348,7 +353,7 @@ impl<'a> Versions<'a> {
         self.applied[replica].push((at, call));
         self.bases.insert(Holder::Replica(replica), basis.clone());
         self.access(at, by, replica);
-        if self.replicas.len() > 1 && matches!(from, Provenance::Kept(_)) {
+        if self.replicas.len() > 1 && from != Provenance::LastRead {
             let others = self.requests.iter();
             for (other, _) in others.filter(|(_, it)| it.call == call && !it.has_accessed) {
                 let issued = self.bases.remove(other).unwrap_or_default().issued;

@@ -6,7 +6,7 @@ use std::ops::Range;
 use crate::program::control_flow::reach_from;
 use crate::program::{
     Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Place, Program,
-    Type,
+    ThreadId, Type,
 };
 
 impl Instruction {
@@ -138,6 +138,19 @@ impl Program {
         };
         self.inhabitants(known.node).count() == 1
             && matches!(self.codes_of(client).filter(uses_lock).collect::<Vec<_>>()[..], [code] if wants(code) && is_thread(code))
+    }
+
+    /// Whether no other code of a thread's client has a `want` for a lock or, if there is none at all, can obtain it.
+    /// Only such a thread can cancel a request with a release that it sends before the grant.
+    pub fn is_only_asker(&self, thread: ThreadId, lock: LockId) -> bool {
+        let own = &self.threads[usize::from(thread)];
+        let wants = |code: CodeId| {
+            self.codes[usize::from(code)]
+                .lines
+                .contains(&Instruction::Want(lock))
+        };
+        let mut others = self.codes_of(own.client).filter(|it| *it != own.code);
+        !others.any(|it| wants(it) || !wants(own.code) && self.granted_by(it).contains(&lock))
     }
 
     /// Whether a release is late if its thread is under an older grant than its client's newest, and that can happen.

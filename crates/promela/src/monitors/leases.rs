@@ -45,6 +45,8 @@ struct Release {
     link: Range<ThreadId>,
     /// The operations that can release the lock.
     operations: Vec<u8>,
+    /// Whether its thread is the only one that asks for the lock.
+    can_cancel: bool,
 }
 
 impl Leases {
@@ -78,6 +80,7 @@ impl Leases {
                     server: (link.service == lock.service).then_some(server),
                     link: link.letters(),
                     operations: cx.uses.clearing_by(link.service, id),
+                    can_cancel: cx.program.is_only_asker(link.from.thread, id),
                 };
                 leases.releases.insert(message, release);
             }
@@ -210,7 +213,7 @@ impl Leases {
                     let own = ternary(
                         &self.is_live(self.scope(release.server), release.client),
                         CURRENT,
-                        NEXT,
+                        if release.can_cancel { NEXT } else { CURRENT },
                     );
                     let own = ternary(&grants.has_missed(cx, thread), EARLIER, own);
                     // A forwarded release refers to the same lease as the original.
@@ -219,6 +222,13 @@ impl Leases {
                 }
                 _ => Vec::new(),
             },
+            Observation::Wanted(client, lock) if lock == self.lock => {
+                let own = self.releases.values().filter(|it| it.client == client);
+                own.map(|Release { refers_to, .. }| {
+                    set_if(&format!("({refers_to} == {NEXT})"), refers_to, CURRENT)
+                })
+                .collect()
+            }
             _ => follow_message(seen, refers_to),
         }
     }

@@ -14,7 +14,7 @@ use super::uses::Uses;
 
 /// No message, or not a release.
 const NONE: u16 = 0;
-/// Sent without a lease: targets the client's next one.
+/// Sent without a lease to cancel a request: targets the client's next one, until it says `want` again.
 const NEXT: u16 = 1;
 /// Targets the current or most recent lease.
 const THIS: u16 = 2;
@@ -40,6 +40,8 @@ struct Call {
     link: Range<ThreadId>,
     /// The operations that can clear the field.
     clearing: Vec<u8>,
+    /// See [`Program::is_only_asker`].
+    can_cancel: bool,
     at: SlotIndex,
 }
 
@@ -70,6 +72,7 @@ impl LateCalls {
                     server,
                     link: link.letters(),
                     clearing: uses.clearing_by(link.service, lock),
+                    can_cancel: program.is_only_asker(link.from.thread, lock),
                     at: layout.plain(name, EARLIER, message_owner(program, link)),
                 });
             }
@@ -113,13 +116,35 @@ impl LateCalls {
         is_late: bool,
     ) {
         let stored = self.at(Some(by)).map(|at| get(memory, at));
-        let now = match (is_late, has_lease) {
-            (true, _) => EARLIER,
-            (false, true) => THIS,
-            (false, false) => NEXT,
+        let can_cancel = self
+            .calls
+            .iter()
+            .any(|it| it.message == message && it.can_cancel);
+        let now = match is_late {
+            true => EARLIER,
+            false if can_cancel && !has_lease => NEXT,
+            false => THIS,
         };
         let target = stored.filter(|stored| *stored != NONE).unwrap_or(now);
         self.put(memory, message, target);
+    }
+
+    /// Records a `want`. No release in flight is meant for the lease that this attempt obtains.
+    pub(super) fn wanted(&self, memory: &mut [u16], client: ClientId) {
+        for at in self.cancellations(client) {
+            if get(memory, at) == NEXT {
+                set(memory, at, THIS);
+            }
+        }
+    }
+
+    /// The slots that [`LateCalls::wanted`] changes.
+    pub(super) fn cancellations(&self, client: ClientId) -> impl Iterator<Item = SlotIndex> {
+        let own = self
+            .calls
+            .iter()
+            .filter(move |it| it.client == client && it.can_cancel);
+        own.map(|it| it.at)
     }
 
     /// Records a new lease requested by `by`. Releases become late if they precede it on the same

@@ -269,6 +269,11 @@ impl Ledger {
                     .iter()
                     .for_each(|entry| entry.late.renumbered(memory, from, to));
             }
+            Observation::Wanted(client, lock) => {
+                if let Some(entry) = self.entry(lock) {
+                    entry.late.wanted(memory, client);
+                }
+            }
             Observation::Ticked => self.all_leases().for_each(|lease| lease.tick(memory)),
             _ => {
                 if let Some((lock, server, client, thread)) = ended(input.seen)
@@ -337,6 +342,12 @@ impl Ledger {
                     all.filter_map(|message| entry.late.at(Some(message)))
                         .for_each(|at| footprint.change(at));
                 }
+            }
+            Observation::Wanted(client, lock) => {
+                let entry = self.entry(lock).into_iter();
+                entry
+                    .flat_map(|it| it.late.cancellations(client))
+                    .for_each(|at| footprint.change(at));
             }
             Observation::Ticked => self
                 .all_leases()

@@ -301,8 +301,8 @@ impl Table {
         self.assign(store, stored, Version::Of(request.row));
         put_number(store, self.written[replica], 1);
         put_number(store, self.flag, 0);
-        if self.is_replicated() && matches!(from, Provenance::Kept(_)) {
-            // This write has outdated the snapshot that the other messages of its call carry.
+        if self.is_replicated() && from != Provenance::LastRead {
+            // The other messages of its call now carry this version, rather than a snapshot or no basis.
             for other in self.requests().filter(|it| it.row != request.row) {
                 let is_unused = get(store, self.rows[other.row].access).is(0);
                 let condition = self.is_same_write(store, request, other).and(is_unused);
@@ -321,11 +321,20 @@ impl Table {
     ) {
         let own = &self.rows[request.row];
         if from == Provenance::Nothing {
-            // A blind write descends from what it replaces.
-            for (index, cell) in own.ancestry().enumerate() {
+            // A blind write descends from what it replaces, unless it is a message whose write has been accepted before.
+            // The cell that says so is assigned last.
+            let is_message = request.answers.is_empty();
+            let accepted = request
+                .column
+                .filter(|_| is_message)
+                .and_then(|at| own.inherited[at]);
+            let mut cells: Vec<_> = own.ancestry().enumerate().collect();
+            cells.sort_by_key(|it| it.1 == accepted);
+            for (index, cell) in cells {
                 put(store, cell, |it| {
                     let replaced = self.cell(it, Version::Current(replica), index);
-                    get(it, self.flag).choose(Term::number(0), replaced)
+                    let ancestor = get(it, accepted).choose(get(it, cell), replaced);
+                    get(it, self.flag).choose(Term::number(0), ancestor)
                 });
             }
         }
