@@ -1,0 +1,13 @@
+// @verrou/core with its Redis driver, which tells how long the lock is valid.
+
+import { LockFactory } from "@verrou/core";
+import { RedisStore } from "@verrou/core/drivers/redis";
+import { expiresIn, leaseMs, run, servers } from "./job.mjs";
+
+const lock = new LockFactory(new RedisStore({ connection: servers[0] })).createLock("job", leaseMs);
+if (await lock.acquire()) {
+  await run(expiresIn(lock.getRemainingTime() ?? 0), () => !lock.isExpired());
+  // The release of an expired lock fails.
+  await lock.release().catch(console.error);
+}
+process.exit(0);
