@@ -131,7 +131,7 @@ pub(super) fn finding(audit: &Audit, finding: &Finding) -> String {
 }
 
 fn place(audit: &Audit, index: usize) -> String {
-    printable(&audit.history.place(index).to_string()).into()
+    printable(&audit.history.place(index).to_string())
 }
 
 fn interval(audit: &Audit, index: usize) -> String {
@@ -165,7 +165,7 @@ fn call(audit: &Audit, index: usize) -> String {
     for (name, value) in fields {
         text.extend(value.map(|value| format!(", {name} {value}")));
     }
-    printable(&text).into()
+    printable(&text)
 }
 
 fn near_miss(audit: &Audit, miss: &NearMiss) -> String {

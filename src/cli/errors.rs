@@ -27,7 +27,7 @@ pub(super) fn plan_error(error: impl Into<PlanError>) -> CliError {
 pub(super) fn plan_failure(file: &ModelFile, error: impl Into<PlanError>) -> LoadError {
     let errors = match error.into() {
         PlanError::Spec(errors) => errors,
-        other => vec![SpecError::new(
+        other @ PlanError::Vacuous { .. } => vec![SpecError::new(
             other.to_string().trim_start_matches("error: "),
         )],
     };

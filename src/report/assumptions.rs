@@ -5,7 +5,9 @@ use std::fmt;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
-use fencepost_language::program::{Delay, Instruction, LossKind, Machine, Program, ServiceId};
+use fencepost_language::program::{
+    CallTarget, Delay, Instruction, LossKind, Machine, Program, ServiceId,
+};
 use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
@@ -171,7 +173,16 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         program.lines_of(thread).any(waits) && program.can_be_stopped(thread)
     });
     let has_timeout = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some()));
+    let servers = program.services[usize::from(service)].servers;
+    let ends_early = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| {
+        matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits && servers > 1
+            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne))
+    });
     let rules = [
+        (
+            ends_early,
+            " and a call that ends cancels what still waits at other servers",
+        ),
         (has_timeout, " and `within` on a call has no effect"),
         (sends_read, " and `send` counts as a read"),
         (
@@ -374,7 +385,8 @@ mod tests {
         );
         assert_eq!(
             found.message_delays,
-            "no message delay (lock, store), no message delay and `send` counts as a read and no call to \
+            "no message delay (lock, store), no message delay and a call that ends cancels what still waits at other servers and \
+             `send` counts as a read and no call to \
              several servers is lost at all of them and `stop` cancels a waiting call (cache)"
         );
     }

@@ -97,7 +97,7 @@ fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
                 );
             }
             Some(reason) if verbose => {
-                text += &columns.line(id.name(), NOT_ASKED, str::to_owned, &reason)
+                text += &columns.line(id.name(), NOT_ASKED, str::to_owned, &reason);
             }
             Some(_) => names.push(id.name()),
             None => {}

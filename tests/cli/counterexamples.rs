@@ -114,6 +114,7 @@ fn every_case_shows_its_bug() {
     let files: BTreeSet<_> = std::fs::read_dir("models/cases")
         .unwrap()
         .map(stem)
+        .filter(|it| it != "README")
         .collect();
     assert_eq!(files, BUGS.iter().map(|it| it.0.to_string()).collect());
     for (model, variant, property, expected) in BUGS {

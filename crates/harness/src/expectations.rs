@@ -102,7 +102,8 @@ mod tests {
             let error = parse(text).unwrap_err();
             assert!(
                 error.0 == 2 && error.1.contains(message),
-                "{text}: {error:?}"
+                "{text}: {}",
+                error.1
             );
         }
     }

@@ -316,7 +316,8 @@ impl<'a> Versions<'a> {
             self.replicas.len() > 1 && (is_duplicate || !replaced.inherited.contains(&call));
         let is_blind = from == Provenance::Nothing && self.source.is_none();
         let arrives_later = self.replicas.len() > 1
-            && matches!(by, Holder::Message(_))
+            && (matches!(by, Holder::Message(_))
+                || self.history.program.has_blocking_write(self.replicas[0]))
             && own.inherited.contains(&call);
         let mut basis = match (from, self.source.take()) {
             (Provenance::LastRead, _) => Basis {

@@ -85,6 +85,15 @@ impl Program {
         found
     }
 
+    /// Whether an operation that writes a value can wait, so that even an instant call reaches its replicas at different times.
+    pub fn has_blocking_write(&self, data: DataId) -> bool {
+        self.operations_with(data)
+            .into_iter()
+            .any(|((service, number), writes)| {
+                writes && self.services[usize::from(service)].operations[usize::from(number)].waits
+            })
+    }
+
     /// Whether an operation can return a snapshot from a variable. Any other is read where it is returned.
     pub fn returns_stored_snapshot(&self, operation: &Operation) -> bool {
         let mut answers = operation.answers.iter();

@@ -57,7 +57,9 @@ fn asked() -> PropertySet {
 /// Asserts which proofs are vacuous, although their statements are executed.
 #[track_caller]
 fn assert_vacuous(text: &str, expected: &[Property]) {
-    let (program, limits) = (load(text).unwrap(), Limits::default());
+    // An engine that is called directly cannot restart with the grants that it forgot.
+    let program = std::sync::Arc::new(load(text).unwrap().with_kept_grants().unwrap());
+    let limits = Limits::default();
     let vacuous = |found: &Findings| {
         for property in found.asked.iter() {
             assert!(found.verdict(property, &[]).is_proof(), "{property:?}");

@@ -321,12 +321,12 @@ impl Table {
     ) {
         let own = &self.rows[request.row];
         if from == Provenance::Nothing {
-            // A blind write descends from what it replaces, unless it is a message whose write has been accepted before.
+            // A blind write descends from what it replaces, unless it arrives later than where it was first accepted.
             // The cell that says so is assigned last.
-            let is_message = request.answers.is_empty();
+            let can_be_delayed = request.answers.is_empty() || self.can_block;
             let accepted = request
                 .column
-                .filter(|_| is_message)
+                .filter(|_| can_be_delayed)
                 .and_then(|at| own.inherited[at]);
             let mut cells: Vec<_> = own.ancestry().enumerate().collect();
             cells.sort_by_key(|it| it.1 == accepted);

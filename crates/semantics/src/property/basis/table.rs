@@ -99,6 +99,8 @@ pub(super) struct Table {
     pub(super) operations: BTreeMap<(ServiceId, u8), bool>,
     /// Whether any write or `serve` uses the basis of its thread.
     pub(super) uses_bases: bool,
+    /// See [`Program::has_blocking_write`].
+    pub(super) can_block: bool,
     /// A temporary, which is 0 between steps.
     pub(super) flag: Cell,
 }
@@ -241,6 +243,7 @@ impl Table {
             operations: program.operations_with(data),
             service: field.service,
             uses_bases: usage.writes_from_basis || usage.serves_basis,
+            can_block: program.has_blocking_write(data),
             replicas,
             rows: vec![Row::default()],
             lasting: Vec::new(),
