@@ -132,6 +132,15 @@ impl<'a> Request<'a> {
         checked.copied().collect()
     }
 
+    /// The text of a top-level key after the overrides.
+    fn text(&self, key: &str, in_file: &str) -> String {
+        let entries = self.overrides.iter().map(Override::entry);
+        let last = entries.rev().find(|it| it.key == key);
+        last.and_then(|it| it.node.text())
+            .unwrap_or(in_file)
+            .to_string()
+    }
+
     fn plan_for(&self, variant: Option<&Variant>, model: Model) -> CheckPlan {
         let (properties, asked_by_name) =
             (self.properties(variant, &model), !self.by_name.is_empty());
@@ -147,8 +156,8 @@ impl<'a> Request<'a> {
         };
         let (line, column) = variant.map_or((1, 1), |variant| (variant.line, variant.column));
         CheckPlan {
-            name: self.file.name.clone(),
-            summary: self.file.summary.clone(),
+            name: self.text("name", &self.file.name),
+            summary: self.text("summary", &self.file.summary),
             origin: self.file.origin.clone(),
             argument: self.file.argument().to_string(),
             variant: variant.map(|it| it.name.clone()),

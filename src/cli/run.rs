@@ -1,15 +1,18 @@
 //! `fencepost run`: executes one schedule file and reports its violations.
 
 use clap::Args;
+use fencepost::PropertyId;
 use fencepost::check::Conclusion;
 use fencepost::report::{ReportOptions, schedule as report};
 use fencepost::schedule::catalogue;
+use fencepost_language::document::SpecError;
 
 use super::CliResult;
 use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
 use super::model_args::OverrideArgs;
 use super::output::{emit, painted, wants_color};
+use super::property_arg::PropertyName;
 
 /// Execute one schedule and report its violations
 ///
@@ -32,6 +35,10 @@ pub(super) struct Run {
     #[command(flatten)]
     changes: OverrideArgs,
 
+    /// Require only this property, predefined or declared by the model (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true)]
+    property: Vec<PropertyId>,
+
     /// Also show the source lines, calls and changed variables of every step
     #[arg(long, short)]
     verbose: bool,
@@ -41,7 +48,19 @@ impl Run {
     pub(super) fn run(&self) -> CliResult {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
-        let execution = file.run(&overrides).map_err(spec_errors)?;
+        let mut execution = file.run(&overrides).map_err(spec_errors)?;
+        for &id in &self.property {
+            let error = |title: String| SpecError::new(title).in_file(&file.model.origin);
+            execution.model.check_name(id, error).map_err(spec_error)?;
+            if let Some(reason) = execution.model.why_inapplicable(id) {
+                return Err(spec_error(error(format!(
+                    "`{id}` does not apply: {reason}"
+                ))));
+            }
+        }
+        if !self.property.is_empty() {
+            execution.model = execution.model.requiring(&self.property);
+        }
         let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),

@@ -70,7 +70,7 @@ pub fn run_in_detail(
     format!(
         "{}\n{}\n{value}{}{}\n{}\n\n  {search}\n",
         heading(name, file, execution, options),
-        drawing(execution, &view, options),
+        drawing(execution, &others, &view, options),
         all().map(|it| verdicts(it, options)).collect::<String>(),
         all()
             .map(|it| explanations(it, options))
@@ -111,13 +111,22 @@ fn heading(
     text
 }
 
-fn drawing(execution: &Execution, view: &timeline::View<'_>, options: &ReportOptions) -> String {
+fn drawing(
+    execution: &Execution,
+    others: &[Execution],
+    view: &timeline::View<'_>,
+    options: &ReportOptions,
+) -> String {
     let style = timeline::Style {
         width: WIDTH,
         color: options.color,
         legend: true,
     };
-    view.draw_marked(&execution.trace, execution.violations(), style)
+    let others: Vec<_> = others
+        .iter()
+        .map(|it| (&it.trace, it.violations()))
+        .collect();
+    view.draw_replays((&execution.trace, execution.violations()), &others, style)
 }
 
 fn verdicts(execution: &Execution, options: &ReportOptions) -> String {

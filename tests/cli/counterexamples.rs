@@ -242,3 +242,132 @@ fn the_counterexample_of_the_study_guide_takes_at_most_32_lines() {
     let (story, _) = text.split_once("\n\nBrowse it").unwrap();
     assert!(story.lines().skip(1).count() <= 32, "{story}");
 }
+
+/// Checks a file of `tests/cli/models` for texts in the table of its counterexample, and after it.
+fn assert_shown(model: &str, rows: &[&str], sentences: &[&str]) {
+    let (text, table) = counterexample(&[&format!("tests/cli/models/{model}.toml")]);
+    assert_rows(&table, rows);
+    let rest = on_one_line(&text[table.len()..]);
+    for sentence in sentences {
+        assert!(rest.contains(sentence), "no {sentence:?} in\n{text}");
+    }
+}
+
+#[test]
+fn a_step_that_disables_a_rule_is_shown() {
+    assert_shown(
+        "rule-disabled-stuck-lock",
+        &["calls pin", "pinned = yes"],
+        &["admin calls pin", "s sets pinned = yes"],
+    );
+    assert_shown(
+        "rule-disabled-response",
+        &["calls block", "blocked = yes"],
+        &["admin calls block", "s sets blocked = yes"],
+    );
+}
+
+#[test]
+fn an_assignment_that_makes_a_thread_skip_a_call_is_shown() {
+    let texts = ["sets quiet = yes", "finds quiet = yes"];
+    assert_shown("flag-silences-heartbeat", &texts, &texts);
+}
+
+#[test]
+fn an_assignment_that_blocks_a_thread_is_shown() {
+    assert_shown(
+        "blocked-wait-until",
+        &["sets busy = yes"],
+        &[
+            "sets busy = yes",
+            "stays at a `wait until` for ever, with busy = yes",
+        ],
+    );
+}
+
+#[test]
+fn a_table_entry_is_named_by_the_word_of_its_choice() {
+    assert_shown(
+        "choice-index",
+        &["busy[red] = yes"],
+        &["db.busy[red] = yes"],
+    );
+}
+
+#[test]
+fn the_paragraph_and_the_drawings_have_the_assignments() {
+    assert_shown("slow-holder", &["sets slow = yes"], &["sets slow = yes"]);
+    for (format, end) in [("svg", "until t="), ("mermaid", " to ")] {
+        let model = "tests/cli/models/slow-holder.toml";
+        let drawing = stdout(&fencepost(&[
+            "check",
+            model,
+            "--property",
+            "belief-overlap",
+            "--trace-format",
+            format,
+        ]));
+        assert!(
+            drawing.replace('\u{a0}', " ").contains("slow = yes"),
+            "{drawing}"
+        );
+        assert!(drawing.contains(end), "{drawing}");
+    }
+}
+
+#[test]
+fn the_late_watch_is_shown_by_default() {
+    let (_, table) = counterexample(&["watch-begins-too-late", "--variant", "as-reported"]);
+    assert_rows(&table, &["fault: delete-key", "calls watch"]);
+}
+
+/// Saves the counterexample of a check, and runs it with these options.
+fn run_saved(check: &[&str], options: &[&str]) -> std::process::Output {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("bug.toml");
+    let file = file.to_str().unwrap();
+    let output = fencepost(&[&["check", "--trace-out", file], check].concat());
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    fencepost(&[&["run", file], options].concat())
+}
+
+#[test]
+fn run_shows_assignments_and_marks_user_properties() {
+    let output = run_saved(
+        &["tests/cli/models/choice-index.toml", "--property", "clean"],
+        &[],
+    );
+    assert_rows(&stdout(&output), &["sets k = green", "<-- violates clean"]);
+}
+
+#[test]
+fn run_requires_the_named_property() {
+    let check = ["--fencing", "on", "--property", "belief-overlap"];
+    for (options, code) in [
+        (&[][..], 0),
+        (&["--property", "belief-overlap"], 1),
+        (&["--property", "stale-overwrite"], 0),
+        (&["--property", "no-such-property"], 2),
+    ] {
+        assert_eq!(
+            run_saved(&check, options).status.code(),
+            Some(code),
+            "{options:?}"
+        );
+    }
+}
+
+#[test]
+fn a_name_that_is_set_heads_the_report() {
+    let output = fencepost(&[
+        "check",
+        "tests/cli/models/choice-index.toml",
+        "--set",
+        "name=renamed",
+    ]);
+    assert!(
+        stdout(&output).starts_with("renamed"),
+        "{}",
+        stdout(&output)
+    );
+}

@@ -80,6 +80,14 @@ impl Model {
         }
     }
 
+    /// The model with these requirements in place of its own. `unlocked-write` stays a note.
+    #[must_use]
+    pub fn requiring(mut self, properties: &[PropertyId]) -> Model {
+        let can_decide = |id: &PropertyId| !id.built_in().is_some_and(Property::is_note);
+        self.required = Required::Listed(properties.iter().copied().filter(can_decide).collect());
+        self
+    }
+
     /// [`Model::is_note`] for a built-in property, or the carrier of a selected one.
     #[must_use]
     pub fn notes(&self, property: Property) -> bool {

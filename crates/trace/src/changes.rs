@@ -11,6 +11,8 @@ use crate::{Trace, variables};
 /// The new value of a variable or table entry of a service.
 pub(crate) struct ServiceChange<'a> {
     pub owner: VariableOwner,
+    /// The position of the variable among those of its owner.
+    pub variable: usize,
     /// "lease[A]".
     pub name: String,
     pub ty: &'a Type,
@@ -60,6 +62,7 @@ pub(crate) fn of_service(
                 if value != variables::describe(trace, trace.before(position), ty, old, 0) {
                     changes.push(ServiceChange {
                         owner,
+                        variable: index,
                         name,
                         ty,
                         value,
@@ -86,12 +89,8 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
         else {
             continue;
         };
-        let is_of_service = matches!(
-            location.scope,
-            Scope::State(VariableOwner::Service(_) | VariableOwner::Server(..))
-        );
         let variable = declaration(program, &location);
-        if is_of_service || old == new || !variables::is_declared(variable) {
+        if is_of_service(&location) || old == new || !variables::is_declared(variable) {
             continue;
         }
         let (name, ty) = part(program, variable, &location.path);
@@ -134,7 +133,14 @@ pub(crate) fn inputs(trace: &Trace, position: usize) -> Vec<(String, String)> {
     inputs
 }
 
-fn declaration<'a>(program: &'a Program, location: &Location) -> &'a Variable {
+pub(crate) fn is_of_service(location: &Location) -> bool {
+    matches!(
+        location.scope,
+        Scope::State(VariableOwner::Service(_) | VariableOwner::Server(..))
+    )
+}
+
+pub(crate) fn declaration<'a>(program: &'a Program, location: &Location) -> &'a Variable {
     let variables = match location.scope {
         Scope::State(owner) => program.variables_of(owner),
         Scope::Thread(thread) => &program.thread_code(thread).locals,
@@ -147,8 +153,8 @@ fn declaration<'a>(program: &'a Program, location: &Location) -> &'a Variable {
 fn part<'a>(program: &Program, variable: &'a Variable, path: &[usize]) -> (String, &'a Type) {
     let whole = (plain(&variable.name), &variable.ty);
     path.iter().fold(whole, |(name, ty), &at| match ty {
-        Type::Table(domain, of) => {
-            let index = variables::describe_index(program, domain, at);
+        Type::Table(_, of) => {
+            let index = variables::describe_index(program, Some(&name), ty, at);
             (format!("{name}[{index}]"), &**of)
         }
         Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),

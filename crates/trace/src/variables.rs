@@ -203,7 +203,7 @@ pub(super) fn describe(
             holders.retain(|it| matches!(it, Value::Grant { to: Some(_), .. }));
             format!("[{}]", each(of, &holders).join(", "))
         }
-        (Type::Table(domain, of), Value::Table(values)) => {
+        (Type::Table(_, of), Value::Table(values)) => {
             let parts = values.iter().enumerate().map(|(index, value)| {
                 let value = match **of {
                     Type::Data(first) => trace.show(
@@ -211,7 +211,7 @@ pub(super) fn describe(
                     ),
                     _ => describe(trace, now, of, value, server),
                 };
-                format!("{} {value}", describe_index(program, domain, index))
+                format!("{} {value}", describe_index(program, None, ty, index))
             });
             parts.collect::<Vec<_>>().join(", ")
         }
@@ -228,13 +228,25 @@ pub(super) fn describe(
     }
 }
 
-pub(super) fn describe_index(program: &Program, domain: &Domain, index: usize) -> String {
+/// An index of a table. `name` is that of its variable or row, if it is known.
+pub(super) fn describe_index(
+    program: &Program,
+    name: Option<&str>,
+    table: &Type,
+    index: usize,
+) -> String {
+    let Type::Table(domain, _) = table else {
+        return index.to_string();
+    };
+    let variable = name.and_then(|it| it.split('[').next());
     let number = u8::try_from(index).unwrap_or(u8::MAX);
     match domain {
         Domain::Client => phrase::name(program, number),
         Domain::Server(_) => format!("server {}", index + 1),
         Domain::Number(low, _) => (i64::from(*low) + i64::from(number)).to_string(),
-        Domain::Choice(_) => format!("choice {}", index + 1),
+        Domain::Choice(_) => program
+            .index_word(variable, table, index)
+            .map_or_else(|| format!("choice {}", index + 1), plain),
         Domain::YesNo if index == 0 => "no".to_string(),
         Domain::YesNo => "yes".to_string(),
     }
@@ -397,11 +409,11 @@ pub(super) fn leaves<'a>(
     ty: &'a Type,
     value: &'a Value,
 ) -> Vec<(String, &'a Type, &'a Value)> {
-    let (Type::Table(domain, of), Value::Table(entries)) = (ty, value) else {
+    let (Type::Table(_, of), Value::Table(entries)) = (ty, value) else {
         return vec![(name, ty, value)];
     };
     let entry = |(index, value)| {
-        let index = describe_index(program, domain, index);
+        let index = describe_index(program, Some(&name), ty, index);
         leaves(program, format!("{name}[{index}]"), of, value)
     };
     entries.iter().enumerate().flat_map(entry).collect()

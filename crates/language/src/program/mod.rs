@@ -7,6 +7,7 @@
 pub mod annotations;
 pub mod clocks;
 pub mod control_flow;
+pub(crate) mod index_words;
 pub mod initial_state;
 pub mod network;
 pub mod operands;

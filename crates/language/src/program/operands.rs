@@ -224,6 +224,14 @@ impl Expr {
         Operand::Expr(self).subtree().filter_map(Operand::as_expr)
     }
 
+    /// The places that it reads, at any depth.
+    pub fn places(&self) -> impl Iterator<Item = &Place> {
+        Operand::Expr(self).subtree().filter_map(|it| match it {
+            Operand::Place(place, _) => Some(place),
+            _ => None,
+        })
+    }
+
     /// Whether it makes a nondeterministic choice.
     pub(crate) fn chooses(&self) -> bool {
         self.subexpressions()

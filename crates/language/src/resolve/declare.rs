@@ -37,6 +37,7 @@ pub(super) fn declare<'p>(
         clients: Vec::new(),
         locks: Vec::new(),
         sharing: Sharing::default(),
+        index_words: Vec::new(),
         data: Vec::new(),
         shapes: BTreeMap::new(),
         notices: Vec::new(),
@@ -524,6 +525,14 @@ fn variable(
     for per in field.per.iter().rev() {
         let domain = type_exprs::domain(env, owner, per, report)?;
         ty = Type::Table(domain, Box::new(ty));
+        if let Type::Choice { words, .. } = type_exprs::type_of(env, owner, per, "", report)? {
+            env.index_words
+                .push(crate::program::index_words::IndexWords {
+                    variable: field.name.node.clone(),
+                    dimensions: ty.dimensions(),
+                    words,
+                });
+        }
     }
     let values = size::values(env, &ty);
     env.state_size = env.state_size.saturating_add(values);

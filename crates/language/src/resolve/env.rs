@@ -23,6 +23,7 @@ pub(super) struct Env<'p> {
     pub clients: Vec<ClientEnv>,
     pub locks: Vec<Lock>,
     pub sharing: Sharing,
+    pub index_words: Vec<crate::program::index_words::IndexWords>,
     pub data: Vec<DataField>,
     /// The shape of each protected field, by its first value.
     pub shapes: BTreeMap<DataId, Shape>,

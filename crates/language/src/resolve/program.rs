@@ -80,7 +80,10 @@ pub(super) fn program(env: &mut Env<'_>, report: &mut Diagnostics) -> Program {
         adversary,
         timing: env.durations.map(|it| it.timing.clone()),
         network,
-        properties: crate::program::properties::Properties::default(),
+        properties: crate::program::properties::Properties {
+            index_words: env.index_words.clone(),
+            ..Default::default()
+        },
     }
 }
 

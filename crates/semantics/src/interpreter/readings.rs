@@ -66,10 +66,10 @@ impl Run<'_> {
         let program = self.program();
         let variable = self.declared(frame, place.base)?;
         let mut name = variable.name.clone();
-        let mut ty = &program
+        let declared = program
             .probed_variable(frame.code, place.base)
-            .unwrap_or(variable)
-            .ty;
+            .unwrap_or(variable);
+        let mut ty = &declared.ty;
         for step in &place.path {
             match (step, ty) {
                 (PathStep::Field(field), Type::Record(fields)) => {
@@ -83,10 +83,16 @@ impl Run<'_> {
                         (Expr::Load(place), _) => &place.ty,
                         _ => ty,
                     };
-                    name += &format!(
-                        "[{}]",
-                        text(program, index_type, &self.eval(frame, index).ok()?)
-                    );
+                    let index = self.eval(frame, index).ok()?;
+                    let word = match index {
+                        Value::Choice(at) => {
+                            program.index_word(Some(&declared.name), ty, at.into())
+                        }
+                        _ => None,
+                    };
+                    let index =
+                        word.map_or_else(|| text(program, index_type, &index), String::from);
+                    name += &format!("[{index}]");
                     ty = entry;
                 }
                 _ => return None,

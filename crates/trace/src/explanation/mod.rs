@@ -9,13 +9,14 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
+use fencepost_semantics::interpreter::journal::Scope;
 use fencepost_semantics::property::Property;
 
 use crate::episodes::MIN_REPEATS;
 use crate::narrate::Narration;
-use crate::slice::{Criteria, Slice};
-use crate::timeline::cell::NBSP;
-use crate::{Trace, phrase, time};
+use crate::slice::{Criteria, Slice, awaited};
+use crate::timeline::cell::{NBSP, assignment};
+use crate::{Trace, changes, phrase, time, variables};
 
 /// Explains in one paragraph how the trace violates the property.
 #[must_use]
@@ -27,7 +28,7 @@ pub fn explain(trace: &Trace, property: Property) -> String {
     match witness(trace, property) {
         Ok(witness) => {
             let slice = Slice::from(trace, Criteria::of_witness(trace, property, &witness));
-            narrative(trace, &slice) + &conclusion::of(trace, &witness)
+            narrative(trace, &slice) + &blocked_threads(trace) + &conclusion::of(trace, &witness)
         }
         Err(why) if trace.violation(property).is_some() => {
             format!("Concrete replay does not confirm the violation of {name}: {why}.")
@@ -68,7 +69,7 @@ pub(crate) fn witness(trace: &Trace, property: Property) -> Result<Witness, Stri
 
 /// Tells the causes in a slice. Each instant gets one sentence, followed by a space.
 fn narrative(trace: &Trace, slice: &Slice) -> String {
-    let mut clauses = Vec::new();
+    let (program, mut clauses) = (trace.program(), Vec::new());
     for (position, count) in without_repeats(trace, slice) {
         let narration = Narration::of(trace, position);
         let step = &trace.steps[position];
@@ -76,12 +77,21 @@ fn narrative(trace: &Trace, slice: &Slice) -> String {
         if (narration.is_quiet || narration.row.is_empty()) && !slice.witness.contains(&position) {
             own.clear();
         }
-        let assignments = slice.assignments(trace, position);
-        if let (Some(thread), true) = (step.thread(), narration.is_quiet && !assignments.is_empty())
-        {
-            let name = phrase::thread(trace.program(), thread);
-            own.push(format!("{name} sets {}", assignments.join(", ")));
+        let actor = match step.thread() {
+            Some(thread) => Some(phrase::thread(program, thread)),
+            None => step.client(program).map(|it| phrase::name(program, it)),
+        };
+        let clause = |verb: &str, values: Vec<String>| {
+            let actor = actor.as_ref().filter(|_| !values.is_empty())?;
+            Some(format!("{actor} {verb} {}", values.join(", ")))
+        };
+        if narration.is_quiet && slice.is_test(position) {
+            let inputs = changes::inputs(trace, position).into_iter();
+            let inputs = inputs.map(|(name, value)| assignment(&name, &value));
+            own.extend(clause("finds", inputs.collect()));
         }
+        own.extend(slice.guarded_changes(trace, position));
+        own.extend(clause("sets", slice.assignments(trace, &narration.row)));
         if let Some(last) = own.last_mut() {
             *last += &count;
         }
@@ -98,6 +108,35 @@ fn narrative(trace: &Trace, slice: &Slice) -> String {
     clauses
         .chunk_by(|one, next| one.0 == next.0)
         .map(sentence)
+        .collect()
+}
+
+/// A sentence for each thread that stands at a `wait until` throughout the loop.
+fn blocked_threads(trace: &Trace) -> String {
+    let program = trace.program();
+    let sentence = |thread: ThreadId| {
+        let from = trace.loop_from?;
+        let (now, mut values) = (trace.before(from), Vec::new());
+        for location in awaited(program, now, thread) {
+            let variable = changes::declaration(program, &location);
+            if let (Scope::State(owner), true) = (location.scope, variables::is_declared(variable))
+            {
+                let value = &now.node.state.of(owner)[usize::from(location.variable)];
+                let entries = variables::entries(trace, now, variable, value).into_iter();
+                values.extend(entries.map(|(name, value)| format!("{name} = {value}")));
+            }
+        }
+        let moves = trace.steps[from..]
+            .iter()
+            .any(|it| it.thread() == Some(thread));
+        let is_blocked = !moves && variables::pause_left(program, now, thread).is_none();
+        let (name, values) = (phrase::thread(program, thread), values.join(", "));
+        (is_blocked && !values.is_empty())
+            .then(|| format!("{name} stays at a `wait until` for ever, with {values}. "))
+    };
+    (0..)
+        .take(program.threads.len())
+        .filter_map(sentence)
         .collect()
 }
 

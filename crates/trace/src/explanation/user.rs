@@ -30,7 +30,8 @@ pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
     };
     let criteria = Criteria::of_condition(trace, evidence);
     let length = criteria.length;
-    let narrative = super::narrative(trace, &Slice::from(trace, criteria));
+    let narrative =
+        super::narrative(trace, &Slice::from(trace, criteria)) + &super::blocked_threads(trace);
     let when = match evidence.since {
         Some(steps) => format!("From {}", after(steps)),
         None => format!("At {}", after(length)),

@@ -386,7 +386,10 @@ fn is_passive(line: &Instruction) -> bool {
 }
 
 /// The client's routine in this step, if it evaluates a branch, with the owners of its variables.
-fn client_branches(program: &Program, step: &Step) -> Vec<(CodeId, VariableOwner, VariableOwner)> {
+pub(super) fn client_branches(
+    program: &Program,
+    step: &Step,
+) -> Vec<(CodeId, VariableOwner, VariableOwner)> {
     let client = step
         .client(program)
         .filter(|it| step.is_step_of(program, *it));

@@ -1,21 +1,26 @@
 //! The dynamic backward slice of a counterexample: the steps on which its violation depends.
 //!
-//! `criteria` selects the steps to start from, and `dependences` relates each step to the others.
+//! `criteria` selects the steps to start from, and `dependences` relates each step to the others. `guards` adds
+//! the assignments that can keep a step from happening.
 
 mod criteria;
 mod dependences;
+mod guards;
 
 use std::collections::BTreeSet;
 
-use fencepost_semantics::interpreter::journal::Location;
+use fencepost_semantics::interpreter::journal::{Location, Scope};
 use fencepost_semantics::property::Property;
 
 use crate::changes;
 use crate::episodes::MIN_REPEATS;
 use crate::timeline::cell::assignment;
-use crate::{Trace, explanation};
+use crate::timeline::row::Row;
+use crate::{Trace, explanation, phrase};
 pub(crate) use criteria::Criteria;
 use dependences::{Dependences, Kind};
+use guards::Guards;
+pub(crate) use guards::awaited;
 
 pub(crate) struct Slice {
     /// All its steps.
@@ -26,6 +31,7 @@ pub(crate) struct Slice {
     pub witness: BTreeSet<usize>,
     /// The stores whose value another of its steps reads.
     stores: Vec<(usize, Location)>,
+    guards: Guards,
 }
 
 impl Slice {
@@ -44,7 +50,10 @@ impl Slice {
     pub(crate) fn from(trace: &Trace, criteria: Criteria) -> Slice {
         let dependences = Dependences::of(trace, criteria.length);
         let mut causes = &criteria.witness | &criteria.context;
-        let mut stores = Vec::new();
+        let guards = Guards::of(trace, criteria.length);
+        causes.extend(guards.stores.iter().map(|it| it.0));
+        causes.extend(&guards.tests);
+        let mut stores = guards.stores.clone();
         for location in &criteria.variables {
             causes.extend(dependences.sources(location).map(|it| it.0));
             stores.extend(dependences.sources(location));
@@ -74,6 +83,7 @@ impl Slice {
             causes,
             witness: criteria.witness,
             stores,
+            guards,
         }
     }
 
@@ -101,8 +111,14 @@ impl Slice {
     }
 
     /// What a step assigns to a client's variables for a later step of the slice: "retried = yes". The results of
-    /// calls are shown with the calls.
-    pub(crate) fn assignments(&self, trace: &Trace, position: usize) -> Vec<String> {
+    /// calls, and arguments with the name and value of the variable, are in the step's `row` already.
+    pub(crate) fn assignments(&self, trace: &Trace, row: &Row) -> Vec<String> {
+        let position = row.position;
+        let is_argument = |text: &str| {
+            let ends = [')', ','].map(|end| format!("{text}{end}"));
+            let mut actions = row.actions.iter();
+            actions.any(|it| ends.iter().any(|end| it.1.contains(end)))
+        };
         let own = &self.stores[self.stores.partition_point(|it| it.0 < position)..];
         let own = &own[..own.partition_point(|it| it.0 == position)];
         if own.is_empty() {
@@ -112,6 +128,34 @@ impl Slice {
         stores
             .filter(|store| !store.is_result && own.iter().any(|it| it.1.overlaps(&store.location)))
             .map(|it| assignment(&it.name, &it.value))
+            .filter(|it| !is_argument(it))
             .collect()
+    }
+
+    /// What a step changes at services for a later guard or test, as clauses: "lock sets pinned = yes".
+    pub(crate) fn guarded_changes(&self, trace: &Trace, position: usize) -> Vec<String> {
+        let stores = self.guards.stores.iter().filter(|it| it.0 == position);
+        let stores: Vec<_> = stores
+            .map(|it| (it.1.scope, usize::from(it.1.variable)))
+            .collect();
+        let clause = |service| {
+            let mut texts = Vec::new();
+            for it in changes::of_service(trace, position, service) {
+                let text = assignment(&it.name, &it.value);
+                if stores.contains(&(Scope::State(it.owner), it.variable)) && !texts.contains(&text)
+                {
+                    texts.push(text);
+                }
+            }
+            let name = phrase::service(trace.program(), service);
+            (!texts.is_empty()).then(|| format!("{name} sets {}", texts.join(", ")))
+        };
+        let services = (0..).take(trace.program().services.len());
+        services.filter_map(clause).collect()
+    }
+
+    /// Whether a step has no effect after it tests a variable that has changed.
+    pub(crate) fn is_test(&self, position: usize) -> bool {
+        self.guards.tests.contains(&position)
     }
 }

@@ -143,6 +143,10 @@ impl<'a> Rows<'a> {
                 texts.push(Text::about(&name, &parts.join("; ")));
             }
         }
+        if let Some(length) = row.folded.filter(|_| row.is_repetition) {
+            let end = timeline::cell::non_breaking(&time::short(program, row.tick + length));
+            texts.push(Text::new(format!("⋮ until t={end}"), TextStyle::Idle));
+        }
         if self.is_unrelated(index) {
             texts.iter_mut().for_each(|it| it.style = TextStyle::Idle);
         }

@@ -85,6 +85,20 @@ impl View<'_> {
         self.render(&Selection::all(trace, marked), style)
     }
 
+    /// [`View::draw_marked`], with the violations in `others`: replays of the same events with other monitors.
+    #[must_use]
+    pub fn draw_replays(
+        &self,
+        first: (&Trace, PropertySet),
+        others: &[(&Trace, PropertySet)],
+        style: Style,
+    ) -> String {
+        self.render(
+            &Selection::of_replays(first.0, [&[first], others].concat()),
+            style,
+        )
+    }
+
     fn render(&self, selection: &Selection<'_>, style: Style) -> String {
         let (trace, width) = (selection.trace, style.width.max(NARROWEST));
         let lines = selected_lines(selection);

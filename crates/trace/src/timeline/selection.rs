@@ -16,19 +16,41 @@ const MAX_KINDS: usize = 3;
 
 pub(super) struct Selection<'a> {
     pub trace: &'a Trace,
-    /// The properties whose violations are marked.
-    marked: PropertySet,
+    /// The properties whose violations are marked, each set with the replay of the path that monitors it.
+    marked: Vec<(&'a Trace, PropertySet)>,
     slice: Option<Slice>,
+    /// The slices of further violations, which only add their assignments.
+    other_slices: Vec<(&'a Trace, Slice)>,
     /// `None` if all steps are shown.
     shown: Option<BTreeSet<usize>>,
 }
 
 impl<'a> Selection<'a> {
     pub(super) fn all(trace: &'a Trace, marked: PropertySet) -> Selection<'a> {
+        Selection::of_replays(trace, vec![(trace, marked)])
+    }
+
+    /// All steps, with the marks and assignments of the violations in several replays of them.
+    pub(super) fn of_replays(
+        trace: &'a Trace,
+        marked: Vec<(&'a Trace, PropertySet)>,
+    ) -> Selection<'a> {
+        let mut other_slices = Vec::new();
+        for &(trace, properties) in &marked {
+            let can_be_violated = |it: &Property| {
+                trace.violation(*it).is_some()
+                    || it.is_about_loops()
+                        && trace.loop_from.is_some()
+                        && trace.model.asked.contains(*it)
+            };
+            let violated = properties.iter().filter(can_be_violated);
+            other_slices.extend(violated.filter_map(|it| Some((trace, Slice::of(trace, it)?))));
+        }
         Selection {
             trace,
             marked,
             slice: None,
+            other_slices,
             shown: None,
         }
     }
@@ -41,7 +63,8 @@ impl<'a> Selection<'a> {
         let shown = slice.as_ref().filter(|_| folds);
         Selection {
             trace,
-            marked: [property].into_iter().collect(),
+            marked: vec![(trace, [property].into_iter().collect())],
+            other_slices: Vec::new(),
             shown: shown.map(|it| it.shown(trace).into_iter().chain(later).collect()),
             slice,
         }
@@ -50,7 +73,7 @@ impl<'a> Selection<'a> {
     /// Like [`Selection::of_violation`] without folding, but marks every violation.
     pub(super) fn unfolded(trace: &'a Trace, property: Property) -> Selection<'a> {
         Selection {
-            marked: Property::ALL.into_iter().collect(),
+            marked: vec![(trace, Property::ALL.into_iter().collect())],
             ..Selection::of_violation(trace, property, false)
         }
     }
@@ -71,32 +94,24 @@ impl<'a> Selection<'a> {
             return Row::at(trace, position);
         }
         let mut row = Narration::of(trace, position).row;
-        if let Some((slice, client)) = self
-            .slice
-            .as_ref()
-            .zip(trace.steps[position].client(trace.program()))
-        {
-            let mut assignments = slice.assignments(trace, position);
-            // An argument can have the name and value of the variable that is passed.
-            let is_argument = |text: &str| {
-                let ends = [')', ','].map(|end| format!("{text}{end}"));
-                row.actions
-                    .iter()
-                    .any(|it| ends.iter().any(|end| it.1.contains(end)))
-            };
-            assignments.retain(|it| !is_argument(it));
-            if !assignments.is_empty() {
-                row.act(
-                    client,
-                    &format!("sets {}", assignments.join(", ")),
-                    TextStyle::Plain,
-                );
-                row.is_poll = false;
+        let own = self.slice.iter().map(|it| (trace, it));
+        let mut assignments = Vec::new();
+        for (trace, slice) in own.chain(self.other_slices.iter().map(|it| (it.0, &it.1))) {
+            for text in slice.assignments(trace, &row) {
+                assignments.extend(Some(text).filter(|it| !assignments.contains(it)));
             }
         }
-        for property in trace.steps[position].violated.iter() {
-            if self.marked.contains(property) {
-                mark(trace, &mut row, property);
+        let client = trace.steps[position].client(trace.program());
+        if let Some(client) = client.filter(|_| !assignments.is_empty()) {
+            let text = format!("sets {}", assignments.join(", "));
+            row.act(client, &text, TextStyle::Plain);
+            row.is_poll = false;
+        }
+        for (trace, marked) in &self.marked {
+            for property in trace.steps[position].violated.iter() {
+                if marked.contains(property) {
+                    mark(trace, &mut row, property);
+                }
             }
         }
         row
