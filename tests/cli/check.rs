@@ -10,7 +10,7 @@ use crate::process::{command, fencepost, stderr, stdout};
 fn verdict(output: &str, property: &str) -> String {
     let line = output
         .lines()
-        .find(|line| line.trim_start().starts_with(property));
+        .find(|line| line.starts_with(&format!("  {property}  ")));
     let line = line.unwrap_or_else(|| panic!("no line on {property} in:\n{output}"));
     let rest = line.trim_start().trim_start_matches(property).trim_start();
     rest.split("  ").next().unwrap_or_default().to_string()

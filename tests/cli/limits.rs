@@ -315,7 +315,7 @@ fn an_endless_search_leaves_time_for_the_next_property() {
     };
     let report = run(&["check"]);
     assert!(
-        report.contains("(unknown: endless; violated: quick)"),
+        report.contains("(violated: quick; unknown: endless)"),
         "{report}"
     );
     let table = run(&["sweep", "top=200..200", "--csv", "-"]);
