@@ -44,6 +44,7 @@ impl Covers {
             let end = timeline.end(call);
             let ttl = lease.and_then(|it| it.ttl).or(timeline.record(call).ttl());
             let expiry = ttl.map_or(Point::MAX, |ttl| end.expiry(ttl));
+            let expiry = lease.map_or(expiry, |it| it.replaced_by.min(expiry));
             let given_up = lease.map_or(Some(end), |it| Some(timeline.start(it.given_up?)));
             let release = given_up.and_then(|from| {
                 let next = releases.partition_point(|it| timeline.start(*it) < from.max(end));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence, Unmatched};
 use super::versions::{Versions, Write};
-use super::{Options, coverage, near_misses};
+use super::{Options, coverage, near_misses, renewals};
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::Id;
@@ -34,6 +34,10 @@ pub(super) struct Lease {
     /// An index into [`Lock::grants`].
     pub(super) grant: usize,
     pub(super) ttl: Option<Nanos>,
+    /// How long it lasts at least, given the other renewals of its grant.
+    pub(super) least_ttl: Option<Nanos>,
+    /// A later renewal has replaced it, and has ended, by then.
+    pub(super) replaced_by: Point,
     /// The client's next `release` or `lost`.
     pub(super) given_up: Option<Id>,
 }
@@ -93,6 +97,7 @@ impl Lock {
                 belief: None,
             };
             client.follow(events);
+            renewals::shorten(timeline, events, &mut lock.leases[leases..]);
             lock.add_writes(versions, events, grants, found);
             let (leases, writes) = (&lock.leases[leases..], &lock.writes[writes..]);
             near_misses::measure(leases, writes, found);
@@ -356,6 +361,8 @@ impl Client<'_, '_> {
             event,
             grant,
             ttl: ttl.or(previous.and_then(|it| it.ttl)).or(self.default_ttl),
+            least_ttl: None,
+            replaced_by: Point::MAX,
             given_up: None,
         });
         self.is_open = true;

@@ -8,6 +8,7 @@ mod lock;
 mod near_misses;
 mod overlap;
 mod prefix;
+mod renewals;
 mod stale_overwrite;
 mod versions;
 
@@ -65,7 +66,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);
-        stale_overwrite::find(&lock, tokens_rise, &mut found);
+        stale_overwrite::find(&lock, &versions, tokens_rise, &mut found);
     }
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));

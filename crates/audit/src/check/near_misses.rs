@@ -27,12 +27,12 @@ pub(super) fn measure(
     }
     let expiries = PrefixMax::new(leases.iter().filter_map(|it| {
         let key = (it.grant, timeline.end(it.event));
-        Some((key, (it.grant, expiry(it)?), ()))
+        Some((key, key, expiry(it)?))
     }));
     for (write, grant) in writes {
         if let Some(grant) = *grant
             && timeline.record(write.event).result == Outcome::Ok
-            && let Some(((of, expiry), ())) = expiries.up_to((grant, write.latest))
+            && let Some(((of, _), expiry)) = expiries.up_to((grant, write.latest))
         {
             let expiry = (of == grant).then_some(expiry);
             measure(NearMissKind::LeaseLeftAtWrite, expiry, write.event);

@@ -25,7 +25,7 @@ impl Claim {
             client: timeline.record(lease.event).client,
             earliest: timeline.start(lease.event),
             latest: timeline.end(lease.event),
-            ttl: lease.ttl?,
+            ttl: lease.least_ttl?,
             given_up: lease.given_up.map_or(Point::MAX, |it| timeline.start(it)),
             token: lock.grants[lease.grant].token.map(|it| it.0),
         })

@@ -4,7 +4,7 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lock::{Grant, Lock};
 use super::prefix::PrefixMax;
-use super::versions::Write;
+use super::versions::{Versions, Write};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::Nanos;
@@ -22,6 +22,7 @@ enum Rank {
 struct Ranked<'a> {
     write: Write,
     start: Point,
+    /// Its position in the store's order, from `seq` or from `based-on`.
     seq: Option<u64>,
     grant: Option<&'a Grant>,
     /// The grant's position is between these.
@@ -39,7 +40,12 @@ impl Ranked<'_> {
 }
 
 /// Grants are ordered by `seq` if all have one, else by their tokens if those are in order, else by time.
-pub(super) fn find(lock: &Lock, tokens_give_order: bool, found: &mut Collector<'_>) {
+pub(super) fn find(
+    lock: &Lock,
+    versions: &Versions<'_>,
+    tokens_give_order: bool,
+    found: &mut Collector<'_>,
+) {
     let timeline = found.timeline;
     let has_seq = !lock.grants.is_empty() && lock.grants.iter().all(|it| it.seq.is_some());
     let rank = |&(write, grant): &(Write, Option<usize>)| {
@@ -74,6 +80,13 @@ pub(super) fn find(lock: &Lock, tokens_give_order: bool, found: &mut Collector<'
             .filter_map(|it| Some((it.seq?, it.write.event)));
         if found.repeats_seq(numbered.collect()) {
             writes.iter_mut().for_each(|it| it.seq = None);
+        }
+        if writes.iter().all(|it| it.seq.is_none()) {
+            let chain =
+                versions.longest_chain(&writes.iter().map(|it| it.write).collect::<Vec<_>>());
+            for (position, index) in (0..).zip(chain.into_iter().rev()) {
+                writes[index].seq = Some(position);
+            }
         }
         let accepted = writes.iter().filter(|it| it.write.is_accepted);
         let accepted: Vec<&Ranked<'_>> = accepted.collect();

@@ -90,6 +90,43 @@ impl<'a> Versions<'a> {
         })
     }
 
+    /// The longest chain of accepted writes in which each is based on the one before, as indices from last to first.
+    pub(super) fn longest_chain(&self, writes: &[Write]) -> Vec<usize> {
+        let timeline = self.timeline;
+        let accepted = || writes.iter().enumerate().filter(|it| it.1.is_accepted);
+        let mut indices: Vec<_> = accepted().map(|(index, it)| (it.event, index)).collect();
+        indices.sort_unstable();
+        let basis = |write: &Write| {
+            let record = timeline.record(write.event);
+            let &[(_, writer)] = self.writers(version(record, record.based_on)?) else {
+                return None;
+            };
+            let found = indices.binary_search_by_key(&writer, |it| it.0).ok()?;
+            // A later write can only have repeated the name of the version.
+            let latest = write
+                .latest
+                .plus(timeline.skew_between(writer, write.event));
+            (timeline.start(writer) <= latest).then_some(indices[found].1)
+        };
+        let mut links: Vec<_> = accepted().map(|(index, it)| (basis(it), index)).collect();
+        links.sort_unstable();
+        let based_on = |basis: Option<usize>| {
+            let from = &links[links.partition_point(|it| it.0 < basis)..];
+            from.iter()
+                .take_while(move |it| it.0 == basis)
+                .map(|it| it.1)
+        };
+        // Breadth first, so the last write is the deepest. Each has the position of its basis.
+        let mut reached: Vec<_> = based_on(None).map(|it| (it, None)).collect();
+        let mut position = 0;
+        while let Some(&(index, _)) = reached.get(position) {
+            reached.extend(based_on(Some(index)).map(|it| (it, Some(position))));
+            position += 1;
+        }
+        let chain = std::iter::successors(reached.last(), |it| reached.get(it.1?));
+        chain.map(|it| it.0).collect()
+    }
+
     /// Finds writes that were computed from the same version.
     pub(super) fn lost_updates(&self, found: &mut Collector<'_>) {
         let timeline = self.timeline;

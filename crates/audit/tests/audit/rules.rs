@@ -365,3 +365,53 @@ fn all_violations_are_counted_and_the_earliest_are_kept() {
     let culprits: Vec<_> = result.findings.iter().map(|it| it.culprit).collect();
     assert_eq!((result.violations, culprits), (8, vec![7, 6, 5]));
 }
+
+#[test]
+fn a_renewal_with_a_shorter_ttl_shortens_the_lease() {
+    let history =
+        |calls: &str| format!("A acquire 0 1 ttl=1000; {calls}; B acquire 150 151 ttl=100");
+    for (verdict, calls) in [
+        (NotSeen, "A renew 10 11 ttl=50"),
+        (NotSeen, "A renew 5 6; A renew 10 11 ttl=50"),
+        (
+            NotSeen,
+            "A renew 10 11 ttl=50 result=unknown; A renew 20 21",
+        ),
+        (NotSeen, "A renew 10 30 ttl=50; A renew 20 21 ttl=1000"),
+        (Violated, "A renew 10 11 ttl=50 result=refused"),
+        (Violated, "A renew 10 11 ttl=50; A renew 20 21 ttl=1000"),
+        (Violated, "A renew 140 141 ttl=50"),
+    ] {
+        assert_verdict(GrantOverlap, verdict, &history(calls));
+    }
+    let renewed = "A acquire 0 1 ttl=1000; A renew 10 11 ttl=50";
+    assert_verdict(UnlockedWrite, NotSeen, &format!("{renewed}; A write 50 51"));
+    assert_verdict(
+        UnlockedWrite,
+        Violated,
+        &format!("{renewed}; A write 70 71"),
+    );
+}
+
+#[test]
+fn an_unknown_release_does_not_excuse_the_loss_of_the_next_grant() {
+    let calls = "A acquire 0 1 ttl=100; A release 2 3 result=unknown;
+        A acquire 200 201 ttl=100; B acquire 220 221 ttl=100";
+    assert_verdict(GrantOverlap, Violated, calls);
+}
+
+#[test]
+fn based_on_orders_concurrent_writes() {
+    let history = |a: &str, b: &str| {
+        format!(
+            "A acquire 0 1 ttl=100 token=1; B acquire 150 151 ttl=100 token=2;
+            A write 155 170 {a}; B write 160 165 {b}"
+        )
+    };
+    let (first, second) = ("version=1 based-on=0", "version=2 based-on=1");
+    assert_verdict(StaleOverwrite, NotSeen, &history(first, second));
+    assert_verdict(StaleOverwrite, Violated, &history(second, first));
+    for unordered in ["version=2 based-on=0", "version=0 based-on=1"] {
+        assert_verdict(StaleOverwrite, Possible, &history(first, unordered));
+    }
+}
