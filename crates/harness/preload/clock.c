@@ -78,13 +78,41 @@ static struct page *page(void) {
 }
 
 static void die_with_parent(void) {
-    prctl(PR_SET_PDEATHSIG, page()->death_signal);
+    if (page() != NULL) {
+        prctl(PR_SET_PDEATHSIG, page()->death_signal);
+    }
+}
+
+static pid_t forking_process;
+
+static void before_fork(void) {
+    forking_process = getpid();
+}
+
+/* The parent may have ended before the child first runs. */
+static void after_fork_in_child(void) {
+    die_with_parent();
+    if (getppid() != forking_process) {
+        kill(getpid(), (int)page()->death_signal);
+    }
+}
+
+/* A child of vfork runs no fork handler, and its parent may end before the next program's constructors run. The harness
+ * kills such a child with its process group, unless it leaves that. */
+pid_t setsid(void) {
+    die_with_parent();
+    return (pid_t)syscall(SYS_setsid);
+}
+
+int setpgid(pid_t process, pid_t group) {
+    die_with_parent();
+    return (int)syscall(SYS_setpgid, process, group);
 }
 
 __attribute__((constructor)) static void attach(void) {
     if (page() != NULL) {
         die_with_parent();
-        pthread_atfork(NULL, NULL, die_with_parent);
+        pthread_atfork(before_fork, NULL, after_fork_in_child);
     }
 }
 

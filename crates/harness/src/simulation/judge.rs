@@ -1,6 +1,6 @@
 //! Finds the violations of one run, and says who could have prevented each.
 //!
-//! The audit's checker judges the history. Only the properties that need the end of the run are judged here.
+//! The audit's checker judges the history. Only what needs the end of the run, or has no event, is judged here.
 
 use fencepost_audit::{History, Op, Property as Audited, Verdict};
 
@@ -39,6 +39,13 @@ impl Judge<'_> {
         for kept in 0..readers.len().max(1) {
             let hidden = readers.iter().enumerate().filter(|it| it.0 != kept);
             found.extend(self.audit(&hidden.map(|it| worker_name(*it.1)).collect::<Vec<_>>())?);
+        }
+        if let Some((message, steps)) = self.record.foreign_renewal.clone() {
+            found.push((
+                Property::Audited(Audited::RegrantWhileHolding),
+                message,
+                steps,
+            ));
         }
         if !self.record.is_cut_short {
             found.extend(
@@ -176,11 +183,18 @@ impl Judge<'_> {
             Property::Audited(HoldAfterExpiry) => self.schedule.has(Kind::is_pause),
             Property::BeliefWithoutEnd => !self.traits.renews,
             Property::Audited(_) => {
+                // An update is bound to be lost once both writers have read.
+                let decided = match property {
+                    Property::Audited(Audited::LostUpdate) => {
+                        self.last_read(steps).unwrap_or(steps)
+                    }
+                    _ => steps,
+                };
                 let breaks_lock = |it: &(Property, String, usize)| {
                     matches!(
                         it.0,
                         Property::Audited(ForeignRelease | RegrantWhileHolding)
-                    ) && it.2 <= steps
+                    ) && it.2 <= decided
                 };
                 // A library that stops its holder in time cannot recall a write that is in flight.
                 let is_late_write = self.has_delayed_data()
@@ -196,6 +210,20 @@ impl Judge<'_> {
         } else {
             Cause::Library
         }
+    }
+
+    /// The step of the last read by a worker that has written within these steps.
+    fn last_read(&self, steps: usize) -> Option<usize> {
+        let has_written = |worker: usize| {
+            let mut events = self.record.events.iter().zip(&self.record.event_steps);
+            events.any(|(it, step)| {
+                it.op == Op::Write && it.client == worker_name(worker) && *step <= steps
+            })
+        };
+        let mut reads = self.record.reads.iter();
+        reads
+            .rfind(|it| it.1 <= steps && has_written(it.0))
+            .map(|it| it.1)
     }
 
     /// Whether a request to the store was delayed.

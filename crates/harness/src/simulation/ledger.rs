@@ -1,11 +1,11 @@
 //! Derives grants and writes from the keys of the servers, so that no script has to be understood.
 //!
-//! The lock's key belongs to the worker whose request created it or replaced its value. A worker has a grant while it
-//! owns the key on a majority of the servers.
+//! The lock's key belongs to the worker whose request created it, or replaced an entry that its owner wrote. A worker
+//! has a grant while it owns the key on a majority of the servers.
 
 use fencepost_audit::{FOREVER, Op};
 
-use super::node::{Key, Keys};
+use super::node::{Entries, Key, Keys};
 use super::record::{Record, nanos};
 use super::resp;
 use crate::schedule::{Millis, worker_name};
@@ -24,8 +24,42 @@ pub(super) enum Origin {
 struct Promise {
     owner: usize,
     key: Key,
-    /// When the key last changed.
+    /// The entries that the owner wrote. Waiters may keep others in the same key.
+    written: Entries,
+    /// When the owner last changed the key, or anyone its expiry.
     since: Millis,
+}
+
+impl Promise {
+    /// What a key stands for after a step.
+    fn after(
+        old: Option<&Promise>,
+        key: &Key,
+        requester: Option<usize>,
+        now: Millis,
+    ) -> Option<Promise> {
+        let is_new = |entry: &&[u8; 40]| old.is_none_or(|it| !it.key.entries.contains(*entry));
+        let added: Entries = key.entries.iter().filter(is_new).copied().collect();
+        let (owner, written, is_unchanged) = match old {
+            Some(old) if requester == Some(old.owner) => (
+                old.owner,
+                &(&old.written & &key.entries) | &added,
+                old.key == *key,
+            ),
+            Some(old) if added.is_empty() || old.written.is_subset(&key.entries) => (
+                old.owner,
+                old.written.clone(),
+                old.key.expires == key.expires,
+            ),
+            _ => (requester?, added, false),
+        };
+        Some(Promise {
+            owner,
+            key: key.clone(),
+            written,
+            since: old.filter(|_| is_unchanged).map_or(now, |it| it.since),
+        })
+    }
 }
 
 pub(super) struct Ledger {
@@ -118,17 +152,9 @@ impl Ledger {
             Origin::Request(worker) => Some(worker),
             Origin::Server => None,
         };
-        let keeper = old
-            .as_ref()
-            .filter(|old| new.is_some_and(|new| !new.is_string || new.value == old.key.value));
-        let owner = keeper.map(|it| it.owner).or(requester);
-        let unchanged = old.as_ref().filter(|it| Some(&it.key) == new);
-        let since = unchanged.map_or(record.now, |it| it.since);
-        self.promises[node] = owner.zip(new).map(|(owner, key)| Promise {
-            owner,
-            key: key.clone(),
-            since,
-        });
+        self.promises[node] =
+            new.and_then(|key| Promise::after(old.as_ref(), key, requester, record.now));
+        let owner = self.promises[node].as_ref().map(|it| it.owner);
 
         let mut yields = requester;
         if let (Some(old), Some(requester)) = (&old, requester)
@@ -161,6 +187,40 @@ impl Ledger {
                 false => End::Lapsed,
             };
             self.update_grant(worker, end, record);
+        }
+    }
+
+    /// The lock's key, if a worker acts as holder under a grant that has ended, and another has one now.
+    pub(super) fn key_of_successor(&self, worker: usize, record: &Record) -> Option<String> {
+        let is_replaced = record.workers[worker].holds
+            && self.has_had_grant[worker]
+            && self.grants[worker].is_none()
+            && self.grants.iter().any(Option::is_some);
+        let key = self.lock_key.as_ref().filter(|_| is_replaced)?;
+        Some(String::from_utf8_lossy(key).into_owned())
+    }
+
+    /// Such a worker has written the key. A renewal in the instant of the owner's leaves even the expiry as it was.
+    pub(super) fn observe_late_write(
+        &self,
+        node: usize,
+        keys: &Keys,
+        worker: usize,
+        record: &mut Record,
+    ) {
+        let new = self.lock_key.as_ref().and_then(|it| keys.get(it));
+        if let (Some(old), Some(new)) = (&self.promises[node], new)
+            && old.owner != worker
+            && old.key.entries == new.entries
+            && new.expires.is_some()
+            && new.expires >= old.key.expires
+        {
+            let (name, owner) = (worker_name(worker), worker_name(old.owner));
+            let message = format!("{name} renews {owner}'s key");
+            record.note(None, &message);
+            record
+                .foreign_renewal
+                .get_or_insert((message, record.steps.len()));
         }
     }
 

@@ -15,7 +15,7 @@ use crate::schedule::Millis;
 use crate::server::postgres::Cluster;
 use crate::server::{Server, free_ports, postgres, redis, zookeeper};
 
-/// Lists the name, type, value and time to live of each key in the given databases. SCAN, unlike KEYS, deletes the
+/// Lists the name, type, value, entries and time to live of each key in the given databases. SCAN, unlike KEYS, deletes the
 /// keys that have expired.
 const SNAPSHOT: &str = "
     local rows = {}
@@ -26,10 +26,17 @@ const SNAPSHOT: &str = "
             local page = redis.call('SCAN', cursor, 'COUNT', 1000)
             cursor = page[1]
             for _, key in ipairs(page[2]) do
-                local kind, value = redis.call('TYPE', key).ok, ''
-                if kind == 'string' then value = redis.call('GET', key) end
-                if kind == 'list' then value = table.concat(redis.call('LRANGE', key, 0, -1)) end
-                rows[#rows + 1] = {prefix .. key, kind, value, redis.call('PTTL', key)}
+                local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
+                if kind == 'string' then items = {redis.call('GET', key)} end
+                if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
+                local value = table.concat(items)
+                if kind == 'set' then items = redis.call('SMEMBERS', key) end
+                if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
+                if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
+                for i = 1, #items, width do
+                    entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
+                end
+                rows[#rows + 1] = {prefix .. key, kind, value, table.concat(entries), redis.call('PTTL', key)}
             end
         until cursor == '0'
     end
@@ -46,10 +53,14 @@ pub(super) struct Key {
     pub(super) is_string: bool,
     /// Of a string, or the joined items of a list. Otherwise empty.
     pub(super) value: Vec<u8>,
+    /// A string has one entry. Other types have one for each item, field with its value, or member with its score.
+    pub(super) entries: Entries,
     /// The first time at which it is gone.
     pub(super) expires: Option<Millis>,
 }
 
+/// SHA-1 digests, in hexadecimal.
+pub(super) type Entries = BTreeSet<[u8; 40]>;
 pub(super) type Keys = BTreeMap<Vec<u8>, Key>;
 
 enum Backend {
@@ -233,6 +244,22 @@ impl Node {
         if keeps_data { Ok(()) } else { self.empty() }
     }
 
+    /// Starts to watch a key, by its name in [`Node::keys`], for writes. That includes those that change nothing.
+    pub(super) fn watch(&mut self, key: &str) -> Result<()> {
+        let mut databases = self.databases.iter();
+        let prefixed = databases.find_map(|it| Some((*it, key.strip_prefix(&format!("db{it}:"))?)));
+        let (database, key) = prefixed.filter(|it| it.0 != 0).unwrap_or((0, key));
+        self.redis(&["SELECT", &database.to_string()])?;
+        self.redis(&["WATCH", key]).map(drop)
+    }
+
+    /// Returns whether the watched key was written.
+    pub(super) fn unwatch(&mut self) -> Result<bool> {
+        self.redis(&["MULTI"])?;
+        self.redis(&["PING"])?;
+        Ok(self.redis(&["EXEC"])? != [b"PONG"])
+    }
+
     pub(super) fn next_expiry(&self) -> Option<Millis> {
         self.keys.values().filter_map(|it| it.expires).min()
     }
@@ -258,11 +285,12 @@ impl Node {
             .as_chunks()
             .0
             .iter()
-            .map(|[name, kind, value, time_to_live]| {
+            .map(|[name, kind, value, entries, time_to_live]| {
                 let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>().ok();
                 let key = Key {
                     is_string: kind == b"string",
                     value: value.clone(),
+                    entries: entries.as_chunks().0.iter().copied().collect(),
                     expires: time_to_live.map(|it| self.now + it + 1),
                 };
                 (name.clone(), key)

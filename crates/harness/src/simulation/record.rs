@@ -50,6 +50,10 @@ pub(super) struct Record {
     pub(super) workers: [Conduct; 3],
     /// The step at which a lease first ended while its worker was running and had not dropped.
     pub(super) first_lapse: Option<usize>,
+    /// The first renewal of another worker's key, and the number of steps up to it.
+    pub(super) foreign_renewal: Option<(String, usize)>,
+    /// For each read of the data, its worker and the number of steps up to it.
+    pub(super) reads: Vec<(usize, usize)>,
     pub(super) points: Vec<FaultPoint>,
     /// The faults that were applied, as the points where that happened.
     pub(super) applied: Vec<FaultPoint>,

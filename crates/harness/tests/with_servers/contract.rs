@@ -88,3 +88,26 @@ fn data_must_grow_by_the_name() {
                   print('hold'); store.send(b'INCR data\\r\\n'); store.recv(9); print('drop')";
     assert_script_refused(script, &["did not just append its name"]);
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_child_in_a_new_session_ends_with_its_worker() {
+    let directory = tempfile::tempdir().unwrap();
+    let (script, lock) = (
+        directory.path().join("worker.py"),
+        directory.path().join("lock"),
+    );
+    // The child has no preloaded library, and shares a lock on the file for as long as it lives.
+    let source = "import fcntl, subprocess, sys\n\
+                  file = open(sys.argv[1], 'w'); fcntl.flock(file, fcntl.LOCK_SH)\n\
+                  subprocess.Popen(['/bin/sleep', '60'], stdin=file, env={}, start_new_session=True)\n\
+                  print('hold'); print('drop')";
+    std::fs::write(&script, source).unwrap();
+    for fork in ["--fork", ""] {
+        let command = ["python3", script.to_str().unwrap(), lock.to_str().unwrap()];
+        run(&format!("{fork} --schedule short,short"), &command).unwrap();
+        let mut wait = Command::new("flock");
+        wait.args(["--wait", "20"]).arg(&lock).arg("true");
+        assert!(wait.status().unwrap().success(), "{fork}");
+    }
+}

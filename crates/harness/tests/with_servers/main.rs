@@ -10,6 +10,7 @@ mod common;
 mod with_servers {
     mod contract;
     mod libraries;
+    mod ownership;
     mod search;
     mod seeded_faults;
 }

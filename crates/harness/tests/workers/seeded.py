@@ -12,6 +12,29 @@ LEASE_MS = int(os.environ["FENCEPOST_LEASE_MS"])
 LEASE = LEASE_MS / 1000
 IF_OWNER = "return redis.call('GET', KEYS[1]) == ARGV[1] and "
 
+# Locks in other types than a string, which are taken by overwriting: how to write the owner, and how to check it.
+LAYOUTS = {
+    "hash": ("redis.call('HSET', 'job', 'owner', ARGV[1])", "redis.call('HGET', 'job', 'owner') == ARGV[1]"),
+    "set": ("redis.call('SADD', 'job', ARGV[1])", "redis.call('SISMEMBER', 'job', ARGV[1]) == 1"),
+    "zset": ("redis.call('ZADD', 'job', now, ARGV[1])", "redis.call('ZSCORE', 'job', ARGV[1])"),
+    "list": ("redis.call('RPUSH', 'job', ARGV[1])", "redis.call('LINDEX', 'job', 0) == ARGV[1]"),
+}
+LAYOUT = next((it for it in DEFECTS if it in LAYOUTS), None)
+WRITE_OWNER, IS_OWNER = LAYOUTS.get(LAYOUT, ("", ""))
+TAKE = f"""
+    local now = redis.call('TIME')
+    now = now[1] * 1000 + math.floor(now[2] / 1000)
+    local early = {LEASE_MS // 2 if "steals" in DEFECTS else 0}
+    if redis.call('EXISTS', 'job') == 1 and now + early < tonumber(redis.call('GET', 'until')) then
+        {"redis.call('HINCRBY', 'job', 'attempts', 1)" if LAYOUT == "hash" else ""}
+        return false
+    end
+    redis.call('DEL', 'job')
+    redis.call('SET', 'until', now + ARGV[2])
+    {WRITE_OWNER}
+    {"redis.call('PEXPIRE', 'job', ARGV[2])" if "steals" in DEFECTS else ""}
+    return 1"""
+
 
 class Redis:
     def __init__(self, port):
@@ -45,12 +68,22 @@ def on_majority(*words):
 
 
 def release():
-    if "plain-delete" in DEFECTS or "counter" in DEFECTS:
+    if LAYOUT:
+        on_majority("EVAL", f"return {IS_OWNER} and redis.call('DEL', 'job')", 0, NAME)
+    elif "plain-delete" in DEFECTS or "counter" in DEFECTS:
         on_majority("DEL", "job")
     else:
         on_majority("EVAL", IF_OWNER + "redis.call('DEL', KEYS[1])", 1, "job", NAME)
     if "blocking" in DEFECTS:
         nodes[0].call("RPUSH", "released", NAME)
+
+
+def take(options):
+    if LAYOUT:
+        return on_majority("EVAL", TAKE, 0, NAME, LEASE_MS)
+    if "counter" in DEFECTS:
+        return nodes[0].call("INCR", "job") == "1"
+    return on_majority("SET", "job", NAME, *options)
 
 
 def acquire():
@@ -59,7 +92,7 @@ def acquire():
     first_attempt = time.monotonic()
     while True:
         start = time.monotonic()
-        if nodes[0].call("INCR", "job") == "1" if "counter" in DEFECTS else on_majority("SET", "job", NAME, *options):
+        if take(options):
             if "no-time-check" in DEFECTS or time.monotonic() < start + LEASE:
                 return (first_attempt if "counts-waiting" in DEFECTS else start) + LEASE
         elif len(nodes) > 1:
@@ -73,6 +106,8 @@ def acquire():
 
 
 def renew():
+    if "renews-by-expire" in DEFECTS:
+        return nodes[0].call("PEXPIRE", "job", LEASE_MS) == "1"
     if "renews-by-set" in DEFECTS:
         return on_majority("SET", "job", NAME, "PX", LEASE_MS)
     return on_majority("EVAL", IF_OWNER + "redis.call('PEXPIRE', KEYS[1], ARGV[2])", 1, "job", NAME, LEASE_MS)

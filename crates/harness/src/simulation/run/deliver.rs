@@ -184,8 +184,16 @@ impl Run<'_, '_> {
             server.settle()?;
         }
         server.databases.extend(request.selected_databases());
+        let watched = self
+            .ledger
+            .key_of_successor(worker, &self.record)
+            .filter(|_| node != 0);
+        if let Some(key) = &watched {
+            server.watch(key)?;
+        }
         connection.forward_request(&request)?;
         server.settle()?;
+        let is_late_write = watched.is_some() && server.unwatch()?;
         let reply = connection.receive_reply().to_vec();
         let has_read = node == 0 && request.reads_data() && !resp::is_error(&reply);
         if let Some(number) = request.number {
@@ -213,7 +221,13 @@ impl Run<'_, '_> {
         {
             self.trigger(Trigger::Write, worker);
         } else if has_read {
+            self.record.reads.push((worker, self.record.steps.len()));
             self.trigger(Trigger::Read, worker);
+        }
+        if is_late_write {
+            let keys = &self.lane.nodes[node].keys;
+            self.ledger
+                .observe_late_write(node - 1, keys, worker, &mut self.record);
         }
         self.observe_effects(node, Origin::Request(worker));
         Ok(())
