@@ -79,10 +79,25 @@ impl Server {
 
     /// Starts the server and waits for `ready` in its log. Probing the port instead could reach another process.
     pub fn start(&mut self, command: Command, ready: &str) -> Result<()> {
+        self.start_with(command, ready, || Ok(()))
+    }
+
+    /// As [`Server::start`], and calls `on_delay` for each second that the server takes.
+    pub(crate) fn start_with(
+        &mut self,
+        command: Command,
+        ready: &str,
+        on_delay: impl Fn() -> Result<()>,
+    ) -> Result<()> {
         self.stop();
         self.process = Some(self.spawn(command)?);
         let deadline = Instant::now() + START_TIMEOUT;
+        let mut last_call = Instant::now();
         while !self.log().contains(ready) {
+            if last_call.elapsed() > Duration::from_secs(1) {
+                on_delay()?;
+                last_call = Instant::now();
+            }
             if self.interrupt.load(Ordering::Relaxed) {
                 return Err(Error::Interrupted);
             }

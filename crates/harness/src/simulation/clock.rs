@@ -159,6 +159,20 @@ impl Clock {
         Ok(timers)
     }
 
+    /// Ends every timed wait early, without moving the clock.
+    pub(super) fn end_waits(&self) -> Result<()> {
+        let page = self.read()?;
+        for first_word in (FIRST_TIMER..SIZE / WORD).step_by(TIMER_WORDS) {
+            if let Ok(thread @ 1..) = i32::try_from(word(&page, first_word + THREAD))
+                && word(&page, first_word + IS_ALARM) == 0
+            {
+                self.write(first_word + TIMEOUT, 0)?;
+                let _ = kill(Pid::from_raw(thread), Signal::SIGSTKFLT); // The thread may have ended.
+            }
+        }
+        Ok(())
+    }
+
     /// Ends a wait, and returns whether it was due. A signal that is sent to a thread's id goes to that thread.
     pub(super) fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
         let Some(timer) = timer.filter(|it| it.deadline <= now) else {

@@ -162,7 +162,13 @@ impl Node {
         };
         // Ctrl-C in a terminal must reach only the harness, which stops the servers.
         self.clock.attach(command.process_group(0));
-        self.server.start(command, ready)
+        // After a crash, PostgreSQL can sleep until its checkpointer has started, while the clock stands still.
+        let is_postgres = matches!(self.backend, Backend::Postgres(_));
+        self.server
+            .start_with(command, ready, || match is_postgres {
+                true => self.clock.end_waits(),
+                false => Ok(()),
+            })
     }
 
     fn process(&self) -> Result<Pid> {
