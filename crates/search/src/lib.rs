@@ -28,6 +28,7 @@ mod symbolic;
 mod tests;
 mod threads;
 mod verdict;
+pub mod views;
 mod zones;
 
 pub use driver::{Checked, check};
