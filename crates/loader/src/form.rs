@@ -3,10 +3,12 @@
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{SpecError, overrides as short_overrides};
 
-use super::{overrides as long_overrides, short};
+use super::{client_count, overrides as long_overrides, short};
 
 pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
-    if short::is_long(root) {
+    if client_count::is_key(root, &entry.key) {
+        client_count::apply(root, entry, layer)
+    } else if short::is_long(root) {
         long_overrides::apply(root, entry, layer)
     } else {
         short_overrides::apply(root, entry, layer)

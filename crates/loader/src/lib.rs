@@ -7,6 +7,7 @@
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
 //! text is loaded.
 
+mod client_count;
 mod code;
 mod evaluate;
 mod expectation;
@@ -36,6 +37,7 @@ mod times;
 mod tunable;
 mod variant;
 
+pub use client_count::CLIENT_COUNT;
 pub use code::Source;
 pub use fencing::Fencing;
 pub use file_format::FileFormat;

@@ -21,7 +21,7 @@ use super::model::{Model, ModelBuilder};
 use super::origin::is_built_in;
 use super::settings::Settings;
 use super::variant::{self, Variant};
-use super::{form, overrides, short};
+use super::{client_count, form, overrides, short};
 
 /// The override layer of a schedule.
 const SCHEDULE: usize = 1;
@@ -155,6 +155,22 @@ impl ModelFile {
         overrides: &[Override],
     ) -> Result<Settings, SpecError> {
         Ok(Settings::of(&self.changed(variant, overrides)?))
+    }
+
+    /// Whether the override sets the number of clients, or `any`.
+    #[must_use]
+    pub fn counts_clients(&self, change: &Override) -> bool {
+        client_count::is_key(&self.document, change.key())
+    }
+
+    /// Whether the last setting of the number of clients, in the variant or the overrides, is `any`.
+    #[must_use]
+    pub fn asks_for_any_clients(&self, variant: Option<&str>, overrides: &[Override]) -> bool {
+        let variant = variant.and_then(|name| self.variant(name).ok());
+        let own = variant.into_iter().flat_map(|it| &it.settings);
+        let mut settings = own.chain(overrides.iter().map(Override::entry));
+        let last = settings.rfind(|it| client_count::is_key(&self.document, &it.key));
+        last.is_some_and(client_count::is_any)
     }
 
     /// Attributes errors to the first override that breaks the model, unless it only lacks `time.step`.

@@ -74,7 +74,7 @@ pub struct Variant {
     pub line: usize,
     /// The column of its first character in that line, from 1.
     pub column: usize,
-    settings: Vec<Entry>,
+    pub(super) settings: Vec<Entry>,
     /// The model that was built to validate it; absent if it has errors.
     pub(super) model: Option<Model>,
 }

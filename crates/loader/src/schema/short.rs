@@ -190,6 +190,9 @@ fn settings() -> Value {
     put("resource", keys::RESOURCE, of_resource);
     put("adversary", keys::ADVERSARY, of_adversary);
     put("adversary.pauses", keys::PAUSES, of_pauses);
+    let count = json!({ "anyOf": [{ "type": "integer", "minimum": 1, "maximum": MAX_CLIENTS }, { "const": "any" }] });
+    let count = described(count, "The number of identical clients.");
+    fixed.extend(["clients", crate::CLIENT_COUNT].map(|key| (key.to_string(), count.clone())));
     let name = client_name();
     let name = name.trim_matches(['^', '$']);
     let of_clients: Map<_, _> = names(keys::CLIENT)

@@ -1,0 +1,122 @@
+//! The `clients` setting of variants and overrides: how many identical clients there are, in either form.
+//!
+//! A number resizes the list of clients. `any` leaves the document as it is; the check then asks for other numbers.
+
+use fencepost_language::document::client::MAX_CLIENTS;
+use fencepost_language::document::fields::Field;
+use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::wording::quoted;
+use fencepost_language::document::{Location, SpecError};
+
+use super::short;
+
+/// The key that `--clients` sets. `clients` means the same, unless a parameter has that name.
+pub const CLIENT_COUNT: &str = "client.count";
+
+pub(super) fn is_key(root: &Node, key: &str) -> bool {
+    let is_parameter = |it: &Entry| it.node.entry(key).is_some();
+    key == CLIENT_COUNT || key == "clients" && !root.entry("parameter").is_some_and(is_parameter)
+}
+
+pub(super) fn is_any(entry: &Entry) -> bool {
+    entry.node.text() == Some("any")
+}
+
+pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    if is_any(entry) {
+        return Ok(());
+    }
+    let entry = entry.clone().in_layer(layer);
+    let count = entry.node.whole().and_then(|it| usize::try_from(it).ok());
+    let Some(count) = count.filter(|it| (1..=MAX_CLIENTS).contains(it)) else {
+        let field = Field {
+            path: entry.key.clone(),
+            node: &entry.node,
+        };
+        return Err(field.must_be(&format!("a number from 1 to {MAX_CLIENTS}, or `any`")));
+    };
+    let is_long = short::is_long(root);
+    // The reader reports a missing or malformed `client`.
+    let Some(clients) = root.table_mut().and_then(|it| it.get_mut("client")) else {
+        return Ok(());
+    };
+    match &mut clients.value {
+        Value::List(list) if !is_long => resize(list, count, ""),
+        Value::Table(kinds) if is_long => set_copies(&mut kinds.entries, count, &entry),
+        _ => Ok(()),
+    }
+}
+
+fn set_copies(kinds: &mut [Entry], count: usize, entry: &Entry) -> Result<(), SpecError> {
+    let kind = match kinds {
+        [] => return Ok(()),
+        [kind] => kind,
+        [kind, other, ..] => {
+            let help = format!("set one kind instead, such as `client.{}.copies`", kind.key);
+            let label = format!("{} is a second kind", quoted(&other.key));
+            return Err(not_identical(&other.key_place, label).help([help]));
+        }
+    };
+    let has_copies = kind.node.entry("copies").is_some();
+    let Some(table) = kind.node.table_mut() else {
+        return Ok(());
+    };
+    match table.get_mut("copies").and_then(Node::list_mut) {
+        Some(list) => return resize(list, count, &kind.key),
+        None if count == 1 && !has_copies => {}
+        None => table.put(Entry {
+            key: "copies".to_owned(),
+            ..entry.clone()
+        }),
+    }
+    Ok(())
+}
+
+/// Shortens a list of named clients, or extends it with copies that are named by free letters.
+fn resize(list: &mut Vec<Node>, count: usize, kind: &str) -> Result<(), SpecError> {
+    let Some(first) = list.first().cloned() else {
+        return Ok(());
+    };
+    if let Some(other) = list.iter().find(|it| settings(it) != settings(&first)) {
+        let help = "give all clients the same settings, or add and remove them in the file";
+        let error = not_identical(&other.place, "this one differs from the first");
+        return Err(error.help([help]));
+    }
+    list.truncate(count);
+    let used: Vec<_> = list.iter_mut().filter_map(name).collect();
+    let used: Vec<_> = used.iter().filter_map(|it| it.text()).collect();
+    let is_free = |it: &String| !used.contains(&it.as_str()) && it != kind;
+    let letters: Vec<_> = ('A'..='Z').map(String::from).filter(is_free).collect();
+    for letter in letters.into_iter().take(count - list.len()) {
+        let mut copy = first.clone();
+        if let Some(name) = name(&mut copy) {
+            name.value = Value::Text(letter);
+        }
+        list.push(copy);
+    }
+    Ok(())
+}
+
+/// A client is its name, or a table with one.
+fn name(client: &mut Node) -> Option<&mut Node> {
+    match client.table() {
+        Some(_) => client.table_mut()?.get_mut("name"),
+        None => Some(client),
+    }
+}
+
+/// Everything but the name, in no order of the file.
+fn settings(client: &Node) -> Vec<(&str, String)> {
+    let entries = client.table().into_iter().flat_map(|it| &it.entries);
+    let others = entries.filter(|it| it.key != "name");
+    let mut settings: Vec<_> = others
+        .map(|it| (it.key.as_str(), it.node.value.written()))
+        .collect();
+    settings.sort();
+    settings
+}
+
+fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {
+    SpecError::at(place, "the clients are not identical", label)
+        .note("a number of clients applies to one kind of identical client")
+}
