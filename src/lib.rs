@@ -80,6 +80,7 @@ pub mod study;
 pub mod sweep;
 
 pub use api::checker::Checker;
+pub use api::clients::Clients;
 pub use api::counterexample::Counterexample;
 pub use api::error::{Error, ErrorKind};
 pub use api::report::Report;

@@ -6,11 +6,11 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
-use fencepost_loader::{ModelFile, Override, SpecError};
+use fencepost_loader::{CLIENT_COUNT, ModelFile, Override, SpecError};
 use fencepost_search::{Fast, Limits};
 
 use crate::check::{Budget, CheckPlan, Query, Request};
-use crate::{Error, PropertyId, Report, catalogue};
+use crate::{Clients, Error, PropertyId, Report, catalogue};
 
 const MAX_THREADS: usize = 128;
 
@@ -90,6 +90,12 @@ impl Checker {
         self
     }
 
+    /// Sets the number of identical clients, like `--clients`. With [`Clients::Any`], [`Report::clients`] says which
+    /// verdicts are about any number.
+    pub fn clients(self, clients: impl Into<Clients>) -> Checker {
+        self.set(CLIENT_COUNT, clients.into())
+    }
+
     /// Checks only this property, like `--property`. Call it again to add others.
     ///
     /// It takes a [`Property`](crate::Property) or a name, such as `"starvation"` or one that the model declares.
@@ -135,9 +141,9 @@ impl Checker {
     pub fn run(&self) -> Result<Report, Error> {
         let overrides = self.overrides.iter().map(|it| Override::parse(it));
         let overrides: Vec<_> = overrides.collect::<Result<_, _>>().map_err(Error::input)?;
-        let plan =
-            Request::new(&self.file, &overrides, &self.properties).plan(self.variant.as_deref());
-        self.check(plan.map_err(Error::input)?)
+        let request = Request::new(&self.file, &overrides, &self.properties);
+        let plan = request.plan(self.variant.as_deref());
+        self.check(request.with_any_clients(plan.map_err(Error::input)?))
     }
 
     /// Checks each variant against its `expect` table, like `fencepost check MODEL`.

@@ -4,11 +4,11 @@ use std::fmt;
 
 use fencepost_search::Verdict as SearchVerdict;
 
-use crate::check::{CheckResult, Conclusion};
+use crate::check::{CheckResult, ClientScope, Conclusion};
 use crate::report::formats::{json, junit, text};
 use crate::report::sanitise::Sanitised;
-use crate::report::{Invocation, Replayed, ReportOptions, html};
-use crate::{Counterexample, Error, PropertyId, Verdict};
+use crate::report::{Invocation, Replayed, ReportOptions, clients, html};
+use crate::{Clients, Counterexample, Error, PropertyId, Verdict};
 
 /// The result of checking one model or variant. `Display` prints the command line's report.
 ///
@@ -95,8 +95,20 @@ impl Report {
             SearchVerdict::Proved => Verdict::Proved,
             SearchVerdict::ProvedWithin(bounds) => Verdict::ProvedWithin(bounds.clone()),
             SearchVerdict::Violated(_) | SearchVerdict::Reached(_) => Verdict::Violated,
-            SearchVerdict::Unknown(why) => Verdict::Unknown(why.to_string()),
+            SearchVerdict::Unknown(why) => {
+                Verdict::Unknown(clients::obstacle(row).unwrap_or_else(|| why.to_string()))
+            }
         }
+    }
+
+    /// The number of clients that the verdict on a property is about, if it was checked.
+    #[must_use]
+    pub fn clients(&self, property: impl Into<PropertyId>) -> Option<Clients> {
+        let row = self.check.properties.get(&property.into())?;
+        Some(match row.clients {
+            Some(ClientScope::Any | ClientScope::Undecided { .. }) => Clients::Any,
+            _ => Clients::Exactly(row.model().program.clients.len()),
+        })
     }
 
     /// Every property that was checked, with its verdict.

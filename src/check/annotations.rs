@@ -11,7 +11,7 @@ use fencepost_semantics::property::{Level, Property, PropertyId};
 use super::search::{Query, Search};
 
 /// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
-struct Local<'a>(&'a dyn Engine);
+pub(super) struct Local<'a>(pub &'a dyn Engine);
 
 impl Engine for Local<'_> {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
@@ -113,7 +113,7 @@ impl Search {
         if properties.is_empty() {
             return Ok(None);
         }
-        Query { model, properties }
+        Query::new(model, properties)
             .search_as_written(&Local(engine), limits)
             .map(Some)
     }

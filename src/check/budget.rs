@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use fencepost_search::{Limit, Limits, Stop};
 
+use super::any_clients;
 use super::plan::CheckPlan;
 use super::result::CheckResult;
 use super::runtime_error::RuntimeError;
@@ -77,11 +78,23 @@ impl Budget {
     pub fn run<E>(
         &mut self,
         plans: &[Arc<CheckPlan>],
-        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
-        let checks = self.answer(plans.iter().map(|it| it.queries()), search)?;
-        let results = plans.iter().zip(checks);
-        Ok(results.map(|(plan, slots)| result(plan, slots)).collect())
+        let checks = self.answer(plans.iter().map(|it| it.queries()), &mut search)?;
+        let mut results = Vec::new();
+        for (plan, slots) in plans.iter().zip(checks) {
+            let mut check = result(plan, slots);
+            if let Some(family) = &plan.any_clients {
+                self.waiting = self.waiting.saturating_sub(1);
+                any_clients::extend(&mut check, family, &mut |query, most_states| {
+                    // The abstraction leaves time to look for a counterexample.
+                    let allowance = self.allowance(u32::from(most_states.is_none()));
+                    self.search_within(query, allowance, most_states, &mut search)
+                })?;
+            }
+            results.push(check);
+        }
+        Ok(results)
     }
 
     /// Answers the queries of each check, up to its first model error.
@@ -155,11 +168,31 @@ impl Budget {
         allowance: Duration,
         search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<(), E> {
+        let answer = self.search_within(&slot.query, allowance, None, search)?;
+        // With bad luck, a longer search is stopped before it has the counterexamples of a shorter one.
+        let kept = match (slot.answer.take(), answer) {
+            (Some((Ok(old), _)), Ok(new)) if lacks_a_violation(&new, &old) => Ok(old),
+            (_, new) => new,
+        };
+        slot.answer = Some((kept, allowance));
+        Ok(())
+    }
+
+    /// `most_states` applies if the user has limited neither the time nor the states.
+    fn search_within<E>(
+        &mut self,
+        query: &Query,
+        allowance: Duration,
+        most_states: Option<usize>,
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Answer, E> {
         let mut limits = self.limits.clone();
         if limits.time.is_some() {
             (limits.time, limits.spent.since) = (Some(allowance), Some((self.now)()));
+        } else if limits.states.is_none() {
+            (limits.states, limits.spent.states) = (most_states, 0);
         }
-        let mut answer = search(&slot.query, &limits)?;
+        let mut answer = search(query, &limits)?;
         if let Ok(Search { findings, .. }) = &mut answer {
             if let (Stop::Limit(Limit::Time(reported)), Some(timeout)) =
                 (&mut findings.stop, self.limits.time)
@@ -170,13 +203,7 @@ impl Budget {
                 self.limits.spent.states += findings.statistics.states;
             }
         }
-        // With bad luck, a longer search is stopped before it has the counterexamples of a shorter one.
-        let kept = match (slot.answer.take(), answer) {
-            (Some((Ok(old), _)), Ok(new)) if lacks_a_violation(&new, &old) => Ok(old),
-            (_, new) => new,
-        };
-        slot.answer = Some((kept, allowance));
-        Ok(())
+        Ok(answer)
     }
 
     fn time_left(&self) -> Duration {
@@ -269,12 +296,7 @@ mod tests {
             if need > allowance {
                 findings.stop = Stop::Limit(Limit::Time(allowance));
             }
-            Ok::<_, ()>(Ok(Search {
-                query: query.clone(),
-                findings,
-                earlier: Vec::new(),
-                assumed: None,
-            }))
+            Ok::<_, ()>(Ok(Search::new(query.clone(), findings)))
         };
         let checks = budget.run(&plans, search).unwrap();
         let mut limits = checks.iter().filter_map(CheckResult::cut_off);

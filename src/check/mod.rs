@@ -4,9 +4,12 @@
 //! 2. A [`Budget`] runs each [`Query`] of the plans under shared limits. [`Query::search`] calls the driver, and has the
 //!    oracle confirm the counterexamples.
 //! 3. A [`CheckResult`] holds a [`PropertyResult`] for each property, with its verdict and [`Status`].
+//! 4. If the plan asks for any number of clients, `any_clients` extends or refutes its proofs.
 
 mod annotations;
+mod any_clients;
 mod budget;
+mod clients;
 mod plan;
 mod plan_error;
 mod released;
@@ -19,6 +22,7 @@ mod status;
 
 pub(crate) use annotations::is_progress;
 pub use budget::{Answer, Budget};
+pub(crate) use clients::{AbstractionFailure, ClientScope};
 pub use plan::CheckPlan;
 pub(crate) use plan::Criterion;
 pub use plan_error::{PlanError, RequestError, rendered};

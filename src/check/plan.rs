@@ -1,11 +1,13 @@
 //! [`CheckPlan`]: one configuration of a model, the properties to check, and the condition for passing.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use fencepost_language::document::Override;
 use fencepost_loader::{Expected, Model, Settings};
 use fencepost_semantics::property::PropertyId;
 
+use super::clients::ClientFamily;
 use super::search::Query;
 
 /// What to check in one variant with its overrides.
@@ -42,6 +44,8 @@ pub struct CheckPlan {
     pub(crate) expected: BTreeSet<PropertyId>,
     /// Likewise, those that it expects to be unknown.
     pub(crate) expected_unknown: BTreeSet<PropertyId>,
+    /// Present if the proofs are to hold for any number of clients.
+    pub(crate) any_clients: Option<Arc<ClientFamily>>,
 }
 
 /// The condition under which a check passes.
@@ -60,11 +64,14 @@ impl CheckPlan {
         Query::all(&self.model, &self.properties)
     }
 
-    /// The number of [`queries`](CheckPlan::queries), without specialising the model for each.
+    /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
+    /// clients counts as one more.
     pub(super) fn search_count(&self) -> usize {
         let others = self.properties.iter().filter(|it| it.built_in().is_none());
         let others = others.count();
-        others + usize::from(others == 0 || others < self.properties.len())
+        others
+            + usize::from(others == 0 || others < self.properties.len())
+            + usize::from(self.any_clients.is_some())
     }
 
     pub(crate) fn checks_expectations(&self) -> bool {

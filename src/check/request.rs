@@ -6,6 +6,7 @@ use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Model, ModelFile, Settings, Variant};
 use fencepost_semantics::property::{Property, PropertyId};
 
+use super::clients::ClientFamily;
 use super::plan::{CheckPlan, Criterion};
 use super::plan_error::RequestError;
 
@@ -40,7 +41,7 @@ impl<'a> Request<'a> {
     /// If an override is invalid, the variant does not exist, or a named property is unknown or applies nowhere.
     pub fn plans(&self, variant: Option<&str>) -> Result<Vec<CheckPlan>, RequestError> {
         if variant.is_some() || !self.overrides.is_empty() || self.file.variants.is_empty() {
-            return Ok(vec![self.plan(variant)?]);
+            return Ok(vec![self.with_any_clients(self.plan(variant)?)]);
         }
         let variants = self.file.variants.iter();
         let models: Vec<_> = variants
@@ -59,11 +60,11 @@ impl<'a> Request<'a> {
         for (variant, model) in variants.zip(&models) {
             let expectations = variant.expectations.iter();
             let expectations = expectations.filter_map(|(id, it)| Some((*id, it.expected?)));
-            plans.push(CheckPlan {
+            plans.push(self.with_any_clients(CheckPlan {
                 settings: self.file.settings(Some(&variant.name), &[])?,
                 criterion: Criterion::Expectations(expectations.collect()),
                 ..self.plan_for(Some(variant), model.clone())
-            });
+            }));
         }
         plans.retain(|it| !(it.asked_by_name && it.properties.is_empty()));
         if plans.is_empty() {
@@ -75,7 +76,8 @@ impl<'a> Request<'a> {
         Ok(plans)
     }
 
-    /// Plans a single configuration, which passes if no required property is violated.
+    /// Plans a single configuration, which passes if no required property is violated. It has the configured number of
+    /// clients, also if its variant asks for any number.
     ///
     /// # Errors
     /// As [`Request::plans`]. Every named property must apply.
@@ -84,6 +86,14 @@ impl<'a> Request<'a> {
         self.check_applicable(&model)?;
         let variant = variant.map(|name| self.file.variant(name)).transpose()?;
         Ok(self.plan_for(variant, model))
+    }
+
+    /// Extends the plan to any number of clients, if its variant or overrides ask for that.
+    pub(crate) fn with_any_clients(&self, plan: CheckPlan) -> CheckPlan {
+        CheckPlan {
+            any_clients: ClientFamily::of(self.file, &plan),
+            ..plan
+        }
     }
 
     fn check_name(&self, model: &Model, id: PropertyId) -> Result<(), SpecError> {
@@ -169,6 +179,7 @@ impl<'a> Request<'a> {
             criterion: Criterion::Deciding(properties.iter().copied().filter(decides).collect()),
             expected: expecting(true),
             expected_unknown: expecting(false),
+            any_clients: None,
             model,
             properties,
             asked_by_name,

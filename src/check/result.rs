@@ -8,6 +8,8 @@ use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
+use super::any_clients::AnyClients;
+use super::clients::ClientScope;
 use super::plan::CheckPlan;
 use super::runtime_error::RuntimeError;
 use super::search::{Query, Search};
@@ -22,6 +24,8 @@ pub struct CheckResult {
     pub(crate) properties: IndexMap<PropertyId, PropertyResult>,
     /// A model error. There are then no searches and no properties.
     pub(crate) error: Option<RuntimeError>,
+    /// The further searches of a plan that asks for any number of clients.
+    pub(crate) any_clients: Option<AnyClients>,
 }
 
 /// The result for one property.
@@ -33,6 +37,8 @@ pub struct PropertyResult {
     pub(crate) plan: Arc<CheckPlan>,
     /// The search that decided it.
     pub(crate) search: Arc<Search>,
+    /// Present if the plan asks for any number of clients.
+    pub(crate) clients: Option<ClientScope>,
 }
 
 /// A sort key that puts damaged data and repeated effects before the violations that lead to them.
@@ -52,6 +58,7 @@ impl CheckResult {
                     verdict,
                     plan: Arc::clone(plan),
                     search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
+                    clients: None,
                 };
                 (id, result)
             })
@@ -61,6 +68,7 @@ impl CheckResult {
             properties: results.collect(),
             searches,
             error: None,
+            any_clients: None,
         }
     }
 
@@ -75,6 +83,7 @@ impl CheckResult {
             searches: Vec::new(),
             properties: IndexMap::new(),
             error: Some(error),
+            any_clients: None,
         }
     }
 
@@ -118,25 +127,34 @@ impl CheckResult {
     /// Whether Ctrl-C stopped a search.
     #[must_use]
     pub fn was_interrupted(&self) -> bool {
-        let mut limits = self.searches.iter().map(|it| it.findings.limit());
-        limits.any(|it| it == Some(Limit::Interrupted))
+        self.limits().any(|it| it == Limit::Interrupted)
     }
 
     pub(crate) fn cut_off(&self) -> Option<Limit> {
-        self.stopped_search()?.findings.limit()
+        self.limits().next()
+    }
+
+    /// The limits that stopped searches.
+    fn limits(&self) -> impl Iterator<Item = Limit> {
+        let own = self.searches.iter().map(|it| it.findings.limit());
+        own.chain(self.any_clients.iter().map(|it| it.limit))
+            .flatten()
     }
 
     /// The bounds of all searches.
     pub(crate) fn bounds(&self) -> Vec<String> {
         let searched = self.searches.iter().flat_map(|it| it.bounds());
         let bounds = self.plan.model.bounds().into_iter().chain(searched);
+        let bounds = bounds.chain(self.any_clients.iter().flat_map(|it| it.bounds.clone()));
         bounds.collect::<IndexSet<_>>().into_iter().collect()
     }
 
     /// The sum over all searches.
     pub(crate) fn statistics(&self) -> Statistics {
         let each = self.searches.iter().map(|it| it.findings.statistics);
-        each.fold(Statistics::default(), Statistics::plus)
+        let further = self.any_clients.iter().map(|it| it.statistics);
+        each.chain(further)
+            .fold(Statistics::default(), Statistics::plus)
     }
 
     /// The error message if nothing was checked, which is a failure: no property applies to the model, or

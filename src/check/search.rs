@@ -4,14 +4,20 @@
 //! translates in both directions.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use fencepost_loader::Model;
+use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Task, Undecided, Verdict,
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Stop, Task, Undecided,
+    Verdict,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
 use fencepost_trace::Trace;
+
+use super::annotations::Local;
+use super::clients::ClientFamily;
 
 /// Properties that can be searched together: built-in ones, or a single other one.
 #[derive(Clone, Debug)]
@@ -21,24 +27,39 @@ pub struct Query {
     pub model: Model,
     /// The properties.
     pub properties: Vec<PropertyId>,
+    pub(super) method: Method,
+}
+
+/// How a [`Query`] is answered.
+#[derive(Clone, Debug)]
+pub(super) enum Method {
+    /// By the driver, with the engine that was asked for.
+    Ordinary,
+    /// Likewise, but in one process, because the query follows from results that the others of a cluster lack.
+    Local,
+    /// By view abstraction, for any number of clients.
+    Views(Arc<ClientFamily>),
 }
 
 impl Query {
+    pub(crate) fn new(model: Model, properties: Vec<PropertyId>) -> Query {
+        Query {
+            model,
+            properties,
+            method: Method::Ordinary,
+        }
+    }
+
     /// One query for the built-in properties, then one for each other property that the model has. Without any
     /// property there is one empty query.
     pub(crate) fn all(model: &Model, properties: &[PropertyId]) -> Vec<Query> {
         let (built_in, others): (Vec<_>, Vec<_>) =
             properties.iter().partition(|it| it.built_in().is_some());
-        let first = (!built_in.is_empty() || others.is_empty()).then(|| Query {
-            model: model.clone(),
-            properties: built_in,
-        });
-        let others = others.into_iter().filter_map(|id: PropertyId| {
-            Some(Query {
-                model: model.select(id)?,
-                properties: vec![id],
-            })
-        });
+        let first = (!built_in.is_empty() || others.is_empty())
+            .then(|| Query::new(model.clone(), built_in));
+        let others = others
+            .into_iter()
+            .filter_map(|id: PropertyId| Some(Query::new(model.select(id)?, vec![id])));
         first.into_iter().chain(others).collect()
     }
 
@@ -64,6 +85,11 @@ impl Query {
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
+        let engine = match &self.method {
+            Method::Ordinary => engine,
+            Method::Local => &Local(engine),
+            Method::Views(family) => return self.search_views(family, limits),
+        };
         if let Some(query) = self.expecting_missing_marks() {
             let search = query.search_both_ways(engine, limits)?;
             if search.explains_unconfirmed_loops() {
@@ -71,6 +97,20 @@ impl Query {
             }
         }
         self.search_both_ways(engine, limits)
+    }
+
+    /// The findings have only the size of the search and its limit.
+    fn search_views(&self, family: &ClientFamily, limits: &Limits) -> Result<Search, Failure> {
+        let begin = Instant::now();
+        let views = family.prove(self.task().asked, limits)?;
+        let mut findings = Findings::default();
+        findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
+        findings.statistics.time = begin.elapsed();
+        findings.stop = views.limit.map_or(Stop::Complete, Stop::Limit);
+        Ok(Search {
+            views: Some(views),
+            ..Search::new(self.clone(), findings)
+        })
     }
 
     fn search_both_ways(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
@@ -117,10 +157,8 @@ impl Query {
             .into_iter()
             .map(|it| self.confirmed(it).map(Arc::new));
         Ok(Search {
-            query,
-            findings,
             earlier: earlier.collect::<Result<_, _>>()?,
-            assumed: None,
+            ..Search::new(query, findings)
         })
     }
 }
@@ -137,9 +175,21 @@ pub struct Search {
     pub(crate) earlier: Vec<Arc<Search>>,
     /// For an older file, the search with the annotations that it is assumed to mean.
     pub(crate) assumed: Option<Arc<Search>>,
+    /// The answer to [`Method::Views`].
+    pub(super) views: Option<ViewFindings>,
 }
 
 impl Search {
+    pub(crate) fn new(query: Query, findings: Findings) -> Search {
+        Search {
+            query,
+            findings,
+            earlier: Vec::new(),
+            assumed: None,
+            views: None,
+        }
+    }
+
     /// The properties, each once and in report order.
     pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
         let program = &self.query.model.program;

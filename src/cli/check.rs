@@ -22,13 +22,14 @@ use super::{CliError, CliResult};
 
 /// Check a model's properties over all schedules
 ///
-/// By default, checks every variant against the verdicts that its file expects. With --fencing, --set or
-/// --variant, checks that one configuration and exits with 1 if a required property is violated: one
+/// By default, checks every variant against the verdicts that its file expects. With --fencing, --clients,
+/// --set or --variant, checks that one configuration and exits with 1 if a required property is violated: one
 /// selected with --property, else one that the model's `require` lists, else any but a note.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
+  fencepost check --fencing reads --clients any
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory
   fencepost check no-expiry --variant unfenced
@@ -116,7 +117,7 @@ impl Check {
     }
 
     fn plans(&self) -> Result<(Vec<ModelFile>, Vec<Arc<CheckPlan>>), CliError> {
-        let overrides = self.model_args.overrides()?;
+        let overrides = self.model_args.overrides_with_any_clients()?;
         let default = [fencepost_loader::DEFAULT_MODEL.to_string()];
         let models = if self.models.is_empty() {
             &default[..]

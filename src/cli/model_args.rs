@@ -1,8 +1,9 @@
-//! Shared options that select a model configuration: `--variant`, `--fencing` and `--set`.
+//! Shared options that select a model configuration: `--variant`, `--fencing`, `--clients` and `--set`.
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost_loader::{Fencing, ModelFile, Override};
+use fencepost_language::document::client::MAX_CLIENTS;
+use fencepost_loader::{CLIENT_COUNT, Fencing, ModelFile, Override};
 use fencepost_trace::escape::printable;
 
 use super::CliError;
@@ -20,6 +21,10 @@ pub(super) struct OverrideArgs {
     /// instead. owner: check the lock atomically with the write. ask: ask the lock service, then write.
     #[arg(long, value_name = "RULE", value_parser = rules())]
     fencing: Option<String>,
+
+    /// Number of identical clients; `check` also takes `any`
+    #[arg(long, value_name = "N|any", value_parser = client_count)]
+    clients: Option<String>,
 
     /// Override a model parameter or key, such as ttl=20, lock.servers=3 or client.A.rounds=2
     #[arg(long, value_name = "KEY=VALUE")]
@@ -45,22 +50,55 @@ fn rules() -> PossibleValuesParser {
     )
 }
 
+fn client_count(text: &str) -> Result<String, String> {
+    let is_count = text.parse().is_ok_and(|it| (1..=MAX_CLIENTS).contains(&it));
+    match is_count || text == "any" {
+        true => Ok(text.to_owned()),
+        false => Err(format!(
+            "expected a number from 1 to {MAX_CLIENTS}, or `any`"
+        )),
+    }
+}
+
 impl ModelArgs {
     pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {
         self.changes.overrides()
     }
+
+    /// For `check`, the only command that takes any number of clients.
+    pub(super) fn overrides_with_any_clients(&self) -> Result<Vec<Override>, CliError> {
+        self.changes.all()
+    }
 }
 
 impl OverrideArgs {
-    /// `--fencing` first, then each `--set` in order. Setting a key twice is an error.
     pub(super) fn overrides(&self) -> Result<Vec<Override>, CliError> {
+        let overrides = self.all()?;
+        let is_any = |it: &Override| {
+            [CLIENT_COUNT, "clients"].contains(&it.key()) && it.entry().node.text() == Some("any")
+        };
+        match overrides.iter().any(is_any) {
+            true => Err(CliError::InvalidInput(
+                "error: only `check` takes any number of clients; give a number, such as `--clients 3`".to_owned(),
+            )),
+            false => Ok(overrides),
+        }
+    }
+
+    /// `--fencing`, then each `--set` in order, then `--clients`. Setting a key twice is an error.
+    fn all(&self) -> Result<Vec<Override>, CliError> {
         let fencing = self
             .fencing
             .iter()
             .map(|rule| Ok(Override::new(FENCING, rule)));
         let set = self.set.iter().map(|set| Override::parse(set));
+        let clients = self
+            .clients
+            .iter()
+            .map(|it| Ok(Override::new(CLIENT_COUNT, it)));
         let overrides: Vec<_> = fencing
             .chain(set)
+            .chain(clients)
             .collect::<Result<_, _>>()
             .map_err(spec_error)?;
         match duplicate_key(&overrides) {

@@ -13,6 +13,9 @@ use crate::check::PropertyResult;
 
 /// Why a guard prevents a proof, with the line to change if that is known.
 pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
+    if let Some(reason) = super::clients::obstacle(row) {
+        return Some(reason);
+    }
     let (model, program) = (row.model(), &row.model().program);
     let located = match row.search.obstacle(row.id)? {
         Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {

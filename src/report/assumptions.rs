@@ -19,6 +19,9 @@ use crate::check::{CheckResult, PropertyResult};
 #[derive(Serialize)]
 pub(super) struct Assumptions {
     clients: usize,
+    /// Whether some verdicts are about other numbers of clients.
+    #[serde(skip)]
+    clients_vary: bool,
     pace: String,
     message_delays: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -35,7 +38,12 @@ impl Assumptions {
     /// The searches share their assumptions, except that the one for `starvation` can have more.
     pub(super) fn of_configuration(check: &CheckResult) -> Assumptions {
         let starvation = check.properties.get(&PropertyId::Starvation);
-        Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model))
+        let mut all = Assumptions::of(starvation.map_or(&check.plan.model, PropertyResult::model));
+        if let Some(any) = &check.any_clients {
+            all.clients_vary = true;
+            all.rules.extend(any.views.assumptions.iter().cloned());
+        }
+        all
     }
 
     fn of(model: &Model) -> Assumptions {
@@ -62,6 +70,7 @@ impl Assumptions {
         });
         Assumptions {
             clients: program.clients.len(),
+            clients_vary: false,
             pace: grouped(paces),
             time: program.timing.as_ref().map(|_| continuous_time(program)),
             message_delays: grouped(delays),
@@ -82,8 +91,13 @@ impl fmt::Display for Assumptions {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
-            "{}; {}; {}",
+            "{}{}; {}; {}",
             counted(self.clients, "client"),
+            if self.clients_vary {
+                " unless a verdict says otherwise"
+            } else {
+                ""
+            },
             self.pace,
             self.message_delays
         )?;

@@ -1,6 +1,7 @@
 //! Builds the shell commands that reports suggest for reproducing a result.
 
 use fencepost_language::document::Override;
+use fencepost_loader::CLIENT_COUNT;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
@@ -84,11 +85,14 @@ fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> Stri
 }
 
 fn override_arguments(set: &Override) -> [String; 2] {
-    let set = set.argument();
-    match set.strip_prefix("resource.fencing=") {
-        Some(rule) => ["--fencing".to_string(), rule.trim_matches('"').to_string()],
-        None => ["--set".to_string(), set],
-    }
+    let argument = set.argument();
+    let flag = match set.key() {
+        "resource.fencing" => "--fencing",
+        CLIENT_COUNT => "--clients",
+        _ => return ["--set".to_string(), argument],
+    };
+    let value = argument.split_once('=').map_or("", |it| it.1);
+    [flag.to_string(), value.trim().trim_matches('"').to_string()]
 }
 
 /// Shell-quotes an argument. Control characters are replaced: a broken command is safer than a disguised one.

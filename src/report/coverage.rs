@@ -1,7 +1,8 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
 use fencepost_language::program::{CodeId, Pc};
-use fencepost_loader::Model;
+use fencepost_language::syntax::ast::Span;
+use fencepost_loader::{Model, Source};
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
 use fencepost_trace::escape::printable;
 
@@ -26,6 +27,12 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     lines
 }
 
+/// "file:line".
+pub(crate) fn place(source: &Source, span: &Span) -> String {
+    let (line, _) = source.line_and_column(span);
+    format!("{}:{line}", printable(source.origin()))
+}
+
 /// The location and the text of the source line of an instruction.
 pub(super) fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, String) {
     let code = &model.program.codes[usize::from(code)];
@@ -33,7 +40,7 @@ pub(super) fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, Strin
         return (code.name.clone(), String::new());
     };
     let span = code.spans.get(usize::from(pc)).cloned().unwrap_or_default();
-    let (line, _) = source.line_and_column(&span);
+
     let before = source.code().get(..span.start).unwrap_or_default();
     let begin = before.rfind('\n').map_or(0, |at| at + 1);
     let text = source
@@ -42,10 +49,7 @@ pub(super) fn source_line(model: &Model, code: CodeId, pc: Pc) -> (String, Strin
         .and_then(|rest| rest.lines().next())
         .unwrap_or_default();
     let text = text.split('#').next().unwrap_or_default().trim();
-    (
-        format!("{}:{line}", printable(source.origin())),
-        text.to_string(),
-    )
+    (place(source, &span), text.to_string())
 }
 
 fn what(model: &Model, uncovered: &Uncovered, text: &str) -> String {

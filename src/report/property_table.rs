@@ -5,7 +5,9 @@ use fencepost_search::Verdict;
 use fencepost_semantics::property::{Property, PropertyId};
 use fencepost_trace::escape::printable;
 
-use super::{Paint, WIDTH, annotations, wrapped};
+use indexmap::IndexMap;
+
+use super::{Paint, WIDTH, annotations, clients, wrapped};
 use crate::check::{CheckResult, PropertyResult, Status};
 
 const NOT_ASKED: &str = "not asked";
@@ -45,7 +47,18 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         };
         columns.line(row.name(), row.word(), style, &meaning)
     };
-    check.rows().map(line).collect::<String>() + &not_asked(check, columns, verbose)
+    let mut groups = IndexMap::<_, String>::new();
+    for row in check.rows() {
+        *groups.entry(clients::scope(row)).or_default() += &line(row);
+    }
+    // "any number" comes before the digits.
+
+    groups.sort_by(|one, _, other, _| other.cmp(one));
+    let groups = groups.into_iter().map(|(scope, lines)| match scope {
+        Some(scope) => format!("For {scope}:\n{lines}"),
+        None => lines,
+    });
+    groups.collect::<String>() + &not_asked(check, columns, verbose)
 }
 
 /// One row of a table whose other rows are not known.

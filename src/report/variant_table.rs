@@ -10,7 +10,7 @@ use textwrap::core::display_width;
 
 use super::assumptions::Assumptions;
 use super::verdict::{VERDICTS, names_by, qualified};
-use super::{Paint, WIDTH, wrapped};
+use super::{Paint, WIDTH, clients, wrapped};
 use crate::check::{CheckResult, Status};
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
@@ -157,6 +157,9 @@ fn qualifications(variants: &[&CheckResult]) -> String {
         for note in [own]
             .into_iter()
             .chain(names_by(variant, qualified))
+            .chain(names_by(variant, |row| {
+                Some(format!("for {}", clients::scope(row)?))
+            }))
             .filter(|it| !it.is_empty())
         {
             groups.entry(note).or_default().push(name(variant));

@@ -3,7 +3,7 @@
 use fencepost_search::{Undecided, Verdict};
 use indexmap::IndexMap;
 
-use super::{annotations, warning};
+use super::{annotations, clients, warning};
 use crate::check::{CheckResult, PropertyResult, Status};
 
 /// Every verdict, in report order, with its symbol in the table of variants.
@@ -24,36 +24,37 @@ pub(super) fn sentence(row: &PropertyResult) -> String {
     }
     let name = row.name();
     let word = row.word();
+    let scoped = clients::scope(row).map_or(word.to_owned(), |it| format!("{word} for {it}"));
     match row.status {
         Status::Unexpected(expected) => {
             format!(
-                "{name} is {word}, but \"{}\" is expected",
+                "{name} is {scoped}, but \"{}\" is expected",
                 row.info().word(expected.verdict.word())
             )
         }
         Status::NoExpectation => format!(
-            "{name} is {word}, and variant `{}` has no expectation for it; add {name} = \"{word}\" to its \
+            "{name} is {scoped}, and variant `{}` has no expectation for it; add {name} = \"{word}\" to its \
              `expect` if that is right",
             row.plan.variant.as_deref().unwrap_or_default(),
         ),
         Status::Violated if matches!(row.verdict, Verdict::Unknown(_)) => {
             format!(
-                "{name} is {word}, and probably violated: {}",
+                "{name} is {scoped}, and probably violated: {}",
                 annotations::obstacle(row).unwrap_or_default()
             )
         }
-        Status::Violated => format!("{name} is {word}: {}", row.info().violation()),
+        Status::Violated => format!("{name} is {scoped}: {}", row.info().violation()),
         Status::Unknown => match row.verdict {
-            Verdict::Unknown(why @ Undecided::Cutoff(_)) => format!(
-                "{name} is {word}: {}",
+            Verdict::Unknown(why @ (Undecided::Cutoff(_) | Undecided::AnyClients)) => format!(
+                "{name} is {scoped}: {}",
                 annotations::obstacle(row).unwrap_or(why.to_string())
             ),
-            Verdict::Unknown(why) => format!("{name} is {word}: {why}"),
-            _ => format!("{name} is {word}"),
+            Verdict::Unknown(why) => format!("{name} is {scoped}: {why}"),
+            _ => format!("{name} is {scoped}"),
         },
         Status::Good | Status::Finding | Status::Note => match row.vacuity() {
-            Some(vacuity) => format!("{name} is {word}, but {vacuity}"),
-            None => format!("{name} is {word}"),
+            Some(vacuity) => format!("{name} is {scoped}, but {vacuity}"),
+            None => format!("{name} is {scoped}"),
         },
     }
 }

@@ -65,10 +65,10 @@ impl<'a> SearchOptions<'a> {
     pub(super) fn search(&self, query: &Query, asked: &[Property]) -> Result<Search, StudyError> {
         let mut limits = self.limits.clone();
         limits.spent.states = self.found.get();
-        let query = check::Query {
-            model: query.model()?,
-            properties: asked.iter().map(|it| (*it).into()).collect(),
-        };
+        let query = check::Query::new(
+            query.model()?,
+            asked.iter().map(|it| (*it).into()).collect(),
+        );
         if let Some(limit) = limits.is_over(Instant::now()) {
             return Err(StudyError::CutOff(limit));
         }

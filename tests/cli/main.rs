@@ -10,6 +10,7 @@ mod process;
 mod server;
 
 mod annotations;
+mod any_clients;
 mod audit;
 mod authoring;
 mod catalogue_pages;

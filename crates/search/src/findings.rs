@@ -76,6 +76,8 @@ pub enum Undecided {
     MergedNotices,
     /// No complete search has checked the property.
     NotSearched,
+    /// It is proved for some numbers of clients, but all were asked for.
+    AnyClients,
 }
 
 impl Undecided {
@@ -94,6 +96,7 @@ impl Undecided {
             Undecided::MergedNotices => {
                 "notices were merged; use `search::explore`, which confirms such proofs"
             }
+            Undecided::AnyClients => "it is proved only for some numbers of clients",
             Undecided::NotSearched => "no complete search has checked this property",
         })
     }

@@ -66,10 +66,8 @@ impl Job {
     }
 
     pub(crate) fn query(&self) -> Query {
-        Query {
-            model: self.model.clone(),
-            properties: self.asked.iter().map(|it| self.id(*it)).collect(),
-        }
+        let properties = self.asked.iter().map(|it| self.id(*it));
+        Query::new(self.model.clone(), properties.collect())
     }
 
     pub(crate) fn all_of(plan: &CheckPlan) -> Vec<Job> {
@@ -115,6 +113,7 @@ impl Job {
     pub(crate) fn plan(&self) -> CheckPlan {
         let ids = |set: PropertySet| set.iter().map(|it| self.id(it)).collect();
         CheckPlan {
+            any_clients: None,
             name: self.name.clone(),
             summary: self.summary.clone(),
             origin: self.origin.clone(),

@@ -129,12 +129,7 @@ impl Run {
     }
 
     fn search(&self) -> Search {
-        Search {
-            query: self.job.query(),
-            findings: self.outcome.to_findings(),
-            earlier: Vec::new(),
-            assumed: None,
-        }
+        Search::new(self.job.query(), self.outcome.to_findings())
     }
 
     pub(crate) fn result(&self, row: &Row) -> PropertyResult {
@@ -151,6 +146,7 @@ impl Run {
             status: row.standing,
             plan: Arc::new(self.job.plan()),
             search: Arc::new(search),
+            clients: None,
         }
     }
 }

@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::check::{CheckResult, Conclusion, Criterion, PropertyResult, RuntimeError, Status};
 use crate::explore;
 use crate::report::assumptions::Assumptions;
-use crate::report::{Invocation, Replayed, coverage, warning};
+use crate::report::{Invocation, Replayed, clients, coverage, warning};
 
 /// The format version. It increases when a field changes meaning or is removed, not when one is added.
 pub const FORMAT: u32 = 1;
@@ -55,6 +55,8 @@ struct RunView<'a> {
     states: usize,
     transitions: usize,
     depth: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    views: Option<u64>,
     seconds: f64,
     complete: bool,
     cut_off: Option<String>,
@@ -79,6 +81,11 @@ struct PropertyView<'a> {
     name: &'static str,
     level: &'static str,
     verdict: &'static str,
+    /// "any number of clients" or "2 clients", if any number was asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    scope: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    proved_up_to_clients: Option<usize>,
     standing: &'static str,
     expected: Option<&'static str>,
     expected_line: Option<usize>,
@@ -132,6 +139,7 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         states: statistics.states,
         transitions: statistics.transitions,
         depth: statistics.depth,
+        views: check.any_clients.as_ref().map(|it| it.views.views),
         seconds: statistics.time.as_secs_f64(),
         complete: check.cut_off().is_none() && check.error.is_none(),
         cut_off: check.cut_off().map(|limit| limit.to_string()),
@@ -175,6 +183,8 @@ fn property_view<'a>(
             _ => "user",
         },
         verdict: row.word(),
+        scope: clients::scope(row),
+        proved_up_to_clients: clients::largest_proved(row),
         standing: standing(row.status),
         expected: expected
             .map(|expected| row.info().word(expected.verdict.word()))

@@ -19,7 +19,7 @@ use crate::check::{
 };
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
-use crate::report::{coverage, property_table, variant_table, verdict, warning};
+use crate::report::{clients, coverage, property_table, variant_table, verdict, warning};
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown.
 pub(in crate::report) fn configuration(
@@ -286,6 +286,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) 
     text += &property_table::render(check, options.paint(), verbose);
     text += &warning::section(check, options);
     let _ = writeln!(text, "\n{}", wrapped(&search_summary(check), "", ""));
+    text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
     if verbose {
         let model = format!("Model: {}.", check.plan.model.line());
         let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
@@ -376,6 +377,7 @@ pub(in crate::report) fn covered(check: &CheckResult) -> String {
 fn statistics(check: &CheckResult) -> String {
     let statistics = check.statistics();
     let searches = match check.searches.len() {
+        _ if check.any_clients.is_some() => "in all, ".to_owned(),
         1 => String::new(),
         count => format!("{count} searches, "),
     };

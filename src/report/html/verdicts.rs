@@ -60,7 +60,8 @@ fn line(row: &PropertyResult, id: &str) -> String {
 }
 
 fn in_words(row: &PropertyResult) -> String {
-    let meaning = text::meaning(row);
+    let scope = crate::report::clients::scope(row).map(|it| format!("for {it}: "));
+    let meaning = scope.unwrap_or_default() + &text::meaning(row);
     if let Some(warning) = warning::of_row(row) {
         return format!("{meaning} (warning: {warning})");
     }
