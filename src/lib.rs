@@ -92,7 +92,7 @@ pub use fencepost_semantics::property::{Level, Property, PropertyId};
 #[doc(inline)]
 pub use report::TraceFormat;
 #[doc(hidden)]
-pub use resolve::{LoadError, resolve, resolve_each};
+pub use resolve::{LoadError, model_paths, resolve, resolve_each};
 
 /// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]

@@ -50,6 +50,12 @@ pub fn resolve_each(argument: &str) -> Vec<Result<ModelFile, LoadError>> {
     models.unwrap_or_else(|errors| vec![Err(failed(path, errors))])
 }
 
+/// The model files that a path stands for: a directory's `.toml` files, or else the path itself.
+#[must_use]
+pub fn model_paths(path: &Path) -> Vec<PathBuf> {
+    toml_files(path).unwrap_or_else(|_| vec![path.to_path_buf()])
+}
+
 fn directory(path: &Path) -> Result<Vec<PathBuf>, Vec<SpecError>> {
     let files = toml_files(path).map_err(|error| vec![unreadable(path, &error)])?;
     if files.is_empty() {

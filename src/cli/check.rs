@@ -18,6 +18,7 @@ use super::outputs::Outputs;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
+use super::watch::{self, Revision};
 use super::{CliError, CliResult};
 
 /// Check a model's properties over all schedules
@@ -32,6 +33,7 @@ use super::{CliError, CliResult};
   fencepost check --fencing reads --clients any
   fencepost check                        every variant of the study guide
   fencepost check models/                every model file of a directory
+  fencepost check my-lock.toml --watch   again after each save
   fencepost check no-expiry --variant unfenced
   fencepost check --set lock.servers=51 --property stale-overwrite
   fencepost check models/ --format human --format junit --out junit.xml
@@ -54,6 +56,10 @@ pub(super) struct Check {
     #[arg(long, short)]
     verbose: bool,
 
+    /// Check again whenever a model or one of its code files is saved, until Ctrl-C; a save cancels a running search
+    #[arg(long, conflicts_with = "hosts")]
+    watch: bool,
+
     #[command(flatten)]
     search: SearchArgs,
 
@@ -66,6 +72,15 @@ pub(super) struct Check {
 
 impl Check {
     pub(super) fn run(&self) -> CliResult {
+        match self.watch {
+            true => watch::repeat(&self.models, self.model_args.overrides()?, |it| {
+                self.check(Some(it))
+            }),
+            false => self.check(None),
+        }
+    }
+
+    fn check(&self, revision: Option<&Revision>) -> CliResult {
         let begin = Instant::now();
         let (files, plans) = self.plans()?;
         let is_one = plans.len() == 1 && self.property.len() == 1;
@@ -79,7 +94,7 @@ impl Check {
         if plans.iter().all(|it| it.model.program.timing.is_some()) {
             plans.iter().try_for_each(|it| self.search.check_plan(it))?;
         }
-        let mut session = self.search.session(begin)?;
+        let mut session = self.search.session(begin, revision)?;
         session.reserve_for(&plans);
         let options = ReportOptions {
             color: wants_color(),
@@ -89,6 +104,9 @@ impl Check {
         for model in plans.chunk_by(|plan, next| plan.origin == next.origin) {
             let start = checks.len();
             checks.extend(session.check(model)?);
+            if revision.is_some_and(Revision::is_outdated) {
+                return Ok(Conclusion::Unknown.exit_code());
+            }
             if outputs.streams_text() && !session.is_worker() {
                 let gap = if start == 0 { "" } else { "\n" };
                 emit(painted(&options, |options| {

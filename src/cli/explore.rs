@@ -1,13 +1,17 @@
 //! `fencepost explore`: checks a model, then serves the Explorer and the timeline page.
 
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::net::SocketAddr;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering;
+use std::time::Instant;
+use std::{path, slice, thread};
 
+use anstream::adapter::strip_str;
 use clap::Args;
-use fencepost::check::{CheckPlan, Conclusion, Request};
-use fencepost::explore::{self, Address, Server, Stateright};
+use fencepost::check::{CheckPlan, CheckResult, Conclusion, Request};
+use fencepost::explore::{self, Address, Reloadable, Server, Stateright};
 use fencepost::report::ReportOptions;
 use fencepost::report::formats::{links, text};
 use fencepost_semantics::property::PropertyId;
@@ -19,12 +23,13 @@ use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
-use super::{CliError, CliResult, ctrl_c};
+use super::watch::{Revision, Watch, is_on_disk};
+use super::{CliError, CliResult};
 
 /// Browse a model's states and counterexamples
 ///
 /// Checks the model, then serves stateright's Explorer and a timeline page, and prints links to each
-/// counterexample. Runs until Ctrl-C.
+/// counterexample. Loads the model again whenever it is saved. Runs until Ctrl-C.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost explore --fencing off
@@ -58,57 +63,119 @@ pub(super) struct Explore {
 
 impl Explore {
     pub(super) fn run(&self) -> CliResult {
-        let plan = self.plan()?;
-        let server = Server::listen(&self.addr)
-            .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
-        let addr = server.addr();
-        let mut session = self.search.local_session("explore")?;
-        self.search.check_plan(&plan)?;
-        let check = session.check_one(plan)?;
-        if let Some(error) = check.model_error() {
-            return Err(CliError::InvalidInput(error.render(false)));
-        }
+        let mut watch = Watch::start(slice::from_ref(&self.model), self.model_args.overrides()?);
+        let (server, check) = loop {
+            let Some(revision) = watch.next() else {
+                return Ok(Conclusion::Unknown.exit_code());
+            };
+            revision.announce();
+            let plan = self.plan(&self.model)?;
+            let server = Server::listen(&self.addr)
+                .map_err(|error| CliError::InvalidInput(format!("error: {error}")))?;
+            let check = self.check(plan, &revision)?;
+            if !revision.is_outdated() {
+                break (server, check);
+            }
+        };
         if check.was_interrupted() {
             // After Ctrl-C, report partial results and do not serve.
             let options = ReportOptions::plain(invocation());
             emit(&text::report(&[check], &options))?;
             return Ok(Conclusion::Unknown.exit_code());
         }
+        let file = path::absolute(&self.model).ok().filter(|it| is_on_disk(it));
         let _directory = enter_empty_directory()?;
-        let stateright = Stateright::serve(&check).map_err(|error| match error.kind() {
-            ErrorKind::InvalidInput => CliError::InvalidInput(format!("error: {error}")),
-            _ => CliError::Internal(format!(
-                "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
-            )),
-        })?;
+        let stateright = start_stateright(&check)?;
+        let addr = server.addr();
         if !addr.ip().is_loopback() {
             emit_stderr(&format!(
                 "note: {addr} can be reached from other machines; anybody there can read this model"
             ));
         }
-        // From here on, Ctrl-C stops the server.
-        let stop = Arc::new(AtomicBool::new(false));
-        ctrl_c::register(Arc::clone(&stop), None);
-        let mut options = ReportOptions::plain(invocation());
-        options.invocation.explorer = addr;
-        // Keep serving even if standard output is closed.
-        let _ = emit(&links::links(&stateright.paths(), &options));
+        print_links(&stateright, addr);
         if self.open {
             open_page(addr);
         }
-        let served = server.serve_with(&stateright, &stop);
+        let served = match file {
+            Some(file) => self.serve_file(&file.to_string_lossy(), server, stateright, watch),
+            None => server.serve_with(&stateright, &watch.quit),
+        };
         served
             .map(|()| 0)
             .map_err(|error| CliError::Internal(format!("error: {error}")))
     }
 
-    fn plan(&self) -> Result<CheckPlan, CliError> {
-        let file = one_model("explore", &self.model)?;
+    /// Serves until Ctrl-C, and loads the file again after each save.
+    fn serve_file(
+        &self,
+        file: &str,
+        server: Server,
+        stateright: Stateright,
+        watch: Watch,
+    ) -> io::Result<()> {
+        let (addr, model) = (server.addr(), Reloadable::new(stateright));
+        let (served, quit) = (model.clone(), Arc::clone(&watch.quit));
+        let serving = thread::Builder::new().spawn(move || {
+            let result = catch_unwind(AssertUnwindSafe(|| server.serve_reloadable(&served, &quit)));
+            quit.store(true, Ordering::Relaxed);
+            result.unwrap_or_else(|panic| resume_unwind(panic))
+        })?;
+        for revision in watch {
+            revision.announce();
+            model.begin_check();
+            let check = self.plan(file).and_then(|plan| self.check(plan, &revision));
+            if revision.interrupt.load(Ordering::Relaxed) {
+                continue;
+            }
+            match check.and_then(|it| start_stateright(&it)) {
+                Ok(stateright) => {
+                    model.replace(stateright.clone());
+                    print_links(&stateright, addr);
+                }
+                Err(error) => {
+                    model.show_error(&strip_str(error.message().as_str()).to_string());
+                    emit_stderr(error.message());
+                    emit_stderr("The previous version is still served.");
+                }
+            }
+        }
+        serving.join().unwrap_or_else(|panic| resume_unwind(panic))
+    }
+
+    fn plan(&self, model: &str) -> Result<CheckPlan, CliError> {
+        let file = one_model("explore", model)?;
         let overrides = self.model_args.overrides()?;
         Request::new(&file, &overrides, &self.property)
             .plan(self.model_args.variant.as_deref())
             .map_err(plan_error)
     }
+
+    fn check(&self, plan: CheckPlan, revision: &Revision) -> Result<CheckResult, CliError> {
+        self.search.reject_hosts("explore")?;
+        let mut session = self.search.session(Instant::now(), Some(revision))?;
+        self.search.check_plan(&plan)?;
+        let check = session.check_one(plan)?;
+        match check.model_error() {
+            Some(error) => Err(CliError::InvalidInput(error.render(false))),
+            None => Ok(check),
+        }
+    }
+}
+
+fn start_stateright(check: &CheckResult) -> Result<Stateright, CliError> {
+    Stateright::serve(check).map_err(|error| match error.kind() {
+        ErrorKind::InvalidInput => CliError::InvalidInput(format!("error: {error}")),
+        _ => CliError::Internal(format!(
+            "error: cannot start stateright's Explorer on 127.0.0.1: {error}"
+        )),
+    })
+}
+
+fn print_links(stateright: &Stateright, addr: SocketAddr) {
+    let mut options = ReportOptions::plain(invocation());
+    options.invocation.explorer = addr;
+    // Keep serving even if standard output is closed.
+    let _ = emit(&links::links(&stateright.paths(), &options));
 }
 
 /// Leaves the user's directory, where stateright would serve files from `./ui` in place of its page.
@@ -124,7 +191,7 @@ fn enter_empty_directory() -> Result<TempDir, CliError> {
 
 /// Uses a thread because some browsers block the caller. Failure is not fatal: the URL is already printed.
 fn open_page(addr: SocketAddr) {
-    std::thread::spawn(move || {
+    thread::spawn(move || {
         if let Err(error) = open::that(explore::start(addr)) {
             emit_stderr(&format!("note: no browser could be opened: {error}"));
         }

@@ -30,13 +30,14 @@ mod sweep_progress;
 mod test;
 mod test_progress;
 mod trace_args;
+mod watch;
 mod write;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use result::{CliError, CliResult, INVALID_INPUT};
+use result::{CliError, CliResult};
 
 #[derive(Parser)]
 #[command(
@@ -116,19 +117,6 @@ pub(crate) fn main() -> ExitCode {
         Action::Completions(completions) => completions.run(Cli::command()),
         Action::Manual(manual) => manual.run(Cli::command()),
     });
-    match outcome.unwrap_or_else(|_| Err(CliError::Internal(output::panic_message()))) {
-        Ok(code) => ExitCode::from(code),
-        Err(CliError::InvalidInput(message)) => {
-            output::emit_stderr(&message);
-            ExitCode::from(INVALID_INPUT)
-        }
-        Err(CliError::Diagnostic(message)) => {
-            output::emit_stderr(message);
-            ExitCode::from(INVALID_INPUT)
-        }
-        Err(CliError::Internal(message)) => {
-            output::emit_stderr(&message);
-            ExitCode::from(fencepost::check::Conclusion::Unknown.exit_code())
-        }
-    }
+    let result = outcome.unwrap_or_else(|_| Err(CliError::Internal(output::panic_message())));
+    ExitCode::from(result.unwrap_or_else(CliError::report))
 }

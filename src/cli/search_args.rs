@@ -20,6 +20,7 @@ use super::errors::cluster_error;
 use super::output::emit_stderr;
 use super::outputs::name;
 use super::session::{Backend, Session};
+use super::watch::Revision;
 use super::{CliError, ctrl_c};
 
 #[derive(Args)]
@@ -76,11 +77,18 @@ pub(super) struct SweepSearch {
 }
 
 impl SearchArgs {
-    /// The timeout counts from `begin`.
-    pub(super) fn session(&self, begin: Instant) -> Result<Session, CliError> {
+    /// The timeout counts from `begin`. Ctrl-C stops the searches, and so does the end of `revision`.
+    pub(super) fn session(
+        &self,
+        begin: Instant,
+        revision: Option<&Revision>,
+    ) -> Result<Session, CliError> {
         self.check_engine_options()?;
         let cluster = self.cluster()?;
-        let mut limits = self.interruptible_limits();
+        let mut limits = match revision {
+            Some(revision) => self.limits(&revision.interrupt),
+            None => self.interruptible_limits(),
+        };
         limits.spent.since = Some(begin);
         let threads = self.threads();
         let fast = Fast {
@@ -101,7 +109,7 @@ impl SearchArgs {
 
     pub(super) fn local_session(&self, subcommand: &str) -> Result<Session, CliError> {
         self.reject_hosts(subcommand)?;
-        self.session(Instant::now())
+        self.session(Instant::now(), None)
     }
 
     /// The engine and limits of `study`.
@@ -150,7 +158,7 @@ impl SearchArgs {
         )))
     }
 
-    fn reject_hosts(&self, subcommand: &str) -> Result<(), CliError> {
+    pub(super) fn reject_hosts(&self, subcommand: &str) -> Result<(), CliError> {
         if self.hosts.is_none() {
             return Ok(());
         }

@@ -4,9 +4,9 @@
 //! is a link: [`stateright_address`] for the Explorer, [`address()`] for the timeline.
 //!
 //! [`Server::serve`] serves the timeline with a [`Listing`] of verdicts. [`Server::serve_with`] also
-//! forwards to a running [`Stateright`]. Inside, `http` is the transport, `routes` checks and dispatches
-//! requests, `content` is what both pages show, and `page`, `navigation`, `path_view` and `source` make
-//! up the timeline.
+//! forwards to a running [`Stateright`], and [`Server::serve_reloadable`] to one that can be replaced.
+//! Inside, `http` is the transport, `routes` checks and dispatches requests, `content` is what both pages
+//! show, and `page`, `navigation`, `path_view` and `source` make up the timeline.
 
 mod actions;
 mod address;
@@ -19,6 +19,7 @@ mod page;
 mod path_view;
 mod position;
 mod released;
+mod reload;
 mod routes;
 mod serve;
 mod source;
@@ -29,5 +30,6 @@ pub use address::{address, start, stateright_address, stateright_start};
 pub use error::ServeError;
 pub use host::Address;
 pub use released::{Finding, Listing};
+pub use reload::Reloadable;
 pub use serve::Server;
 pub use stateright::Stateright;

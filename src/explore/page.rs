@@ -16,6 +16,8 @@ const SCRIPT: &str = concat!(
     include_str!("page/view.js"),
     include_str!("page/app.js"),
 );
+const RELOAD_SCRIPT: &str = include_str!("page/reload.mjs");
+const RELOAD_ROUTE: &str = "/reload.mjs";
 const LISTING: &str = "{{listing}}";
 /// The attribute that hides the link to stateright's Explorer when it is not running.
 const HIDDEN: &str = "{{hidden}}";
@@ -23,31 +25,32 @@ const HIDDEN: &str = "{{hidden}}";
 /// Route prefix of path queries; action indices follow.
 pub(super) const PATH_ROUTE: &str = "/way";
 
-pub(super) struct File {
-    pub path: &'static str,
-    /// The content type.
-    pub kind: &'static str,
-    pub content: String,
-}
-
-pub(super) fn files(listing: &Content, has_stateright: bool) -> serde_json::Result<[File; 3]> {
-    let file = |path, kind, content| File {
-        path,
-        kind,
-        content,
-    };
+pub(super) fn index(listing: &Content, has_stateright: bool) -> serde_json::Result<String> {
     let index = INDEX.replace(HIDDEN, if has_stateright { "" } else { "hidden" });
     let time = match listing.product.world.program.timing {
         Some(_) => "Other delays than those offered are possible. ×N counts similar steps.",
         None => "A tick is the time a running client needs for one step of its program.",
     };
     let index = index.replace("{{time}}", time);
-    let index = index.replace(LISTING, &listing.json()?);
-    Ok([
-        file("/", http::HTML, index),
-        file("/app.css", http::CSS, STYLE.to_string()),
-        file("/app.js", http::JAVASCRIPT, SCRIPT.to_string()),
-    ])
+    Ok(index.replace(LISTING, &listing.json()?))
+}
+
+/// The content type and text of a style sheet or script.
+pub(super) fn file(path: &str) -> Option<(&'static str, String)> {
+    let (content_type, text) = match path {
+        "/app.css" => (http::CSS, STYLE),
+        "/app.js" => (http::JAVASCRIPT, SCRIPT),
+        RELOAD_ROUTE => (http::JAVASCRIPT, RELOAD_SCRIPT),
+        _ => return None,
+    };
+    Some((content_type, text.to_string()))
+}
+
+/// Makes a page, ours or stateright's, reload once the model is no longer this version.
+pub(super) fn with_reload_script(html: &str, version: &str) -> String {
+    let script =
+        format!("<script type=\"module\" src=\"{RELOAD_ROUTE}?version={version}\"></script>");
+    html.replacen("</head>", &format!("{script}\n</head>"), 1)
 }
 
 #[cfg(test)]
@@ -57,14 +60,14 @@ mod tests {
     #[test]
     fn the_listing_is_part_of_the_index() {
         let listing = crate::explore::content::tests::content("one server");
-        let [File { content: index, .. }, ..] = files(&listing, true).unwrap();
+        let index = index(&listing, true).unwrap();
         assert!(index.contains("\"world\":\"one server\""));
         assert!(!index.contains(LISTING));
     }
 
     #[test]
     fn the_page_loads_nothing_from_elsewhere() {
-        for file in [INDEX, STYLE, SCRIPT] {
+        for file in [INDEX, STYLE, SCRIPT, RELOAD_SCRIPT] {
             assert!(!file.contains("//fonts") && !file.contains("https:"));
         }
     }

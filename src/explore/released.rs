@@ -10,6 +10,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::content::{Content, Item};
+use super::routes::Routes;
 use super::serve::Server;
 use super::stateright::Stateright;
 use crate::check::{Run, check_of};
@@ -82,7 +83,12 @@ impl Server {
         };
         let items: Vec<_> = listing.findings.iter().map(item).collect();
         let content = Content::new(listing.world.clone(), (model, items), &[]);
-        self.run(Arc::new(content), None, stop)
+        let routes = Routes {
+            content: Arc::new(content),
+            stateright: None,
+            reload: None,
+        };
+        self.run(move || routes.clone(), stop)
             .map_err(serde::ser::Error::custom)
     }
 }

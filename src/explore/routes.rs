@@ -1,27 +1,42 @@
 //! Checks each request's `Host` and `Origin`, then routes it to the timeline or to stateright.
 
+use std::sync::Arc;
+
 use hyper::{Method, StatusCode, header};
+use serde::Serialize;
 
 use super::address::{PATH_OF, STATERIGHT_UI};
+use super::content::Content;
 use super::host::AllowedHosts;
 use super::http::{self, Request, Response};
 use super::navigation::Navigator;
 use super::page;
+use super::reload::Status;
 use super::stateright::Stateright;
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
+const RELOAD_STATUS: &str = "/.reload";
 
-/// Everything the front server serves.
+/// Everything the front server serves for one version of a model.
+#[derive(Clone)]
 pub(super) struct Routes {
-    pub hosts: AllowedHosts,
-    pub files: [page::File; 3],
-    pub navigator: Navigator,
+    pub content: Arc<Content>,
     pub stateright: Option<Stateright>,
+    /// `None` if the model cannot be replaced.
+    pub reload: Option<Arc<Status>>,
 }
 
 impl Routes {
-    pub(super) async fn respond(&self, request: Request) -> Response {
-        if let Err((status, reason)) = self.admit(&request) {
+    pub(super) fn with_stateright(stateright: Stateright) -> Routes {
+        Routes {
+            content: Arc::clone(&stateright.content),
+            stateright: Some(stateright),
+            reload: None,
+        }
+    }
+
+    pub(super) async fn respond(&self, hosts: &AllowedHosts, request: Request) -> Response {
+        if let Err((status, reason)) = admit(hosts, &request) {
             return http::message(status, reason);
         }
         let path = request.uri().path();
@@ -34,7 +49,7 @@ impl Routes {
         if let Some(target) = self.counterexample(path) {
             return http::redirect(&target);
         }
-        match (&self.stateright, stateright_route(path)) {
+        let response = match (&self.stateright, stateright_route(path)) {
             (Some(stateright), Some((path, content_type))) => {
                 stateright.forward(method, path, content_type).await
             }
@@ -42,39 +57,13 @@ impl Routes {
             (None, Some(("/", _))) => http::redirect("/"),
             _ if path == STATERIGHT_UI.trim_end_matches('/') => http::redirect(STATERIGHT_UI),
             _ => self.timeline(path),
-        }
-    }
-
-    /// Rejects DNS rebinding by the `Host` header, and cross-site requests by the `Origin` header.
-    fn admit(&self, request: &Request) -> Result<(), (StatusCode, &'static str)> {
-        let values = |name| {
-            request
-                .headers()
-                .get_all(name)
-                .iter()
-                .map(|value| value.to_str().ok())
         };
-        let mut hosts = values(header::HOST);
-        let (Some(Some(host)), None) = (hosts.next(), hosts.next()) else {
-            return Err((StatusCode::BAD_REQUEST, "send exactly one Host header"));
-        };
-        if !self.hosts.allows(host) {
-            return Err((
-                StatusCode::MISDIRECTED_REQUEST,
-                "the Explorer does not answer to this name; give it the name with --addr NAME:PORT",
-            ));
+        match (path, &self.reload) {
+            ("/" | STATERIGHT_UI, Some(status)) => {
+                response.map(|html| page::with_reload_script(&html, &status.version))
+            }
+            _ => response,
         }
-        let same_origin = values(header::ORIGIN).all(|origin| {
-            let parts = origin.and_then(|origin| origin.split_once("://"));
-            parts.is_some_and(|(_, authority)| authority.eq_ignore_ascii_case(host))
-        });
-        if !same_origin {
-            return Err((
-                StatusCode::FORBIDDEN,
-                "cross-origin requests are not allowed",
-            ));
-        }
-        Ok(())
     }
 
     /// Resolves a link that names a property.
@@ -83,7 +72,6 @@ impl Routes {
             .split_once(PATH_OF)
             .filter(|it| ["/", STATERIGHT_UI].contains(&it.0))?;
         let finding = self
-            .navigator
             .content
             .findings
             .iter()
@@ -92,16 +80,60 @@ impl Routes {
     }
 
     fn timeline(&self, path: &str) -> Response {
-        if let Some(file) = self.files.iter().find(|file| file.path == path) {
-            return http::ok(file.kind, file.content.clone());
-        }
-        let choices = path.strip_prefix(page::PATH_ROUTE).and_then(choices);
-        let view = choices.and_then(|choices| self.navigator.view(&choices));
-        match view.and_then(|view| serde_json::to_string(&view).ok()) {
-            Some(json) => http::ok(http::JSON, json),
+        let body = match (path, &self.reload) {
+            ("/", _) => page::index(&self.content, self.stateright.is_some())
+                .ok()
+                .map(|it| (http::HTML, it)),
+            (RELOAD_STATUS, Some(status)) => json(&**status),
+            _ => page::file(path).or_else(|| self.path_view(path)),
+        };
+        match body {
+            Some((content_type, body)) => http::ok(content_type, body),
             None => http::message(StatusCode::NOT_FOUND, "not found"),
         }
     }
+
+    fn path_view(&self, path: &str) -> Option<(&'static str, String)> {
+        let choices = choices(path.strip_prefix(page::PATH_ROUTE)?)?;
+        let content = Arc::clone(&self.content);
+        json(&Navigator { content }.view(&choices)?)
+    }
+}
+
+fn json(value: &impl Serialize) -> Option<(&'static str, String)> {
+    Some((http::JSON, serde_json::to_string(value).ok()?))
+}
+
+/// Rejects DNS rebinding by the `Host` header, and cross-site requests by the `Origin` header.
+fn admit(allowed: &AllowedHosts, request: &Request) -> Result<(), (StatusCode, &'static str)> {
+    let values = |name| {
+        request
+            .headers()
+            .get_all(name)
+            .iter()
+            .map(|value| value.to_str().ok())
+    };
+    let mut hosts = values(header::HOST);
+    let (Some(Some(host)), None) = (hosts.next(), hosts.next()) else {
+        return Err((StatusCode::BAD_REQUEST, "send exactly one Host header"));
+    };
+    if !allowed.allows(host) {
+        return Err((
+            StatusCode::MISDIRECTED_REQUEST,
+            "the Explorer does not answer to this name; give it the name with --addr NAME:PORT",
+        ));
+    }
+    let same_origin = values(header::ORIGIN).all(|origin| {
+        let parts = origin.and_then(|origin| origin.split_once("://"));
+        parts.is_some_and(|(_, authority)| authority.eq_ignore_ascii_case(host))
+    });
+    if !same_origin {
+        return Err((
+            StatusCode::FORBIDDEN,
+            "cross-origin requests are not allowed",
+        ));
+    }
+    Ok(())
 }
 
 /// The path on stateright's server, and the content type, which stateright does not send.

@@ -5,11 +5,9 @@ use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::content::Content;
 use super::host::{Address, AllowedHosts};
-use super::navigation::Navigator;
 use super::routes::Routes;
-use super::{ServeError, Stateright, http, page};
+use super::{Reloadable, ServeError, Stateright, http};
 
 /// A bound listener, ready to serve the Explorer.
 #[derive(Debug)]
@@ -50,26 +48,31 @@ impl Server {
     /// # Errors
     /// If the operating system refuses the resources to run the server, or if stateright panics or runs out of memory.
     pub fn serve_with(&self, stateright: &Stateright, stop: &AtomicBool) -> io::Result<()> {
-        self.run(Arc::clone(&stateright.content), Some(stateright), stop)
+        let routes = Routes::with_stateright(stateright.clone());
+        self.run(move || routes.clone(), stop)
     }
 
+    /// As [`Server::serve_with`], for a model that another thread can replace.
+    ///
+    /// # Errors
+    /// As [`Server::serve_with`].
+    pub fn serve_reloadable(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
+        let model = model.clone();
+        self.run(move || model.routes(), stop)
+    }
+
+    /// Answers each request with the routes that are `current` when it arrives.
     pub(super) fn run(
         &self,
-        content: Arc<Content>,
-        stateright: Option<&Stateright>,
+        current: impl Fn() -> Routes + Clone + Send + Sync + 'static,
         stop: &AtomicBool,
     ) -> io::Result<()> {
-        let routes = Arc::new(Routes {
-            hosts: self.hosts.clone(),
-            files: page::files(&content, stateright.is_some())?,
-            navigator: Navigator { content },
-            stateright: stateright.cloned(),
-        });
+        let (hosts, routes) = (Arc::new(self.hosts.clone()), current.clone());
         let handler = move |request| {
-            let routes = Arc::clone(&routes);
-            async move { routes.respond(request).await }
+            let (hosts, routes) = (Arc::clone(&hosts), routes());
+            async move { routes.respond(&hosts, request).await }
         };
-        let health = || stateright.map_or(Ok(()), Stateright::health);
+        let health = || current().stateright.map_or(Ok(()), |it| it.health());
         let should_stop = || stop.load(Ordering::Relaxed) || health().is_err();
         http::serve(&self.listener, handler, should_stop)?;
         health()

@@ -6,6 +6,8 @@
 mod common;
 #[path = "../common/process.rs"]
 mod process;
+#[path = "../common/saves.rs"]
+mod saves;
 #[path = "../common/server.rs"]
 mod server;
 
@@ -29,6 +31,7 @@ mod options;
 mod passing;
 mod readme;
 mod real_clients;
+mod reload;
 mod sanitise;
 mod saved_schedules;
 mod schedules;
@@ -40,3 +43,4 @@ mod text_report;
 mod timed;
 mod trace_files;
 mod user_properties;
+mod watch;

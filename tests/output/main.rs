@@ -8,6 +8,8 @@ mod common;
 mod process;
 #[path = "../common/runs.rs"]
 mod runs;
+#[path = "../common/saves.rs"]
+mod saves;
 #[path = "../common/server.rs"]
 mod server;
 

@@ -9,6 +9,7 @@
 
 mod client_count;
 mod code;
+mod code_files;
 mod evaluate;
 mod expectation;
 mod faults;
@@ -39,6 +40,7 @@ mod variant;
 
 pub use client_count::CLIENT_COUNT;
 pub use code::Source;
+pub use code_files::code_files;
 pub use fencing::Fencing;
 pub use file_format::FileFormat;
 pub use model::Model;

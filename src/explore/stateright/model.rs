@@ -122,9 +122,9 @@ impl Model for Fencepost {
             }
         });
         let no_error: Condition = |_, state| state.error.is_none();
-        asked
-            .chain([stateright::Property::always("no-model-error", no_error)])
-            .collect()
+        let all = asked.chain([stateright::Property::always("no-model-error", no_error)]);
+        // The guard ends a stopped server, which would otherwise report that these hold.
+        self.failure.guard(|| all.collect())
     }
 
     fn format_action(&self, action: &Action) -> String {

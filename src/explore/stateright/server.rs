@@ -1,5 +1,6 @@
 //! Starts stateright's server and forwards requests to it.
 
+use std::io::Write;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,9 +28,9 @@ pub struct Stateright {
 impl Stateright {
     /// Serves the result of one configuration on a free loopback port.
     ///
-    /// Three limits come from stateright. It cannot be stopped, so its threads run until the process
-    /// exits. Its port has no `Host` check. It prefers files in `./ui` to its built-in page, so the
-    /// working directory should have no such directory.
+    /// Three limits come from stateright. Its threads run until the process exits or a
+    /// [`Reloadable`](crate::explore::Reloadable) replaces it. Its port has no `Host` check. It prefers
+    /// files in `./ui` to its built-in page, so the working directory should have no such directory.
     ///
     /// # Errors
     /// If no loopback port or thread is available, or there is no search or too many properties.
@@ -77,6 +78,14 @@ impl Stateright {
         thread::Builder::new()
             .spawn(move || failure.guard(|| drop(model.checker().serve(addr))))?;
         Ok(server)
+    }
+
+    /// Ends stateright's search and closes its port. Only its sleeping timer thread remains.
+    pub(in crate::explore) fn stop(&self) {
+        self.failure.stop();
+        // The server's thread enters the model, and unwinds, when it answers this.
+        let _ = TcpStream::connect(self.addr)
+            .and_then(|mut stream| stream.write_all(b"GET /.status HTTP/1.0\r\n\r\n"));
     }
 
     /// Fails once any of stateright's threads has failed.

@@ -6,6 +6,7 @@ mod chrome;
 mod devtools;
 mod diagram;
 mod geometry;
+mod reload;
 mod report;
 mod stateright;
 
