@@ -19,7 +19,7 @@ jobs:
     container: rust:1-bookworm
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup component add rustfmt clippy
       - name: Lints, tests, and real clients and servers
         run: bash .ci/run
@@ -30,17 +30,32 @@ jobs:
     container: rust:1.88-bookworm
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: cargo check --locked --workspace --all-targets
 
   install:
-    name: Install from packages and from git
+    name: Install from packages, from git and by the action
     runs-on: ubuntu-latest
     container: rust:1-bookworm
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory '*'
+      - run: apt-get update -qq && apt-get install -y -qq python3-venv redis-server
       - run: bash .ci/install
+
+  action:
+    name: The action on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./
+        with:
+          models: models/study-guide.toml

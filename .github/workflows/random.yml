@@ -19,7 +19,7 @@ jobs:
       PROPTEST_RNG_SEED: ${{ github.run_id }}
       FENCEPOST_RANDOM: 0..2000
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup component add rustfmt clippy
       - run: bash .ci/run
       - name: Replay new random paths on real servers

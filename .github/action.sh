@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# The steps of action.yml. Runs on Linux, on macOS with Bash 3.2, and in Git Bash on Windows.
+set -euo pipefail
+
+root=$RUNNER_TEMP/fencepost
+
+# GitHub drops a summary of more than 1 MiB.
+max_report_bytes=900000
+
+fail() {
+    echo "::error title=Fencepost::$1"
+    exit 2
+}
+
+# Names the cache entry, and puts the command on the PATH of later steps. The key comes from the sources, because a
+# branch or tag can move, and the action's checkout has no git history.
+prepare() {
+    local hash=(sha256sum) digest
+    command -v sha256sum >/dev/null || hash=(shasum -a 256)
+    cd "$GITHUB_ACTION_PATH"
+    digest=$({
+        # A binary does not start with an older C library than it was built with.
+        getconf GNU_LIBC_VERSION 2>/dev/null || true
+        find Cargo.toml Cargo.lock crates models src -type f -exec "${hash[@]}" {} + | LC_ALL=C sort
+    } | "${hash[@]}")
+    {
+        echo "key=fencepost-$RUNNER_OS-$RUNNER_ARCH-${digest%% *}"
+        echo "root=$root"
+    } >>"$GITHUB_OUTPUT"
+    echo "$root/bin" >>"$GITHUB_PATH"
+}
+
+install() {
+    command -v cargo >/dev/null || fail "Fencepost is built from source; install Rust in an earlier step."
+    # The toolchain file and compiler flags of the user's project are not meant for this build.
+    cd "$GITHUB_ACTION_PATH"
+    unset RUSTFLAGS
+    cargo install --locked --force --path . --root "$root" --profile "${FENCEPOST_PROFILE:-release}" \
+        --target-dir "${CARGO_TARGET_DIR:-$RUNNER_TEMP/fencepost-target}"
+}
+
+# Appends the words of the input $1, whose text is $2, to `arguments`. xargs reads quotes and expands nothing.
+add_words() {
+    local word
+    [[ $2 = *[![:space:]]* ]] || return 0
+    xargs printf '%s\0' <<<"$2" >"$work/words" 2>/dev/null || fail "The input '$1' has an unmatched quote."
+    while IFS= read -r -d '' word; do
+        arguments+=("$word")
+    done <"$work/words"
+}
+
+# Prints the job summary for the exit code $1 and the report in the file $2.
+summary() {
+    case $1 in
+    0) echo "## Fencepost: passed" ;;
+    1) echo "## Fencepost: failed" ;;
+    3) echo "## Fencepost: unknown" ;;
+    *) echo "## Fencepost: error" ;;
+    esac
+    echo
+    # No text can end an indented code block, as it could a fenced one.
+    LC_ALL=C awk -v left="$max_report_bytes" '
+        { left -= length($0) + 5 }
+        left < 0 { print "\nThe report is cut here. The log has all of it."; exit }
+        { print "    " $0 }' "$2"
+}
+
+check() {
+    local status=0 work arguments report
+    # Without a model, the command would check its built-in example and pass.
+    [[ ${FENCEPOST_MODELS:-} = *[![:space:]]* ]] || fail "The input 'models' is empty; name a model file or directory."
+    work=$(mktemp -d "$RUNNER_TEMP/fencepost-check.XXXXXX")
+    report=$work/report.txt
+    arguments=(--format human --format github --format human --out "$report")
+    add_words args "${FENCEPOST_ARGS:-}"
+    arguments+=(--)
+    add_words models "$FENCEPOST_MODELS"
+
+    "$root/bin/fencepost" check "${arguments[@]}" 2>"$work/errors.txt" || status=$?
+    cat "$work/errors.txt" >&2
+    if [ ! -s "$report" ]; then
+        report=$work/errors.txt
+        echo "::error title=Fencepost::The check ended without a report. The log and the job summary have the reason."
+    fi
+    summary "$status" "$report" >>"$GITHUB_STEP_SUMMARY"
+    echo "exit-code=$status" >>"$GITHUB_OUTPUT"
+    exit "$status"
+}
+
+case ${1:-} in
+prepare) prepare ;;
+install) install ;;
+check) check ;;
+*) fail "usage: action.sh prepare|install|check" ;;
+esac

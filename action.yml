@@ -1,0 +1,52 @@
+name: Fencepost
+description: Check models of distributed locks, with annotations and a job summary
+
+inputs:
+  models:
+    description: Model files and directories, separated by spaces or lines
+    required: true
+  args:
+    description: Further options of `fencepost check`, such as `--timeout 10m`
+    default: ""
+
+outputs:
+  exit-code:
+    description: The exit code of `fencepost check`
+    value: ${{ steps.check.outputs.exit-code }}
+
+# Inputs reach the script only as environment variables, so no shell reads them as code.
+runs:
+  using: composite
+  steps:
+    - name: Identify the revision
+      id: revision
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.github/action.sh" prepare
+
+    - name: Restore Fencepost from the cache
+      id: cache
+      uses: actions/cache/restore@v6
+      with:
+        path: ${{ steps.revision.outputs.root }}
+        key: ${{ steps.revision.outputs.key }}
+
+    - name: Build Fencepost
+      if: steps.cache.outputs.cache-hit != 'true'
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/.github/action.sh" install
+
+    # `actions/cache` alone saves nothing in a job that fails, as it does when a check fails.
+    - name: Save Fencepost to the cache
+      if: steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ steps.revision.outputs.root }}
+        key: ${{ steps.revision.outputs.key }}
+
+    - name: Check the models
+      id: check
+      shell: bash
+      env:
+        FENCEPOST_MODELS: ${{ inputs.models }}
+        FENCEPOST_ARGS: ${{ inputs.args }}
+      run: bash "$GITHUB_ACTION_PATH/.github/action.sh" check
