@@ -44,7 +44,7 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         "variant": plan.variant,
         "set": Value::from_iter(plan.overrides.iter().map(Override::argument)),
         "key": key.key,
-        "unit": key.is_duration.then_some("ns"),
+        "unit": key.is_duration.then_some("ns").or(key.is_fraction.then_some("ppm")),
         "configured": key.configured,
         "from": margin.range.from,
         "to": margin.range.to,

@@ -1,13 +1,12 @@
 //! Validates the arguments of `margin` and plans the check for each value.
 
 use fencepost_language::document::duration;
+use fencepost_language::document::fraction::Fraction;
 use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
 use crate::check::{CheckPlan, Request, RequestError, is_progress};
-
-const MILLISECOND: i64 = 1_000_000;
 
 /// A configuration, the key to vary and the properties to require.
 #[derive(Debug)]
@@ -73,14 +72,15 @@ impl<'a> Plan<'a> {
     ) -> Result<Range, SpecError> {
         let key = &self.tunable;
         let (min, max) = (*key.range.start(), *key.range.end());
-        let unit = if key.is_duration { MILLISECOND } else { 1 };
-        let resolution = self.value("--resolution", resolution, 1)?.unwrap_or(unit);
+        let resolution = self
+            .value("--resolution", resolution, 1)?
+            .unwrap_or(key.resolution);
         let from = self.value("--from", from, min)?.unwrap_or(min);
         let start = key.configured.unwrap_or(from);
         let scale = key.scale.max(start).max(from).max(4 * resolution);
         let to = self.value("--to", to, from)?.unwrap_or(max.min(4 * scale));
         // Longer durations cost no more to check, but more ticks do.
-        let stride = if key.is_duration {
+        let stride = if key.is_duration || key.is_fraction {
             resolution.max(to / 16)
         } else {
             resolution
@@ -99,12 +99,21 @@ impl<'a> Plan<'a> {
             return Ok(None);
         };
         let max = *key.range.end();
-        let parsed = match key.is_duration {
-            true => duration::parse(text),
-            false => text
-                .parse()
-                .map_err(|_| format!("`{}` takes whole numbers without a unit", key.key)),
-        };
+        let parsed =
+            match key.is_duration {
+                true => duration::parse(text),
+                false if key.is_fraction => Fraction::parse(text)
+                    .and_then(Fraction::ppm)
+                    .ok_or_else(|| {
+                        format!(
+                            "`{}` takes values such as `1.5%` or `100ppm`, in whole ppm",
+                            key.key
+                        )
+                    }),
+                false => text
+                    .parse()
+                    .map_err(|_| format!("`{}` takes whole numbers without a unit", key.key)),
+            };
         let cause = match parsed {
             Ok(value) if (min..=max).contains(&value) => return Ok(Some(value)),
             Ok(_) => format!(

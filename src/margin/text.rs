@@ -94,6 +94,12 @@ fn notes(margin: &Margin) -> Vec<String> {
             "The configuration as it stands is none of these values, and was checked separately.";
         notes.push(note.to_owned());
     }
+    if margin
+        .all_checks()
+        .any(|it| !it.plan.model.rounded().is_empty())
+    {
+        notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
+    }
     if !vacuous.is_empty() {
         notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
     }

@@ -1,4 +1,4 @@
-//! Warnings about properties and rules that are newer than the format of a model file.
+//! Warnings about the code of a model, and about properties and rules that are newer than the format of its file.
 
 use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
@@ -59,18 +59,21 @@ pub(crate) fn older_rule(id: PropertyId) -> String {
 
 /// All warnings of a check for the text report, with the expectations in one block to paste.
 pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
-    let paragraph = |message: &str| {
-        let text = format!(
-            "warning: {}:{}: {message}",
-            printable(&check.plan.origin),
-            check.plan.line
-        );
+    let located = |origin: &str, line: usize, message: &str| {
+        let text = format!("warning: {}:{line}: {message}", printable(origin));
         let paint = Paint {
             color: options.color,
         };
         paint.note(&wrapped(&text, "    ", "    ")) + "\n"
     };
+    let paragraph = |message: &str| located(&check.plan.origin, check.plan.line, message);
     let mut text = String::new();
+    for it in check.plan.model.warnings() {
+        text += &located(&it.origin, it.line, &printable(&it.message));
+    }
+    for rounded in check.plan.model.rounded() {
+        text += &(wrapped(&printable(&format!("note: {rounded}")), "    ", "    ") + "\n");
+    }
     let mut lines = Vec::new();
     for row in check.rows() {
         match (of_row(row), expectation(row)) {

@@ -3,14 +3,13 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use fencepost_language::document::duration;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{
     Location, NUMERIC_KEYS, Override, Quantity, SourceText, SpecError,
 };
 use fencepost_loader::ModelFile;
 
-use super::unit::Unit;
+use super::unit::{Dimension, Unit};
 
 const SYNTAX: &str = "an axis is KEY=FROM..TO or KEY=FROM..TO..STEP, with whole numbers";
 
@@ -20,8 +19,8 @@ pub struct Axis {
     quantity: Quantity,
     values: Vec<u16>,
     step: u16,
-    /// What `values` and `step` count, if they are durations.
-    time_unit: Option<Unit>,
+    /// What `values` and `step` count, if they are durations or fractions.
+    unit: Option<Unit>,
     text: Arc<SourceText>,
     key_span: Range<usize>,
     range_span: Range<usize>,
@@ -59,10 +58,10 @@ impl Axis {
         let key_span = parser.trimmed(0..equals);
         let range_span = parser.trimmed(equals + 1..argument.len());
         let quantity = parser.quantity(key_span.clone(), numbers)?;
-        let time_unit = parser.time_unit(range_span.clone())?;
-        let (values, step) = parser.values(&quantity, time_unit, range_span.clone())?;
+        let unit = parser.unit(range_span.clone())?;
+        let (values, step) = parser.values(&quantity, unit, range_span.clone())?;
         Ok(Axis {
-            time_unit,
+            unit,
             quantity,
             values,
             step,
@@ -96,8 +95,7 @@ impl Axis {
     /// The unit, or `None` for plain counts.
     #[must_use]
     pub fn unit(&self) -> Option<&'static str> {
-        Some(self.time_unit.map_or(self.quantity.unit, |it| it.name))
-            .filter(|unit| !unit.is_empty())
+        Some(self.unit.map_or(self.quantity.unit, |it| it.name)).filter(|unit| !unit.is_empty())
     }
 
     /// The values in ascending order, in [`Axis::unit`]. Never empty.
@@ -120,9 +118,9 @@ impl Axis {
 
     pub(super) fn setting(&self, value: u16) -> Override {
         let place = Location::new(&self.text, self.range_span.clone());
-        match self.time_unit {
+        match self.unit {
             Some(unit) => {
-                Override::duration(self.key(), self.key_place(), unit.times(value), place)
+                Override::literal(self.key(), self.key_place(), &unit.literal(value), place)
             }
             None => Override::number(self.key(), self.key_place(), value, place),
         }
@@ -130,28 +128,27 @@ impl Axis {
 
     /// A value as `--set` takes it.
     pub(super) fn written(&self, value: u16) -> String {
-        self.time_unit.map_or_else(
-            || value.to_string(),
-            |unit| duration::literal(unit.times(value)),
-        )
+        self.unit
+            .map_or_else(|| value.to_string(), |unit| unit.literal(value))
     }
 
-    /// "ttl in ms", for an axis of durations.
+    /// "ttl in ms", for an axis with a unit.
     pub(super) fn unit_note(&self) -> Option<String> {
-        Some(format!("{} in {}", self.short(), self.time_unit?.name))
+        Some(format!("{} in {}", self.short(), self.unit?.name))
     }
 
     /// Gives all axes of durations the same unit if one fits, so that a formula can relate them.
     pub(super) fn share_unit(axes: &mut [Axis]) {
+        let is_time = |unit: &Unit| unit.dimension == Dimension::Time;
         let durations = axes.iter().flat_map(|axis| {
             let counts = axis.values.iter().chain([&axis.step]);
-            counts.filter_map(|count| Some(axis.time_unit?.times(*count)))
+            counts.filter_map(|count| Some(axis.unit.filter(is_time)?.times(*count)))
         });
-        let Some(shared) = Unit::common(&durations.collect::<Vec<_>>()) else {
+        let Some(shared) = Unit::common(Dimension::Time, &durations.collect::<Vec<_>>()) else {
             return;
         };
         for axis in axes {
-            if let Some(unit) = &mut axis.time_unit {
+            if let Some(unit) = axis.unit.as_mut().filter(|it| is_time(it)) {
                 for count in axis.values.iter_mut().chain([&mut axis.step]) {
                     *count = shared.count(unit.times(*count));
                 }
@@ -208,7 +205,7 @@ impl<'a> NumericKeys<'a> {
     fn alias_note(&self) -> &'static str {
         match self.long {
             Some(_) => {
-                "aliases: `pause` and `pauses`; faults have numeric keys too, such as `network.delay`, \
+                "aliases: `pause`, `pauses`, `drift` and `offset`; faults have numeric keys too, such as `network.delay`, \
                  `clock.offset` and `adversary.crash`"
             }
             None => "aliases: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like",
@@ -283,18 +280,15 @@ impl<'a> Parser<'a> {
     }
 
     /// `None` for an axis of plain numbers.
-    fn time_unit(&self, span: Range<usize>) -> Result<Option<Unit>, SpecError> {
+    fn unit(&self, span: Range<usize>) -> Result<Option<Unit>, SpecError> {
         let parts = self.parts(span.clone()).into_iter();
-        if !parts
-            .clone()
-            .any(|part| duration::has_unit(self.words(part)))
-        {
+        let Some(dimension) = parts.clone().find_map(|it| Dimension::of(self.words(it))) else {
             return Ok(None);
-        }
-        let durations: Vec<_> = parts
-            .map(|part| self.duration(part))
+        };
+        let values: Vec<_> = parts
+            .map(|part| self.measured(dimension, part))
             .collect::<Result<_, _>>()?;
-        Unit::common(&durations).map(Some).ok_or_else(|| {
+        Unit::common(dimension, &values).map(Some).ok_or_else(|| {
             SpecError::at(
                 &self.place(span),
                 "this axis is too fine",
@@ -304,8 +298,9 @@ impl<'a> Parser<'a> {
         })
     }
 
-    fn duration(&self, span: Range<usize>) -> Result<i64, SpecError> {
-        duration::parse(self.words(span.clone()))
+    fn measured(&self, dimension: Dimension, span: Range<usize>) -> Result<i64, SpecError> {
+        dimension
+            .parse(self.words(span.clone()))
             .map_err(|cause| SpecError::at(&self.place(span), cause, ""))
     }
 
@@ -317,7 +312,9 @@ impl<'a> Parser<'a> {
     ) -> Result<(Vec<u16>, u16), SpecError> {
         let parts = self.parts(span.clone());
         let end = |part: &Range<usize>| match unit {
-            Some(unit) => self.duration(part.clone()).map(|it| unit.count(it)),
+            Some(unit) => self
+                .measured(unit.dimension, part.clone())
+                .map(|it| unit.count(it)),
             None => self.end(quantity, part.clone()),
         };
         let (from, to, step) = match parts.as_slice() {
@@ -359,6 +356,11 @@ impl<'a> Parser<'a> {
     fn end(&self, quantity: &Quantity, span: Range<usize>) -> Result<u16, SpecError> {
         let number: Option<u16> = self.words(span.clone()).parse().ok();
         let allowed = &quantity.range;
+        if *allowed == (0..=0) {
+            let title = format!("the values of {} need a unit", quoted(&quantity.key));
+            let help = "for example drift=0%..2%..0.5%, or adversary.pauses.gap=0s..1m..10s";
+            return Err(SpecError::at(&self.place(span), title, "").help([help]));
+        }
         number
             .filter(|number| allowed.contains(number))
             .ok_or_else(|| {

@@ -1,42 +1,89 @@
-//! The unit in which an axis of durations counts. Grids and formulas see only the 16-bit counts.
+//! The unit in which an axis of durations or fractions counts. Grids and formulas see only the 16-bit counts.
 
-use fencepost_language::program::timing::Nanos;
+use fencepost_language::document::duration;
+use fencepost_language::document::fraction::Fraction;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Dimension {
+    /// Values are nanoseconds.
+    Time,
+    /// Values are parts per million.
+    Fraction,
+}
+
+impl Dimension {
+    /// The dimension of a literal; `None` for a plain number.
+    pub(super) fn of(text: &str) -> Option<Dimension> {
+        match Fraction::literal(text) {
+            Some(_) => Some(Dimension::Fraction),
+            None => duration::has_unit(text).then_some(Dimension::Time),
+        }
+    }
+
+    pub(super) fn parse(self, text: &str) -> Result<i64, String> {
+        match self {
+            Dimension::Time => duration::parse(text),
+            Dimension::Fraction => Fraction::parse(text)
+                .and_then(Fraction::ppm)
+                .ok_or_else(|| "expected a value such as `1.5%` or `100ppm`, in whole ppm".into()),
+        }
+    }
+
+    /// In order of preference.
+    fn units(self) -> &'static [(&'static str, i64)] {
+        match self {
+            Dimension::Time => &[
+                ("s", 1_000_000_000),
+                ("ms", 1_000_000),
+                ("us", 1_000),
+                ("ns", 1),
+                ("h", 3_600_000_000_000),
+                ("min", 60_000_000_000),
+                ("100 ms", 100_000_000),
+                ("10 ms", 10_000_000),
+            ],
+            Dimension::Fraction => &[("%", 10_000), ("0.1%", 1_000), ("ppm", 1), ("0.01%", 100)],
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Unit {
     pub name: &'static str,
-    pub nanos: Nanos,
+    pub dimension: Dimension,
+    size: i64,
 }
 
-/// In order of preference.
-const UNITS: [(&str, Nanos); 8] = [
-    ("s", 1_000_000_000),
-    ("ms", 1_000_000),
-    ("us", 1_000),
-    ("ns", 1),
-    ("h", 3_600_000_000_000),
-    ("min", 60_000_000_000),
-    ("100 ms", 100_000_000),
-    ("10 ms", 10_000_000),
-];
-
 impl Unit {
-    /// The preferred unit that can count all these durations.
-    pub(super) fn common(durations: &[Nanos]) -> Option<Unit> {
-        let mut units = UNITS.into_iter().map(|(name, nanos)| Unit { name, nanos });
-        units.find(|unit| {
-            durations
+    /// The preferred unit that can count all these values.
+    pub(super) fn common(dimension: Dimension, values: &[i64]) -> Option<Unit> {
+        let counts = |size: i64| {
+            values
                 .iter()
-                .all(|it| it % unit.nanos == 0 && it / unit.nanos <= u16::MAX.into())
+                .all(|it| it % size == 0 && it / size <= u16::MAX.into())
+        };
+        let &(name, size) = dimension.units().iter().find(|it| counts(it.1))?;
+        Some(Unit {
+            name,
+            dimension,
+            size,
         })
     }
 
-    /// Converts one of the durations for which this unit was chosen.
-    pub(super) fn count(self, nanos: Nanos) -> u16 {
-        u16::try_from(nanos / self.nanos).expect("the unit fits")
+    /// Converts one of the values for which this unit was chosen.
+    pub(super) fn count(self, value: i64) -> u16 {
+        u16::try_from(value / self.size).expect("the unit fits")
     }
 
-    pub(super) fn times(self, count: u16) -> Nanos {
-        self.nanos * Nanos::from(count)
+    pub(super) fn times(self, count: u16) -> i64 {
+        self.size * i64::from(count)
+    }
+
+    /// A count of this unit as `--set` takes it.
+    pub(super) fn literal(self, count: u16) -> String {
+        match self.dimension {
+            Dimension::Time => duration::literal(self.times(count)),
+            Dimension::Fraction => Fraction::of_ppm(self.times(count)).percentage(),
+        }
     }
 }

@@ -21,6 +21,7 @@ mod ci_output;
 mod compatibility;
 mod counterexamples;
 mod coverage;
+mod durations;
 mod empty_checks;
 mod encodings;
 mod explore;

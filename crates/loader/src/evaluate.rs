@@ -1,13 +1,14 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
 use fencepost_language::document::SpecError;
+use fencepost_language::document::amount::Amount;
 use fencepost_language::document::characters::with_plain_spaces;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
+use fencepost_language::document::fraction::Fraction;
 use fencepost_language::document::node::Value;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::timing::Nanos;
-use fencepost_language::resolve::declaration::{Constant, Parameter};
+use fencepost_language::resolve::declaration::Parameter;
 use fencepost_language::syntax::hints::minus;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -18,61 +19,13 @@ pub(super) struct EvalError {
 
 const MAX_DEPTH: usize = 32;
 
-/// The value of an expression.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Amount {
-    Number(i64),
-    Duration(Nanos),
-}
-
-impl Amount {
-    fn apply(self, sign: &str, other: Amount) -> Result<Amount, EvalError> {
-        use Amount::{Duration, Number};
-        let dimension = match (self, sign, other) {
-            (Number(_), _, Number(_)) | (Duration(_), "/", Duration(_)) => Number,
-            (Duration(_) | Number(0), "+" | "-", Duration(_) | Number(0))
-            | (Duration(_), "*" | "/", Number(_))
-            | (Number(_), "*", Duration(_)) => Duration,
-            (_, "+" | "-", _) => {
-                return Err(error(format!(
-                    "in {self} {sign} {other}, one side has no unit"
-                )));
-            }
-            _ => {
-                return Err(error(format!(
-                    "{self} {sign} {other} is neither a number nor a duration"
-                )));
-            }
-        };
-        let (Number(left) | Duration(left), Number(right) | Duration(right)) = (self, other);
-        let value = match sign {
-            "+" => left.checked_add(right),
-            "-" => left.checked_sub(right),
-            "*" => left.checked_mul(right),
-            // Division must be exact, so that there is no rounding rule to guess.
-            _ => match left.checked_rem(right) {
-                Some(0) => Some(left / right),
-                Some(_) => return Err(error(format!("{self} / {other} has a remainder"))),
-                None => return Err(error("it divides by 0")),
-            },
-        };
-        value.map(dimension).ok_or_else(too_large)
-    }
-}
-
-impl std::fmt::Display for Amount {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Amount::Number(number) => number.fmt(f),
-            Amount::Duration(nanos) => f.write_str(&duration::format(*nanos)),
-        }
-    }
-}
-
 /// Evaluates a number, or an expression in a string.
 pub(super) fn field(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<Amount, SpecError> {
+    if let Some(fraction) = field.node.fraction() {
+        return Ok(Amount::Number(fraction));
+    }
     match &field.node.value {
-        Value::Whole(number) => Ok(Amount::Number(*number)),
+        Value::Whole(number) => Ok(Amount::number(*number)),
         Value::Text(text) => expression(text, parameters).map_err(|why| {
             let title = format!("{} has no value", quoted(&field.path));
             SpecError::at(&field.node.place, title, why.what).help(why.help)
@@ -133,22 +86,23 @@ fn tokens(text: &str) -> Result<Vec<String>, EvalError> {
     Ok(tokens)
 }
 
-/// The length of a number or a duration, which may contain spaces.
+/// The length of a number, or of a duration or a percentage, which may contain spaces.
 fn numeral(characters: &[char]) -> usize {
     let run = characters
         .iter()
-        .take_while(|c| c.is_alphanumeric() || ". ".contains(**c));
-    match run.clone().any(|c| c.is_alphabetic()) {
+        .take_while(|c| c.is_alphanumeric() || ".% ".contains(**c));
+    match run.clone().any(|c| c.is_alphabetic() || *c == '%') {
         true => run.count(),
-        false => run.take_while(|c| c.is_ascii_digit()).count(),
+        false => run.take_while(|c| **c != ' ').count(),
     }
 }
 
 fn literal(text: &str) -> Result<Amount, EvalError> {
-    match duration::has_unit(text) {
-        true => duration::parse(text).map(Amount::Duration).map_err(error),
-        false => text.parse().map(Amount::Number).map_err(|_| too_large()),
+    if duration::has_unit(text) {
+        return duration::parse(text).map(Amount::duration).map_err(error);
     }
+    let number = Fraction::parse(text).map(Amount::Number);
+    number.ok_or_else(|| error(format!("{} is malformed or too large", quoted(text))))
 }
 
 fn word(characters: &[char]) -> usize {
@@ -172,7 +126,7 @@ impl Evaluator<'_> {
     fn sum(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.product()?;
         while let Some(sign) = self.next_of(&["+", "-"]) {
-            value = value.apply(&sign, self.product()?)?;
+            value = value.apply(&sign, self.product()?).map_err(error)?;
         }
         Ok(value)
     }
@@ -180,7 +134,7 @@ impl Evaluator<'_> {
     fn product(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.atom()?;
         while let Some(sign) = self.next_of(&["*", "/"]) {
-            value = value.apply(&sign, self.atom()?)?;
+            value = value.apply(&sign, self.atom()?).map_err(error)?;
         }
         Ok(value)
     }
@@ -216,16 +170,8 @@ impl Evaluator<'_> {
             return Err(self.unknown(name));
         };
         parameter.used = true;
-        if let Some(nanos) = parameter.value.duration() {
-            return Ok(Amount::Duration(nanos));
-        }
-        match parameter.value {
-            Constant::Number(number) => Ok(Amount::Number(number)),
-            Constant::YesNo(_) | Constant::Word(_) => Err(error(format!(
-                "the parameter {} is not a number",
-                quoted(name)
-            ))),
-        }
+        let amount = parameter.value.amount();
+        amount.ok_or_else(|| error(format!("the parameter {} is not a number", quoted(name))))
     }
 
     fn unknown(&self, name: &str) -> EvalError {
@@ -252,17 +198,14 @@ impl Evaluator<'_> {
     }
 }
 
-fn too_large() -> EvalError {
-    error("a number in it is too large")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use fencepost_language::resolve::declaration::Constant;
 
     fn number(text: &str, parameters: &mut [Parameter]) -> Result<i64, EvalError> {
         expression(text, parameters).map(|amount| match amount {
-            Amount::Number(number) => number,
+            Amount::Number(number) => number.whole().unwrap(),
             Amount::Duration(_) => panic!("{text} has no unit"),
         })
     }
@@ -291,6 +234,9 @@ mod tests {
             ("ttl*2 - (wait-for-1)", 17),
             ("ttl * 2 / 3", 6),
             ("2 + 3 * 4", 14),
+            ("ttl / 2 * 4", 18),
+            ("(ttl + 1) * 0.9", 9),
+            ("200 * (1 - 1.5 %)", 197),
         ] {
             let found = number(text, &mut known);
             if text.contains("wait-for-1") {
@@ -313,8 +259,8 @@ mod tests {
         for (text, why) in [
             ("", "missing"),
             ("1 +", "missing"),
-            ("ttl / 2", "has a remainder"),
-            ("ttl / 0", "divides by 0"),
+            ("1.2.3", "malformed"),
+            ("ttl / 0", "divides by zero"),
             ("(1", "`)` is missing"),
             ("1 2", "out of place"),
             ("ttl = 1", "out of place"),

@@ -41,6 +41,7 @@ pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
     match parts[..] {
         ["adversary", .., "pauses", "count"] => Some(range::PAUSE_COUNT),
         ["adversary", .., "pauses", "length"] => Some(range::PAUSE_LENGTH),
+        ["adversary", .., "pauses", "gap"] => Some(0..=0),
         ["adversary", .., "pauses"] | ["adversary", .., "pauses", _] => None,
         ["network", .., "delay"] => Some(keys::DELAY),
         ["network", .., "under-way"] => Some(keys::IN_FLIGHT),
@@ -48,6 +49,7 @@ pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
         ["network", "partition", "length"] => Some(keys::PARTITION_LENGTH),
         ["adversary" | "network", _, ..] => Some(keys::BUDGET),
         ["clock", .., "jump", "times"] => Some(keys::JUMPS),
+        ["clock", .., "drift"] => Some(0..=0),
         ["clock", .., "offset"] => Some(keys::CLOCK_TICKS),
         ["clock", .., "jump", key] if is_one_of(keys::JUMP, key) => Some(keys::CLOCK_TICKS),
         _ => None,

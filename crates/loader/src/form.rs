@@ -10,6 +10,8 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         client_count::apply(root, entry, layer)
     } else if short::is_long(root) {
         long_overrides::apply(root, entry, layer)
+    } else if entry.key == "drift" || entry.key.starts_with("clock.") {
+        long_overrides::put_clock(root, &entry.clone().in_layer(layer))
     } else {
         short_overrides::apply(root, entry, layer)
     }

@@ -88,6 +88,7 @@ pub(super) const WITHIN: RangeInclusive<u16> = 0..=30_000;
 pub(super) const PAUSES: &[Key] = &[
     key("count", "1"),
     key("length", "14"),
+    key("gap", r#""1m""#),
     key("of", r#"["A"]"#),
 ];
 
@@ -112,6 +113,7 @@ pub(super) const PARTITION_LENGTH: RangeInclusive<u16> = 1..=1000;
 pub(super) const CLOCK: &[Key] = &[
     key("offset", "3"),
     key("rate", r#"["7/8", "1", "9/8"]"#),
+    key("drift", r#""1%""#),
     key("jump", "{ ahead = 3, back = 3, times = 1 }"),
 ];
 
@@ -122,10 +124,10 @@ pub(super) const CLOCK_TICKS: RangeInclusive<u16> = 0..=100;
 
 pub(super) const JUMPS: RangeInclusive<u16> = 0..=10;
 
-/// A rate's numerator and denominator.
+/// A rate's denominator in a tick model.
 pub(super) const RATE: RangeInclusive<u16> = 1..=100;
 
-/// Likewise in a timed model, where a fine rate costs nothing.
+/// Both of its terms in a timed model, where a fine rate costs nothing.
 pub(super) const TIMED_RATE: RangeInclusive<u16> = 1..=u16::MAX;
 
 pub(super) fn model() -> Vec<Key> {

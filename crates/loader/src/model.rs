@@ -1,5 +1,6 @@
 //! [`Model`], one resolved configuration of a model file, and its construction from a document.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -13,6 +14,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 use super::code::{ParseCache, Source, with_notes};
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
+use super::remarks::{self, Warning};
 use super::required::Required;
 use super::short::{self, Arrival, Short};
 use super::{long, overrides};
@@ -30,6 +32,10 @@ pub struct Model {
     fencing: Option<Fencing>,
     pub(super) required: Required,
     line: String,
+    /// The phrases of that line that describe the clocks.
+    clocks: Vec<String>,
+    rounded: Vec<String>,
+    warnings: Vec<Warning>,
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
@@ -53,6 +59,18 @@ impl Model {
     #[must_use]
     pub fn bounds(&self) -> Vec<String> {
         self.bounds.clone()
+    }
+
+    /// The values that could not be represented exactly, and what is checked instead; one phrase each.
+    #[must_use]
+    pub fn rounded(&self) -> &[String] {
+        &self.rounded
+    }
+
+    /// The warnings about its code, in source order.
+    #[must_use]
+    pub fn warnings(&self) -> &[Warning] {
+        &self.warnings
     }
 
     /// The fencing rule, if the model names one.
@@ -139,12 +157,19 @@ impl ModelBuilder {
         let short = short::read(root)?;
         let text = short::expanded(root, &short, &[]);
         let text = SourceText::file(format!("{} (in full)", self.origin), text);
-        let long = toml::parse(&text).map_err(|error| vec![error])?;
+        let mut long = toml::parse(&text).map_err(|error| vec![error])?;
+        // `[clock]` is the same in both forms. The original has the places for its errors.
+        if let (Some(clock), Some(long)) = (root.entry("clock"), long.table_mut()) {
+            long.put(clock.clone());
+        }
         let model = self.long(&long, None, true)?;
         Ok(Model {
             fencing: Some(short.fencing),
             required: Required::Default(Some(short.fencing)),
-            line: short::line(&short),
+            line: [&[short::line(&short)], &model.clocks[..]]
+                .concat()
+                .join("; "),
+            rounded: [&short.times.rounded[..], &model.rounded].concat(),
             short: Some(Arc::new(short)),
             ..model
         })
@@ -163,21 +188,24 @@ impl ModelBuilder {
         }
         let resolved = match &read.times.timing {
             Some(timing) => resolve_timed(&read.decl, &read.properties, timing),
-            None => resolve_with(&read.decl, &read.properties),
+            None => resolve_with(&read.decl, &read.properties).map(|it| (it, BTreeSet::new())),
         };
         let program = resolved.map_err(|found| {
             let found = found.iter().filter(|found| read.is_independent(found));
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
-        let program = program.map(|mut program| {
+        let program = program.map(|(mut program, remarks)| {
             program.sharing.fair_polling = read.fair_polling;
             if self.format.predates_annotations() {
                 super::older_files::assume_wants(&mut program);
             }
-            program
+            (program, remarks::worded(&remarks, &read.sources))
         });
         match program {
-            Ok(program) => errors.unless(|| Model {
+            Ok((program, (rounded, warnings))) => errors.unless(|| Model {
+                clocks: read.clocks(),
+                rounded: [read.times.rounded, rounded].concat(),
+                warnings,
                 bounds: [read.bounds, program.assumptions()].concat(),
                 program: Arc::new(program),
                 sources: read.sources.into(),

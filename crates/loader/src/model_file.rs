@@ -267,6 +267,8 @@ impl ModelFile {
         let key = match word {
             "pause" => "adversary.pauses.length",
             "pauses" => "adversary.pauses.count",
+            "drift" if overrides::range(&self.document, word).is_none() => "clock.drift",
+            "offset" if overrides::range(&self.document, word).is_none() => "clock.offset",
             word => word,
         };
         let key = key.to_string();

@@ -39,6 +39,7 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
         [name] | ["parameter", name] if parameter(root, name).is_some() => {
             put_parameter(root, name, entry.clone())
         }
+        ["drift"] | ["clock", .., "drift" | "rate"] => put_clock(root, &entry),
         [key] if names(keys::TOP).any(|known| known == key) => put(root, &[], key, &entry),
         ["format"] => Err(format_is_fixed(&entry.key_place)),
         [name, "value"] | ["parameter", name, "value"] if parameter(root, name).is_some() => {
@@ -121,7 +122,7 @@ pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {
 fn is_number(root: &Node, key: &str) -> bool {
     let has_number = |node: &Node| {
         let value = node.entry("value").map_or(node, |value| &value.node);
-        value.whole().is_some() || has_unit(value)
+        value.whole().is_some() || value.fraction().is_some() || has_unit(value)
     };
     let last = key.rsplit('.').next().unwrap_or(key);
     let named = |service: &Entry| key.strip_suffix(last) == Some(&format!("{}.", service.key));
@@ -267,6 +268,8 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
         (Value::Flag(_), _) => "`true` or `false`",
         _ if has_unit(&entry.node) => "",
         _ if has_unit(known) && entry.node.whole().is_none() => "a duration such as `30s`",
+        // 0 and 1 can stand for no share and for the whole.
+        _ if entry.node.fraction().is_some() && matches!(known.whole(), Some(0 | 1)) => "",
         _ if known.whole().is_some() && entry.node.whole().is_none() => "a whole number",
         _ => "",
     };
@@ -278,6 +281,22 @@ fn of_same_kind(known: &Node, name: &str, entry: &Entry) -> Result<Value, SpecEr
         node: &entry.node,
     };
     Err(field.must_be(allowed))
+}
+
+/// Sets a key of `[clock]`, in either form. `drift` is short for `clock.drift`, and it and `rate` replace each other.
+pub(super) fn put_clock(root: &mut Node, entry: &Entry) -> Result<(), SpecError> {
+    let (path, key) = entry.key.rsplit_once('.').unwrap_or(("clock", &entry.key));
+    let path: Vec<&str> = path.split('.').collect();
+    let is_rate = |key: &str| ["drift", "rate"].contains(&key);
+    let owner = path
+        .iter()
+        .try_fold(&mut *root, |node, key| node.table_mut()?.get_mut(key));
+    if let Some(table) = owner.and_then(Node::table_mut).filter(|_| is_rate(key)) {
+        table
+            .entries
+            .retain(|it| !is_rate(&it.key) || it.node.table().is_some());
+    }
+    put(root, &path, key, entry)
 }
 
 /// Sets a value, creating missing tables.

@@ -136,8 +136,8 @@ fn invalid_clocks_are_rejected() {
             "`clock.rate` must be a rate such as `\"9/8\"`",
         ),
         (
-            "rate = [1.5]",
-            "3:9 `clock.rate` must be a rate such as `\"9/8\"`, with numbers from 1 to 100, not `1.5`",
+            "rate = [1.001]",
+            "3:9 `clock.rate` must be a rate such as `0.99` or `\"9/8\"`, whose denominator is at most 100, not `1.001`",
         ),
         (
             "rate = []",

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use fencepost_language::document::amount::Amount;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
@@ -11,29 +12,73 @@ use fencepost_language::program::timing::{MAX_DURATIONS, Nanos, Timing};
 use fencepost_language::program::{Bound, Ticks};
 use fencepost_language::resolve::declaration::Parameter;
 
-use crate::evaluate::{self, Amount};
+use crate::evaluate;
 
 /// The meaning of the times that have been read from one document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Times {
     /// In a timed model, the durations in the order of reading. Times are indexes into them.
     pub timing: Option<Timing>,
+    /// One phrase for each value that could not be represented exactly.
+    pub rounded: Vec<String>,
 }
 
 impl Times {
     pub(crate) fn read(root: &Fields<'_>, errors: &mut Errors) -> Times {
-        let timing = root.optional("time").map(|time| {
+        let mut times = Times::default();
+        times.timing = root.optional("time").map(|time| {
             let fields = errors.fields("time", "", time.node, keys::TIME);
             let step = fields.and_then(|it| {
                 errors.take(
                     it.required("step")
-                        .and_then(|field| positive(&field, &mut [])),
+                        .and_then(|field| times.positive(&field, &mut [])),
                 )
             });
             // After an error, a placeholder keeps the other durations valid.
             Timing::new(step.unwrap_or(1), vec![0])
         });
-        Times { timing }
+        times
+    }
+
+    /// Evaluates a key that holds a duration.
+    pub(crate) fn nanos(
+        &mut self,
+        field: &Field<'_>,
+        parameters: &mut [Parameter],
+    ) -> Result<Nanos, SpecError> {
+        let node = field.node;
+        if node.whole().is_none() && node.fraction().is_none() && node.text().is_none() {
+            return Err(field.must_be("a duration such as `\"30s\"`"));
+        }
+        match evaluate::field(field, parameters)? {
+            amount @ Amount::Duration(exact) => {
+                if exact.whole().is_none() {
+                    let path = quoted(&field.path);
+                    self.rounded.push(format!("{path} is rounded to {amount}"));
+                }
+                duration::checked(exact.rounded()).map_err(|cause| invalid(field, &cause))
+            }
+            Amount::Number(number) if number == 0.into() => Ok(0),
+            Amount::Number(number) => {
+                let title = format!(
+                    "{} is a duration, but {number} has no unit",
+                    quoted(&field.path)
+                );
+                let help = format!("write for example `\"{number}s\"` or `\"{number}ms\"`");
+                Err(SpecError::at(&node.place, title, "the model sets `time.step`").help([help]))
+            }
+        }
+    }
+
+    fn positive(
+        &mut self,
+        field: &Field<'_>,
+        parameters: &mut [Parameter],
+    ) -> Result<Nanos, SpecError> {
+        match self.nanos(field, parameters)? {
+            0 => Err(invalid(field, "the duration must be positive")),
+            nanos => Ok(nanos),
+        }
     }
 
     pub(crate) fn is_timed(&self) -> bool {
@@ -47,18 +92,13 @@ impl Times {
         ticks: RangeInclusive<u16>,
         parameters: &mut [Parameter],
     ) -> Result<Ticks, SpecError> {
-        let Some(Timing { durations, .. }) = &mut self.timing else {
-            return if is_duration(field.node) {
-                Err(needs_step(field))
-            } else {
-                field.whole(ticks)
-            };
+        let nanos = match self.is_timed() {
+            true if ticks.contains(&0) => self.nanos(field, parameters)?,
+            true => self.positive(field, parameters)?,
+            false if is_duration(field.node) => return Err(needs_step(field)),
+            false => return field.whole(ticks),
         };
-        let nanos = if ticks.contains(&0) {
-            nanos(field, parameters)?
-        } else {
-            positive(field, parameters)?
-        };
+        let durations = &mut self.timing.as_mut().expect("the model is timed").durations;
         if !durations.contains(&nanos) {
             durations.push(nanos);
         }
@@ -85,6 +125,29 @@ impl Times {
             true => self.time(field, ticks, parameters).map(Some),
             false => field.bound(ticks),
         }
+    }
+
+    /// Reads the `gap` of a pause rule; 0 if it has none.
+    pub(crate) fn pause_gap(
+        &mut self,
+        rule: &Fields<'_>,
+        parameters: &mut [Parameter],
+    ) -> Result<Nanos, SpecError> {
+        match rule.optional("gap") {
+            None => Ok(0),
+            Some(field) if self.is_timed() => self.nanos(&field, parameters),
+            Some(field) => {
+                let title = "a gap between pauses is not supported in ticks";
+                let help = "bound `count` instead; or set `time.step` and give durations a unit";
+                Err(SpecError::at(&field.node.place, title, "this model counts ticks").help([help]))
+            }
+        }
+    }
+
+    /// The gap of the pause rule at this position, if it has one.
+    pub(crate) fn gap_of(&self, rule: usize) -> Option<String> {
+        let gap = self.timing.as_ref()?.pause_gaps.get(rule)?;
+        (*gap > 0).then(|| duration::format(*gap))
     }
 
     fn duration(&self, time: Ticks) -> Option<Nanos> {
@@ -151,30 +214,4 @@ pub(crate) fn invalid(field: &Field<'_>, cause: &str) -> SpecError {
         format!("invalid {}: {cause}", quoted(&field.path)),
         "",
     )
-}
-
-/// Evaluates a key that holds a duration.
-pub(crate) fn nanos(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<Nanos, SpecError> {
-    if field.node.whole().is_none() && field.node.text().is_none() {
-        return Err(field.must_be("a duration such as `\"30s\"`"));
-    }
-    match evaluate::field(field, parameters)? {
-        Amount::Duration(nanos) => duration::checked(nanos).map_err(|cause| invalid(field, &cause)),
-        Amount::Number(0) => Ok(0),
-        Amount::Number(number) => {
-            let title = format!(
-                "{} is a duration, but {number} has no unit",
-                quoted(&field.path)
-            );
-            let help = format!("write for example `\"{number}s\"` or `\"{number}ms\"`");
-            Err(SpecError::at(&field.node.place, title, "the model sets `time.step`").help([help]))
-        }
-    }
-}
-
-fn positive(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<Nanos, SpecError> {
-    match nanos(field, parameters)? {
-        0 => Err(invalid(field, "the duration must be positive")),
-        nanos => Ok(nanos),
-    }
 }

@@ -2,18 +2,21 @@
 
 use std::ops::RangeInclusive;
 
+use fencepost_language::document::amount::Amount;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::Field;
+use fencepost_language::document::fraction::Fraction;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{NUMERIC_KEYS, Override, SpecError};
 use fencepost_language::program::timing::MAX_DURATION;
 use fencepost_language::resolve::declaration::Constant;
 
-use crate::evaluate::{self, Amount};
+use crate::evaluate;
 use crate::{Model, ModelFile, Settings};
 
-/// A numeric key of a configuration. Values are nanoseconds for a duration, and plain numbers otherwise.
+/// A numeric key of a configuration. Values are nanoseconds for a duration, parts per million for a fraction, and
+/// plain numbers otherwise.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Tunable {
@@ -21,6 +24,10 @@ pub struct Tunable {
     pub key: String,
     /// Whether its values have a unit.
     pub is_duration: bool,
+    /// Whether its values are fractions, such as a drift.
+    pub is_fraction: bool,
+    /// The default precision of a search.
+    pub resolution: i64,
     /// Its value; `None` if it is unbounded or absent.
     pub configured: Option<i64>,
     /// The values that the key accepts. The model's code may reject some of them.
@@ -43,8 +50,18 @@ enum Kind {
         /// The budget to write beside it, unless the rule is a table already.
         budget: Option<String>,
     },
+    /// The largest drift or offset of clocks. It is 0 if the key is absent.
+    Deviation {
+        /// In ticks, a drift is two rates and not the range between them.
+        is_range: bool,
+    },
     Plain,
 }
+
+const MILLISECOND: i64 = 1_000_000;
+
+/// In parts per million.
+const PERCENT: i64 = 10_000;
 
 impl Tunable {
     /// Looks up a key or its alias in a configuration.
@@ -70,16 +87,20 @@ impl Tunable {
             ["network", .., "delay"] => values.delay(&key),
             ["network", "partition", "length"] => values.length(&key, "times")?,
             ["adversary", .., "pauses", "length"] => values.length(&key, "count")?,
+            ["clock", .., "drift" | "offset"] => values.deviation(&key),
             _ => (Kind::Plain, values.amount(values.node(&key).as_ref())),
         };
         let accepts_unit = || {
             file.model(variant, &[overrides, &[Override::new(&key, "0s")]].concat())
                 .is_ok()
         };
+        let is_drift = key.starts_with("clock.") && key.ends_with(".drift");
+        let is_fraction = is_drift || values.node(&key).is_some_and(|it| it.fraction().is_some());
         let is_duration = timing.is_some()
+            && !is_fraction
             && match (&kind, configured) {
-                (Kind::Plain, None | Some(Amount::Number(0))) => accepts_unit(),
-                (Kind::Plain, Some(Amount::Number(_))) => false,
+                (Kind::Plain, Some(Amount::Number(number))) if number != 0.into() => false,
+                (Kind::Plain, None | Some(Amount::Number(_))) => accepts_unit(),
                 _ => true,
             };
         let min = match kind {
@@ -88,6 +109,8 @@ impl Tunable {
             _ => 0,
         };
         let (max, scale) = match timing {
+            _ if is_drift => (99 * PERCENT, 10 * PERCENT),
+            _ if is_fraction => (10_000 * PERCENT, 25 * PERCENT),
             Some(timing) if is_duration => (
                 MAX_DURATION,
                 timing.durations.iter().copied().fold(timing.step, i64::max),
@@ -98,7 +121,17 @@ impl Tunable {
             overridden_by: values.more_specific(&key),
             key,
             is_duration,
-            configured: configured.map(magnitude),
+            is_fraction,
+            resolution: match timing {
+                None if is_fraction => PERCENT,
+                _ if is_fraction => PERCENT / 100,
+                _ if is_duration => MILLISECOND,
+                _ => 1,
+            },
+            configured: configured.and_then(|it| match is_fraction {
+                true => it.magnitude().ppm(),
+                false => Some(magnitude(it)),
+            }),
             range: min..=max,
             scale,
             kind,
@@ -106,15 +139,18 @@ impl Tunable {
         })
     }
 
-    /// Whether a larger value only adds executions: true for the upper bounds of pauses, partitions and delays.
+    /// Whether a larger value only adds executions: true for the upper bounds of pauses, partitions, delays and
+    /// the deviations of clocks.
     pub fn is_upper_bound(&self) -> bool {
-        !matches!(self.kind, Kind::Plain)
+        !matches!(self.kind, Kind::Plain | Kind::Deviation { is_range: false })
     }
 
     /// A value as reports show it.
     pub fn describe(&self, value: i64) -> String {
         if self.is_duration {
             duration::format(value)
+        } else if self.is_fraction {
+            Fraction::of_ppm(value).percentage()
         } else {
             value.to_string()
         }
@@ -137,7 +173,7 @@ impl Tunable {
                 table,
                 budget: Some(budget),
             } => (table, format!("{{{budget},length={}}}", toml(value))),
-            Kind::Length { .. } | Kind::Plain => (&self.key, bare(value)),
+            Kind::Length { .. } | Kind::Deviation { .. } | Kind::Plain => (&self.key, bare(value)),
         };
         let is_replaced =
             |it: &Override| it.key() == key || it.key().starts_with(&format!("{key}."));
@@ -148,8 +184,8 @@ impl Tunable {
     }
 }
 
-fn magnitude((Amount::Number(value) | Amount::Duration(value)): Amount) -> i64 {
-    value
+fn magnitude(amount: Amount) -> i64 {
+    amount.magnitude().rounded()
 }
 
 fn unknown(file: &ModelFile, word: &str) -> SpecError {
@@ -158,9 +194,14 @@ fn unknown(file: &ModelFile, word: &str) -> SpecError {
     let others: &[&str] = if file.is_short() {
         &NUMERIC_KEYS
     } else {
-        &["network.delay", "network.partition.length"]
+        &["network.delay", "network.partition.length", "clock.offset"]
     };
-    keys.extend(others.iter().map(ToString::to_string));
+    keys.extend(
+        others
+            .iter()
+            .chain(&["clock.drift"])
+            .map(ToString::to_string),
+    );
     SpecError::new(format!(
         "{} is not a number or duration of {}",
         quoted(word),
@@ -205,7 +246,7 @@ impl Values {
 
     /// The settings that name a client or service within `key`, as `network.lock.delay` does for `network.delay`.
     fn more_specific(&self, key: &str) -> Vec<String> {
-        let Some((table, rule @ ("pauses" | "delay"))) =
+        let Some((table, rule @ ("pauses" | "delay" | "drift" | "offset"))) =
             key.trim_end_matches(".length").rsplit_once('.')
         else {
             return Vec::new();
@@ -214,11 +255,12 @@ impl Values {
             .settings
             .iter()
             .filter_map(|(known, _)| {
-                let (owner, _) = known
-                    .strip_prefix(table)?
-                    .strip_prefix('.')?
-                    .split_once(&format!(".{rule}"))?;
-                Some(format!("{table}.{owner}.{rule}"))
+                let rest = known.strip_prefix(table)?.strip_prefix('.')?;
+                let mut names = std::iter::once(rule).chain((rule == "drift").then_some("rate"));
+                names.find_map(|name| {
+                    let (owner, _) = rest.split_once(&format!(".{name}"))?;
+                    Some(format!("{table}.{owner}.{name}"))
+                })
             })
             .collect();
         keys.dedup();
@@ -250,6 +292,23 @@ impl Values {
         )
     }
 
+    /// Listed rates or offsets, and inherited settings, are none of the key's values.
+    fn deviation(&self, key: &str) -> (Kind, Option<Amount>) {
+        let is_offset = key.ends_with(".offset");
+        let names: &[&str] = if is_offset {
+            &[".offset"]
+        } else {
+            &[".drift", ".rate"]
+        };
+        let mut clocks = self.settings.iter().filter(|it| it.0.starts_with("clock."));
+        let configured = match clocks.any(|it| names.iter().any(|name| it.0.ends_with(name))) {
+            true => self.amount(self.node(key).as_ref()),
+            false => Some(Amount::number(0)),
+        };
+        let is_range = is_offset || self.model.program.timing.is_some();
+        (Kind::Deviation { is_range }, configured)
+    }
+
     /// A fault that is off has length 0, and is allowed once at any other length.
     fn length(
         &self,
@@ -265,7 +324,7 @@ impl Values {
                 .filter(|(known, _)| known.starts_with("adversary.pauses"));
             general.all(|(known, _)| self.node(known).is_some_and(|it| is_off(&it)))
         };
-        let once = (Some("1".to_string()), Some(Amount::Number(0)));
+        let once = (Some("1".to_string()), Some(Amount::number(0)));
         let (budget, configured) = match (
             self.node(&format!("{table}.{budget_key}")),
             self.node(&table),

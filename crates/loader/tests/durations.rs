@@ -230,12 +230,18 @@ fn unsupported_code_is_rejected() {
         ("wait left of t", "`left of` is not supported"),
         ("wait until now < now", "`now` is not supported"),
         ("push entry(expiry: t) to entries", "contain timers"),
-        ("d = lock.renew\nwait d + 1s", "arithmetic on a duration"),
+        ("d = lock.renew\ne = d\nwait d + e", "several durations"),
+        (
+            "d = lock.renew\ne = d\nwait min(d, e)",
+            "at most one variable",
+        ),
+        ("d = 1s\nloop\n  wait d\n  d = d + 1s", "cap one that grows"),
+        ("wait 1.5", "1.5 has no unit"),
         ("n = 3\nwait n", "a number, not a duration"),
         ("n = 3\nwait until n is ttl", "different types"),
         ("repeat ttl\n  wait 1", "a duration, not a number"),
         ("d = any x in 0..ttl\nwait d", "cannot be enumerated"),
-        ("wait ttl / 7", "30 s / 7 has a remainder"),
+        ("repeat ttl / 7s\n  wait 1s", "30 / 7 has a remainder"),
         ("wait 1s - ttl", "cannot be negative"),
         ("wait ttl * 1000000000000", "too long"),
         ("wait 2s..1s", "wrong way round"),
@@ -254,6 +260,32 @@ fn the_formatter_keeps_literals_whole() {
         formatted.unwrap(),
         "wait 0.5s..1m30s - 1\nretry a.b every (2s)\n"
     );
+}
+
+#[test]
+fn the_formatter_knows_fractions_and_backoff() {
+    let code = "wait ttl*0.9-ttl*1%..min( d*2 ,16s)\nretry a.b every 1s  doubling to(cap)\n";
+    assert_eq!(
+        fencepost_language::format(code).unwrap(),
+        "wait ttl * 0.9 - ttl * 1%..min(d * 2, 16s)\nretry a.b every 1s doubling to (cap)\n"
+    );
+}
+
+#[test]
+fn only_the_result_of_an_expression_is_rounded() {
+    for (expression, value, is_rounded) in [
+        ("ttl * 0.9", "27 s", false),
+        ("ttl - ttl * 100ppm", "29.997 s", false),
+        ("ttl / 7 * 7", "30 s", false),
+        ("2 / 3 * ttl", "20 s", false),
+        ("max(ttl / 3, 12s)", "12 s", false),
+        ("10s / 3", "3.333333333 s", true),
+        ("20s / 3", "6.666666667 s", true),
+    ] {
+        let model = load(&LONG.replace("CODE", &format!("wait {expression}")), &[]).unwrap();
+        assert_eq!(waits(&model.program), [value]);
+        assert_eq!(!model.rounded().is_empty(), is_rounded, "{expression}");
+    }
 }
 
 #[test]

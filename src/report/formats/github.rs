@@ -8,7 +8,8 @@ use crate::report::verdict::sentence;
 use crate::report::{Invocation, explanation, finding};
 use crate::resolve::LoadError;
 
-/// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format.
+/// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format,
+/// and for each warning about the code.
 ///
 /// Paths under `base` are made relative to it, as GitHub requires.
 #[must_use]
@@ -18,6 +19,7 @@ pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> S
     let rows = checks.iter().flat_map(CheckResult::rows);
     let rows = rows.filter_map(|row| annotation(row, invocation));
     let all = errors.chain(empty).chain(rows);
+    let all = all.chain(checks.iter().flat_map(code_warnings));
     all.map(|it| it.render(base)).collect()
 }
 
@@ -30,6 +32,16 @@ pub fn load_errors(failures: &[LoadError], base: &Path) -> String {
         errors.map(move |error| Annotation::of_error(error, error.title().to_string(), start))
     });
     annotations.map(|it| it.render(base)).collect()
+}
+
+fn code_warnings(check: &CheckResult) -> impl Iterator<Item = Annotation<'_>> {
+    check.plan.model.warnings().iter().map(|it| Annotation {
+        severity: Severity::Warning,
+        place: (&it.origin, it.line, it.column),
+        title: title(&check.plan, "a time without a unit"),
+        message: format!("{}.", it.message),
+        command: None,
+    })
 }
 
 fn empty_check(check: &CheckResult) -> Option<Annotation<'_>> {

@@ -64,6 +64,10 @@ struct RunView<'a> {
     mistake: Option<ErrorView<'a>>,
     empty_check: Option<&'static str>,
     never_taken: Vec<String>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    rounded: &'a [String],
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<serde_json::Value>,
     properties: Vec<PropertyView<'a>>,
 }
 
@@ -146,11 +150,23 @@ fn run_view<'a>(check: &'a CheckResult, invocation: &Invocation) -> RunView<'a> 
         mistake: check.error.as_ref().map(error_view),
         empty_check: check.empty_check(),
         never_taken: coverage::lines(check),
+        rounded: check.plan.model.rounded(),
+        warnings: check
+            .plan
+            .model
+            .warnings()
+            .iter()
+            .map(warning_view)
+            .collect(),
         properties: check
             .rows()
             .map(|row| property_view(check, row, invocation))
             .collect(),
     }
+}
+
+fn warning_view(it: &fencepost_loader::Warning) -> serde_json::Value {
+    serde_json::json!({ "message": it.message, "file": it.origin, "line": it.line, "column": it.column })
 }
 
 fn error_view(error: &RuntimeError) -> ErrorView<'_> {

@@ -16,9 +16,6 @@ use crate::program::{
 /// The cap on any link's capacity.
 const MAX_IN_FLIGHT: u8 = 12;
 
-/// The default capacity in a timed program, where a sender can take any number of steps at one instant.
-const TIMED_IN_FLIGHT: u8 = 4;
-
 /// The estimated duration of a wait without a constant bound.
 const ESTIMATED_WAIT: Ticks = 2;
 
@@ -49,7 +46,10 @@ pub(crate) fn of(program: &Program, from: Sender, service: ServiceId) -> u8 {
         false => delay.most + longest_at_server(program, &asked, |_| true) + more,
     };
     let all = sent_in(ticks);
-    if let Some(under_way) = delay.under_way.or(is_timed.then_some(TIMED_IN_FLIGHT)) {
+    if let Some(under_way) = delay
+        .under_way
+        .or(program.timing.as_ref().map(|it| it.in_flight))
+    {
         return if all > 0 { under_way } else { 0 };
     }
     // A duplicate stays in flight for one more delay.

@@ -1,5 +1,6 @@
 //! Parses and formats durations with units.
 
+use crate::document::fraction::Fraction;
 use crate::document::wording::quoted;
 
 /// A duration or an instant, in nanoseconds.
@@ -14,10 +15,12 @@ pub const NEEDS_STEP: &str =
 
 const UNITS: &str = "the units are ns, us, ms, s, m, h and d";
 
-/// Whether the text is meant as a duration: it starts like a number and contains a letter.
+/// Whether the text is meant as a duration: it starts like a number, contains a letter, and is no fraction.
 pub fn has_unit(text: &str) -> bool {
     let unsigned = text.trim().trim_start_matches('-');
-    unsigned.starts_with(|c: char| c.is_ascii_digit()) && unsigned.contains(char::is_alphabetic)
+    unsigned.starts_with(|c: char| c.is_ascii_digit())
+        && unsigned.contains(char::is_alphabetic)
+        && Fraction::parse(unsigned).is_none()
 }
 
 /// Parses `30s`, `30 s`, `0.5m`, `1m30s` or `0`.

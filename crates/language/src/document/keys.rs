@@ -34,6 +34,7 @@ pub const TABLES: &[Key] = &[
     key("resource", "[resource]"),
     key("adversary", "[adversary]"),
     key("time", "[time]"),
+    key("clock", "[clock]"),
     key("variant", "[[variant]]"),
 ];
 
@@ -66,7 +67,11 @@ pub const RESOURCE: &[Key] = &[key("fencing", r#""on""#)];
 pub const ADVERSARY: &[Key] = &[key("pauses", r#""any""#)];
 
 /// Keys of the table that `pauses` can be.
-pub const PAUSES: &[Key] = &[key("count", "1"), key("length", "14")];
+pub const PAUSES: &[Key] = &[
+    key("count", "1"),
+    key("length", "14"),
+    key("gap", r#""1m""#),
+];
 
 /// Keys of a `[[variant]]`.
 pub const VARIANT: &[Key] = &[

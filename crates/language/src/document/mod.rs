@@ -3,6 +3,7 @@
 //! [`toml`] parses [`text`] into a tree of [`node`]s, [`overrides`] edits the tree, and [`fields`]
 //! reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
+pub mod amount;
 pub mod characters;
 pub mod client;
 pub mod duration;
@@ -11,6 +12,7 @@ mod error;
 mod errors;
 pub mod fields;
 pub mod file_kind;
+pub mod fraction;
 pub mod keys;
 pub mod node;
 pub mod overrides;

@@ -1,6 +1,7 @@
 //! The TOML document tree. Every key and value keeps its own source location, so errors point to
 //! the right text even after overrides are merged in.
 
+use super::fraction::Fraction;
 use super::text::Location;
 use super::wording::quoted;
 
@@ -160,6 +161,14 @@ impl Node {
         match &self.value {
             Value::Whole(number) => Some(*number),
             Value::Text(text) => text.trim().parse().ok(),
+            _ => None,
+        }
+    }
+
+    /// A decimal or a percentage, written with or without quotes.
+    pub fn fraction(&self) -> Option<Fraction> {
+        match &self.value {
+            Value::Number(text) | Value::Text(text) => Fraction::literal(text),
             _ => None,
         }
     }

@@ -80,7 +80,12 @@ impl Override {
         nanos: super::duration::Nanos,
         place: Location,
     ) -> Override {
-        let mut setting = Override::new(key, &super::duration::literal(nanos));
+        Override::literal(key, key_place, &super::duration::literal(nanos), place)
+    }
+
+    /// As [`Override::number`], for a value with a unit.
+    pub fn literal(key: &str, key_place: Location, value: &str, place: Location) -> Override {
+        let mut setting = Override::new(key, value);
         (setting.entry.key_place, setting.entry.node.place) = (key_place, place);
         setting
     }

@@ -73,6 +73,16 @@ impl Quantity {
                 "",
                 1..=u16::MAX,
             )),
+            ["adversary", "pauses", "gap"] => {
+                Some(fixed(word, "gap", "shortest gap between pauses", "", 0..=0))
+            }
+            ["clock", "drift"] | ["drift"] => Some(fixed(
+                "clock.drift",
+                "drift",
+                "largest clock drift",
+                "",
+                0..=0,
+            )),
             ["client", client, key] => of_client(client, key),
             [client, key] if !OTHER_TABLES.contains(&client) => of_client(client, key),
             [key] => of_client("*", key),

@@ -1,5 +1,6 @@
 //! What a pause stops: a node, a client or a thread.
 
+use crate::program::timing::Nanos;
 use crate::program::{ClientId, Machine, PauseTarget, Program, ThreadId};
 
 /// The meaning of a [`PauseTarget`].
@@ -86,6 +87,36 @@ impl Program {
     pub fn allows_pause(&self, targets: &[PauseTarget]) -> bool {
         let mut rules = self.adversary.pauses.iter();
         rules.any(|rule| rule.count != Some(0) && rule.of.iter().any(|it| targets.contains(it)))
+    }
+
+    /// The time after a pause of this target in which its threads are not paused again; `None` if there is none.
+    #[must_use]
+    pub fn pause_gap(&self, target: PauseTarget) -> Option<Nanos> {
+        let mut rules = self
+            .adversary
+            .pauses
+            .iter()
+            .zip(&self.timing.as_ref()?.pause_gaps);
+        let (_, gap) = rules.find(|(rule, _)| rule.of.contains(&target))?;
+        (*gap > 0).then_some(*gap)
+    }
+
+    /// Whether two pauses stop the same thread.
+    #[must_use]
+    pub fn pauses_overlap(&self, one: PauseTarget, other: PauseTarget) -> bool {
+        let mut threads = self.threads_paused_by(one);
+        threads.any(|it| self.pauses_of_thread(it).contains(&other))
+    }
+
+    /// A pause rule with a gap that can stop a thread which another rule can stop too.
+    pub(crate) fn ambiguous_pause_gap(&self) -> Option<usize> {
+        let (rules, gaps) = (&self.adversary.pauses, &self.timing.as_ref()?.pause_gaps);
+        let overlap = |one: usize, other: usize| {
+            let mut targets = rules[one].of.iter();
+            targets.any(|a| rules[other].of.iter().any(|b| self.pauses_overlap(*a, *b)))
+        };
+        (0..gaps.len())
+            .find(|at| gaps[*at] > 0 && (0..rules.len()).any(|it| it != *at && overlap(*at, it)))
     }
 
     /// The node on which a pause happens.

@@ -17,12 +17,25 @@ pub struct Timing {
     pub step: Nanos,
     /// The distinct durations of the program. The first is 0.
     pub durations: Vec<Nanos>,
+    /// The capacity of a link without `under-way`. A thread can take any number of steps at one instant, so none
+    /// follows from the delay.
+    pub in_flight: u8,
+    /// For each pause rule, the shortest time from the end of a pause to the next one of the same thread, or 0.
+    pub pause_gaps: Vec<Nanos>,
 }
+
+/// The values of [`Timing::in_flight`] that a search tries, in order.
+pub(crate) const IN_FLIGHT: [u8; 3] = [4, 8, 12];
 
 impl Timing {
     /// A timing with these durations, of which only the first is 0.
     pub fn new(step: Nanos, durations: Vec<Nanos>) -> Timing {
-        Timing { step, durations }
+        Timing {
+            step,
+            durations,
+            in_flight: IN_FLIGHT[0],
+            pause_gaps: Vec::new(),
+        }
     }
 
     /// The duration at an index.

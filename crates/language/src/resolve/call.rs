@@ -1,5 +1,6 @@
 //! Type-checks and lowers calls, `send` and `retry`: targets, arguments, quorums and replies.
 
+use super::constant;
 use super::emit::Mark;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Typed};
 use super::number::to_id;
@@ -48,6 +49,7 @@ impl Lower<'_, '_> {
     /// The expression as a call, if it is one: `store.read` parses as a field.
     pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
+            ast::Expr::Call(_) if constant::extremum(expr).is_some() => None,
             ast::Expr::Call(call) => Some((**call).clone()),
             ast::Expr::Field(base, operation) if self.context != Context::Property => {
                 let ast::Expr::Name(service) = &base.node else {
@@ -90,7 +92,7 @@ impl Lower<'_, '_> {
 
     pub(super) fn has_call(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
-            ast::Expr::Call(_) => true,
+            ast::Expr::Call(_) => constant::extremum(expr).is_none(),
             ast::Expr::Field(..) => self.as_call(expr).is_some(),
             ast::Expr::Not(inner) | ast::Expr::Minus(inner) | ast::Expr::IsState(inner, ..) => {
                 self.has_call(inner)
@@ -754,6 +756,7 @@ impl Lower<'_, '_> {
                 .error(span, "only a thread can `retry`: it takes several steps");
             return;
         }
+        let backoff = interval.and_then(|it| self.begin_backoff(it));
         let again: Mark = self.emit.mark();
         let done = self.emit.mark();
         self.emit.place(again);
@@ -763,13 +766,14 @@ impl Lower<'_, '_> {
         };
         let negative = Expr::Not(Box::new(positive));
         self.emit.line(Instruction::Branch(negative, done), span);
-        match interval {
-            Some(interval) => {
+        match (backoff, interval) {
+            (Some(backoff), _) => self.back_off(backoff, span),
+            (None, Some(interval)) => {
                 let saved = self.no_calls.replace("a call is not allowed after `every`");
                 self.wait(interval, None, span);
                 self.no_calls = saved;
             }
-            None => self.emit.line(Instruction::NextTick, span),
+            (None, None) => self.emit.line(Instruction::NextTick, span),
         }
         self.emit.line(Instruction::Jump(again), span);
         self.emit.place(done);

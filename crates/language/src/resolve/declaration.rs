@@ -3,6 +3,8 @@
 //! The loader builds a [`ModelDecl`] after applying variants and overrides. Names are still
 //! strings; [`crate::resolve()`] checks them.
 
+use crate::document::amount::Amount;
+use crate::document::fraction::Fraction;
 use crate::program::clocks::Rate;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::Nanos;
@@ -57,7 +59,7 @@ pub enum Constant {
     Number(i64),
     /// Yes or no.
     YesNo(bool),
-    /// A word of its list ([`Parameter::one_of`]), or a duration: see [`Constant::duration`].
+    /// A word of its list ([`Parameter::one_of`]), or a literal: see [`Constant::amount`].
     Word(String),
 }
 
@@ -74,6 +76,19 @@ impl Constant {
         match self {
             Constant::Word(text) => text.strip_suffix("ns")?.parse().ok(),
             Constant::Number(_) | Constant::YesNo(_) => None,
+        }
+    }
+
+    /// Its value, if it is a whole number, a duration, or a fraction such as `1%`.
+    #[must_use]
+    pub fn amount(&self) -> Option<Amount> {
+        match self {
+            Constant::Number(number) => Some(Amount::number(*number)),
+            Constant::Word(text) => {
+                let fraction = || Fraction::parse(text).map(Amount::Number);
+                self.duration().map(Amount::duration).or_else(fraction)
+            }
+            Constant::YesNo(_) => None,
         }
     }
 }

@@ -9,28 +9,78 @@ use std::collections::BTreeSet;
 use super::diagnostics::Diagnostics;
 use super::number::to_id;
 use super::types::{can_be_none, is_duration};
+use crate::document::fraction::Fraction;
 use crate::program::properties::PropertyKind;
 use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 use crate::program::{Program, Ticks, Type};
 use crate::resolve::declaration::{
     Constant, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl,
 };
+use crate::syntax::ast::Span;
 use crate::transform::rewrite::Part;
 
 /// The durations known to one attempt.
 pub(super) struct DurationTable {
     pub timing: Timing,
     missing: RefCell<BTreeSet<Nanos>>,
+    /// Those that a variable may hold. The others are only operands of waits, timers and leases.
+    storable: RefCell<BTreeSet<Nanos>>,
+    remarks: RefCell<BTreeSet<Remark>>,
+}
+
+/// A place in code whose duration is not what it says.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub struct Remark {
+    /// A position in [`ModelDecl::sources`].
+    pub source: u16,
+    /// The start and the end of the expression.
+    pub span: (usize, usize),
+    /// What became of it.
+    pub kind: RemarkKind,
+}
+
+/// What became of an expression.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum RemarkKind {
+    /// It is rounded to this duration; `None` if it depends on a variable.
+    Rounded(Option<Nanos>),
+    /// It has no unit, so it counts steps, which take this long.
+    Steps(Nanos),
 }
 
 impl DurationTable {
-    /// The index of a duration. `None` causes another attempt.
+    /// The index of a duration that no variable will hold. `None` causes another attempt.
     pub(super) fn index(&self, nanos: Nanos) -> Option<Ticks> {
         let found = self.timing.durations.binary_search(&nanos).ok();
         if found.is_none() {
             self.missing.borrow_mut().insert(nanos);
         }
         found.map(to_id)
+    }
+
+    /// Likewise, for one that a variable may hold.
+    pub(super) fn storable(&self, nanos: Nanos) -> Option<Ticks> {
+        self.storable.borrow_mut().insert(nanos);
+        self.index(nanos)
+    }
+
+    /// The durations that a variable may hold. If more turn up, there is another attempt.
+    pub(super) fn all_storable(&self) -> BTreeSet<Nanos> {
+        self.storable.borrow().clone()
+    }
+
+    pub(super) fn remark(&self, kind: RemarkKind, source: Option<u16>, span: &Span) {
+        let span = (span.start, span.end);
+        let remark = source.map(|source| Remark { source, span, kind });
+        self.remarks.borrow_mut().extend(remark);
+    }
+
+    /// Makes a remark unless the nanoseconds are whole.
+    pub(super) fn note_rounding(&self, exact: Fraction, source: Option<u16>, span: &Span) {
+        if exact.whole().is_none() {
+            self.remark(RemarkKind::Rounded(Some(exact.rounded())), source, span);
+        }
     }
 }
 
@@ -42,19 +92,26 @@ pub fn resolve_timed(
     decl: &ModelDecl,
     properties: &[PropertyDecl],
     declared: &Timing,
-) -> Result<Program, Vec<LocatedDiagnostic>> {
+) -> Result<(Program, BTreeSet<Remark>), Vec<LocatedDiagnostic>> {
     let mut known: BTreeSet<Nanos> = declared.durations.iter().copied().collect();
+    let mut storable = BTreeSet::from([0]);
     while known.len() <= usize::from(MAX_DURATIONS) + 1 {
         let table = DurationTable {
-            timing: Timing::new(declared.step, known.iter().copied().collect()),
+            timing: Timing {
+                durations: known.iter().copied().collect(),
+                ..declared.clone()
+            },
             missing: RefCell::default(),
+            storable: RefCell::new(storable.clone()),
+            remarks: RefCell::default(),
         };
         let (decl, properties) = reindexed(decl, properties, declared, &table);
         let result = super::resolve_once(&decl, &properties, Some(&table));
         let missing = table.missing.into_inner();
-        if missing.is_empty() {
+        let assumed = std::mem::replace(&mut storable, table.storable.into_inner());
+        if missing.is_empty() && assumed == storable {
             return result
-                .map(with_numeric_durations)
+                .map(|it| (with_numeric_durations(it), table.remarks.into_inner()))
                 .map_err(once_per_parameter);
         }
         known.extend(missing);
@@ -64,7 +121,9 @@ pub fn resolve_timed(
         .unlocated(format!(
             "the model has more than {MAX_DURATIONS} distinct durations"
         ))
-        .help("use the same duration in several places");
+        .help(
+            "use the same duration in several places, and cap one that grows with `min(…, limit)`",
+        );
     Err(report.into_sorted())
 }
 

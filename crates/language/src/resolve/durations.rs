@@ -3,15 +3,24 @@
 //! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
 
 use super::constant::dimensions;
-use super::constant::{self, NotConstant};
+use super::constant::{self, NotConstant, Value};
+use super::duration_table::RemarkKind;
 use super::lower::{Lower, Typed};
 use super::number::to_id;
 use super::types::{self, Ty, contains_timer, is_duration, is_zero, type_name};
 use crate::document::duration;
 use crate::program::timing::Nanos;
 use crate::program::{Expr, Literal, Ticks, Type};
-use crate::resolve::declaration::Constant;
 use crate::syntax::ast::{self, BinaryOp, Span, SpannedExpr};
+
+/// Where the result of an expression goes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Usage {
+    /// Anywhere, so a variable may come to hold it.
+    Value,
+    /// Only into a wait, a timer or a lease.
+    Operand,
+}
 
 impl Typed {
     pub(super) fn is_duration(&self) -> bool {
@@ -24,49 +33,56 @@ impl Lower<'_, '_> {
         self.env.durations.is_some()
     }
 
-    /// Folds a constant expression that mentions a duration or is used as one; `None` for any other expression.
-    pub(super) fn fold_durations(
+    /// Folds a constant expression that mentions a duration or a fraction, or is used as a duration, and tabulates
+    /// arithmetic on a variable. `None` for any other expression.
+    pub(super) fn fold(
         &mut self,
         expr: &SpannedExpr,
         expected: Option<&Type>,
+        usage: Usage,
     ) -> Option<Typed> {
-        match &expr.node {
-            ast::Expr::Name(text) if duration::has_unit(text) => {}
-            // Their right operand may be unreachable.
-            ast::Expr::Binary(_, operator, _)
-                if matches!(operator.node, BinaryOp::And | BinaryOp::Or) =>
-            {
-                return None;
-            }
-            _ if !self.is_timed() => return None,
-            _ => {}
+        // Their right operand may be unreachable.
+        if matches!(&expr.node, ast::Expr::Binary(_, it, _) if matches!(it.node, BinaryOp::And | BinaryOp::Or))
+        {
+            return None;
         }
         let parameters = self.text().parameters.clone();
         let is_expected = expected.is_some_and(is_duration);
-        if !dimensions::mentions_duration(expr, &parameters, &mut self.env.used)? && !is_expected {
-            return None;
+        match dimensions::must_be_folded(expr, &parameters, &mut self.env.used) {
+            None => return self.tabulated(expr, usage),
+            Some(false) if !is_expected => return None,
+            Some(_) => {}
         }
-        let nanos = match constant::evaluate(expr, &parameters, &mut self.env.used) {
-            Ok(value) if is_expected || value.duration().is_some() => {
-                dimensions::as_duration((expr, &value), &parameters)
+        let folded = match constant::evaluate(expr, &parameters, &mut self.env.used) {
+            Ok(value) if is_expected || value.is_duration() => {
+                dimensions::as_duration((expr, &value), &parameters).map(|exact| {
+                    if let Some(table) = self.env.durations.filter(|_| !self.dead) {
+                        let (source, nanos) = (self.report.source, exact.rounded());
+                        table.note_rounding(exact, source, &expr.span);
+                        if nanos != 0 && !value.is_duration() {
+                            table.remark(RemarkKind::Steps(nanos), source, &expr.span);
+                        }
+                    }
+                    self.constant_duration(exact.rounded(), &expr.span, usage)
+                })
             }
-            Ok(Constant::Number(number)) => return Some(self.constant_number(number, &expr.span)),
-            Ok(Constant::YesNo(value)) => {
-                return Some(Typed::yes_no(Expr::Value(Literal::YesNo(value))));
+            Ok(Value::YesNo(value)) => Ok(Typed::yes_no(Expr::Value(Literal::YesNo(value)))),
+            Ok(Value::Word(_)) => return None,
+            Ok(value) => {
+                constant::as_number(expr, &value).map(|it| self.constant_number(it, &expr.span))
             }
-            Ok(Constant::Word(_)) => return None,
             Err(error) => Err(error),
         };
-        Some(match nanos {
-            Ok(nanos) => self.constant_duration(nanos, &expr.span),
-            Err(error) => self.reject_if_reachable(error),
-        })
+        Some(folded.unwrap_or_else(|error| self.reject_if_reachable(error)))
     }
 
-    fn constant_duration(&mut self, nanos: Nanos, span: &Span) -> Typed {
+    pub(super) fn constant_duration(&mut self, nanos: Nanos, span: &Span, usage: Usage) -> Typed {
         let index = match duration::checked(nanos) {
             _ if self.dead => Some(0),
-            Ok(nanos) => self.env.durations.and_then(|table| table.index(nanos)),
+            Ok(nanos) => self.env.durations.and_then(|table| match usage {
+                Usage::Value => table.storable(nanos),
+                Usage::Operand => table.index(nanos),
+            }),
             Err(cause) => return self.reject_if_reachable(NotConstant::new(span, cause)),
         };
         index.map_or_else(Typed::unknown, |index| {
@@ -77,7 +93,7 @@ impl Lower<'_, '_> {
         })
     }
 
-    fn reject_if_reachable(&mut self, error: NotConstant) -> Typed {
+    pub(super) fn reject_if_reachable(&mut self, error: NotConstant) -> Typed {
         if !self.dead {
             error.report(self.report);
         }
@@ -105,7 +121,15 @@ impl Lower<'_, '_> {
 
     /// A time operand and the highest index that it can evaluate to.
     pub(super) fn duration(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
-        let typed = self.expr(expr, Some(&types::duration()));
+        let expected = types::duration();
+        let typed = match self.fold(expr, Some(&expected), Usage::Operand) {
+            Some(typed) if typed.ty == Ty::Unknown => {
+                self.omit(&expr.span);
+                typed
+            }
+            Some(typed) => typed,
+            None => self.expr(expr, Some(&expected)),
+        };
         let found = match &typed.ty {
             _ if self.dead => return Some((Expr::Value(Literal::Number(0)), 0)),
             Ty::Unknown => return None,
@@ -145,13 +169,15 @@ impl Lower<'_, '_> {
         };
         let nanos = |expr| constant_index(expr).map(|index| table.timing.duration(index));
         match (nanos(&one.expr), nanos(&other)) {
-            (Some(one), Some(other)) => {
-                self.constant_duration(if plus { one + other } else { one - other }, span)
-            }
+            (Some(one), Some(other)) => self.constant_duration(
+                if plus { one + other } else { one - other },
+                span,
+                Usage::Value,
+            ),
             _ => self.unsupported(
                 span,
-                "arithmetic on a duration in a variable",
-                "choose between constant durations with `if`",
+                "arithmetic on several durations in variables, or on part of a variable,",
+                "copy the part to a variable of its own, or choose between constants with `if`",
             ),
         }
     }
@@ -161,11 +187,11 @@ impl Lower<'_, '_> {
         let timing = &self.env.durations?.timing;
         let delay = self.env.decl.services[self.context.service()?].delay?;
         let sum = timing.duration(within) + timing.duration(delay.most);
-        constant_index(&self.constant_duration(sum, span).expr)
+        constant_index(&self.constant_duration(sum, span, Usage::Operand).expr)
     }
 }
 
-fn constant_index(expr: &Expr) -> Option<Ticks> {
+pub(super) fn constant_index(expr: &Expr) -> Option<Ticks> {
     match expr {
         Expr::Value(Literal::Number(index)) => Ticks::try_from(*index).ok(),
         _ => None,

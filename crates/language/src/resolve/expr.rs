@@ -1,5 +1,6 @@
 //! Type-checks and lowers expressions, folding constants and hoisting calls.
 
+use super::durations::Usage;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_stack};
 use super::number::to_id;
 use super::types::{Ty, can_be_none, is_assignable, number, optional, type_name};
@@ -23,7 +24,7 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
-        if let Some(folded) = self.fold_durations(expr, expected) {
+        if let Some(folded) = self.fold(expr, expected, Usage::Value) {
             return folded;
         }
         let span = &expr.span;
@@ -345,7 +346,7 @@ impl Lower<'_, '_> {
     fn lacks_words(&self, expr: &SpannedExpr) -> bool {
         let lacks = |one: &&Parameter| {
             matches!(one.value, Constant::Word(_))
-                && one.value.duration().is_none()
+                && one.value.amount().is_none()
                 && one.one_of.is_none()
         };
         match &expr.node {

@@ -7,6 +7,7 @@
 //! type is `none`. A final pass reports errors and produces the program.
 
 mod adversary;
+mod backoff;
 mod call;
 mod clocks;
 mod constant;
@@ -30,6 +31,7 @@ mod sharing;
 mod size;
 mod statement;
 mod summary;
+mod tabulation;
 mod type_exprs;
 mod types;
 mod unused;
@@ -46,7 +48,7 @@ use crate::program::{ClassId, CounterClass, Lock, Program, Type};
 use declaration::{LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl};
 use diagnostics::Diagnostics;
 use duration_table::DurationTable;
-pub use duration_table::resolve_timed;
+pub use duration_table::{Remark, RemarkKind, resolve_timed};
 use env::Env;
 
 /// The inference passes after which a growing range counts as unbounded.
@@ -95,6 +97,11 @@ fn resolve_once(
     env.assigned.clear();
     let mut program = lower_all(&mut env, &mut report);
     report.reject_omission();
+    if let Some(rule) = program.ambiguous_pause_gap() {
+        let title = "a gap is not supported in a rule that pauses the same thread as another";
+        let error = report.in_declaration(decl.adversary.pauses[rule].place, title);
+        error.help("give each client one rule");
+    }
     clocks::check_names(decl, &program, &mut report);
     program.adversary.clocks = clocks::clocks(decl, &program, &mut report);
     if report.is_empty() {

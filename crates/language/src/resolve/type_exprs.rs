@@ -1,7 +1,7 @@
 //! Resolves type expressions, domains, initial values, and references to locks and data.
 
 use super::constant::dimensions;
-use super::constant::{self, NotConstant, Parameters};
+use super::constant::{self, NotConstant, Parameters, Value};
 use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
@@ -11,7 +11,6 @@ use crate::document::duration::checked;
 use crate::document::wording::{listed, quoted};
 use crate::program::timing::Nanos;
 use crate::program::{DataId, Domain, Literal, LockId, Type};
-use crate::resolve::declaration::Constant;
 use crate::syntax::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
 use crate::syntax::hints;
 use crate::syntax::limits;
@@ -65,7 +64,7 @@ pub(super) fn constant_number(
 
 fn has_unit(env: &mut Env<'_>, owner: &Owner, expr: &SpannedExpr) -> bool {
     let value = constant::evaluate(expr, &parameters(env, owner), &mut env.used);
-    value.is_ok_and(|it| it.duration().is_some())
+    value.is_ok_and(|it| it.is_duration())
 }
 
 fn constant_duration(
@@ -77,7 +76,13 @@ fn constant_duration(
     let parameters = parameters(env, owner);
     constant::evaluate(expr, &parameters, &mut env.used)
         .and_then(|value| dimensions::as_duration((expr, &value), &parameters))
-        .and_then(|nanos| checked(nanos).map_err(|cause| NotConstant::new(&expr.span, cause)))
+        .and_then(|exact| {
+            let nanos = checked(exact.rounded());
+            if let Some(table) = env.durations {
+                table.note_rounding(exact, report.source, &expr.span);
+            }
+            nanos.map_err(|cause| NotConstant::new(&expr.span, cause))
+        })
         .map_err(|error| error.report(report))
         .ok()
 }
@@ -359,7 +364,7 @@ pub(super) fn initial_value(
             .map(|position| Literal::Choice(to_id(position))),
         _ if is_duration(ty) => {
             let nanos = constant_duration(env, owner, expr, report)?;
-            Some(Literal::Number(env.durations?.index(nanos)?.into()))
+            Some(Literal::Number(env.durations?.storable(nanos)?.into()))
         }
         (_, Type::Number { low, high, .. }) => {
             let value = constant_number(env, owner, expr, report)?;
@@ -376,8 +381,8 @@ pub(super) fn initial_value(
         (_, Type::YesNo | Type::Choice { .. }) => {
             let parameters = parameters(env, owner);
             match (constant::evaluate(expr, &parameters, &mut env.used), ty) {
-                (Ok(Constant::YesNo(value)), Type::YesNo) => Some(Literal::YesNo(value)),
-                (Ok(Constant::Word(word)), Type::Choice { words, .. }) => words
+                (Ok(Value::YesNo(value)), Type::YesNo) => Some(Literal::YesNo(value)),
+                (Ok(Value::Word(word)), Type::Choice { words, .. }) => words
                     .iter()
                     .position(|one| *one == word)
                     .map(|position| Literal::Choice(to_id(position)))

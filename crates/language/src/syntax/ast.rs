@@ -618,3 +618,6 @@ pub enum StateWord {
     Down,
     Empty,
 }
+
+/// The interval `a doubling to b` is a call of this operator with the arguments `a` and `b`.
+pub(crate) const DOUBLING: &str = "doubling to";

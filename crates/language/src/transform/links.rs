@@ -1,6 +1,7 @@
 //! Applies the network settings to a resolved program: delays its notifications and allocates its links.
 
 use crate::analysis::capacity;
+use crate::program::timing::IN_FLIGHT;
 use crate::program::{CallTarget, Instruction, Link, Program, Sender, ServiceId, ThreadId};
 
 impl Program {
@@ -59,6 +60,23 @@ impl Program {
         }
         self.network.links = links;
         Ok(())
+    }
+
+    /// In a timed program, the capacity of the links for which the model sets none, if there are any.
+    pub fn assumed_capacity(&self) -> Option<u8> {
+        let mut delays = self.network.delays.iter().flatten();
+        let timing = self.timing.as_ref()?;
+        delays
+            .any(|it| it.under_way.is_none())
+            .then_some(timing.in_flight)
+    }
+
+    /// The program with more room on those links, unless they have the most already.
+    pub fn with_larger_links(&self) -> Option<Program> {
+        let assumed = self.assumed_capacity()?;
+        let mut program = self.clone();
+        program.timing.as_mut()?.in_flight = IN_FLIGHT.into_iter().find(|it| *it > assumed)?;
+        program.make_links().ok().map(|()| program)
     }
 
     fn sends_to_itself(&self, service: ServiceId) -> bool {

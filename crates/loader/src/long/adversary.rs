@@ -10,6 +10,8 @@ use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::range;
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+use fencepost_language::program::Bound;
+use fencepost_language::program::timing::Nanos;
 use fencepost_language::resolve::declaration::{CrashDecl, FaultDecl, OWN_FAULTS, PauseDecl};
 
 use super::program_text;
@@ -54,7 +56,7 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         crash(reader, of, stays_down, entry, path);
     }
     if let Some(field) = of_all {
-        for (mut rule, limits) in rules(reader, &field) {
+        for (mut rule, gap) in rules(reader, &field) {
             if rule.of.is_empty() && !exceptions.pauses.is_empty() {
                 rule.of = all_but(reader, &exceptions.pauses);
                 if rule.of.is_empty() {
@@ -62,17 +64,18 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
                 }
                 rule.of.extend(shared_nodes_within(reader, &rule.of));
             }
-            push(reader, rule, limits);
+            push(reader, rule, gap);
         }
     }
 }
 
-/// Whether a rule allows anything at all.
-type Allowed = bool;
-
-fn push(reader: &mut Reader<'_>, rule: PauseDecl, allowed: Allowed) {
-    if allowed {
+/// Adds a rule, unless it allows nothing.
+fn push(reader: &mut Reader<'_>, rule: PauseDecl, gap: Nanos) {
+    if rule.count != Some(0) {
         reader.decl.adversary.pauses.push(rule);
+        if let Some(timing) = &mut reader.times.timing {
+            timing.pause_gaps.push(gap);
+        }
     }
 }
 
@@ -173,11 +176,11 @@ fn of_thread(reader: &mut Reader<'_>, client: &str, entry: &Entry, path: String)
 }
 
 fn of_target(reader: &mut Reader<'_>, target: &str, field: &Field<'_>) {
-    for (mut rule, allowed) in rules(reader, field) {
+    for (mut rule, gap) in rules(reader, field) {
         if rule.of.is_empty() {
             rule.of = vec![target.to_string()];
         }
-        push(reader, rule, allowed);
+        push(reader, rule, gap);
     }
 }
 
@@ -213,10 +216,13 @@ fn fault(reader: &mut Reader<'_>, service: usize, entry: &Entry, path: String) {
     }
 }
 
-fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Allowed)> {
+/// Each rule with its gap.
+fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Nanos)> {
     match &field.node.value {
-        Value::Text(word) if word == "any" => vec![(free(reader, field.node), true)],
-        Value::Text(word) if word == "none" => vec![(free(reader, field.node), false)],
+        Value::Text(word) if word == "any" => vec![(of_any_length(reader, field.node, None), 0)],
+        Value::Text(word) if word == "none" => {
+            vec![(of_any_length(reader, field.node, Some(0)), 0)]
+        }
         Value::Table(_) => table(reader, field).map_or_else(Vec::new, |rule| vec![rule]),
         Value::List(list) => {
             let each = list.iter().filter_map(|node| {
@@ -234,16 +240,16 @@ fn rules(reader: &mut Reader<'_>, field: &Field<'_>) -> Vec<(PauseDecl, Allowed)
     }
 }
 
-fn free(reader: &mut Reader<'_>, node: &Node) -> PauseDecl {
+fn of_any_length(reader: &mut Reader<'_>, node: &Node, count: Bound) -> PauseDecl {
     PauseDecl {
         of: Vec::new(),
-        count: None,
+        count,
         length: None,
         place: reader.place(&node.place),
     }
 }
 
-fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Allowed)> {
+fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Nanos)> {
     let fields = reader.fields(&field.path, field.node, keys::PAUSES)?;
     let count = fields
         .required("count")
@@ -256,14 +262,15 @@ fn table(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(PauseDecl, Allow
     let of = fields
         .optional("of")
         .map_or_else(Vec::new, |field| targets(reader, &field));
+    let gap = reader.times.pause_gap(&fields, &mut reader.decl.parameters);
+    let gap = reader.errors.take(gap);
     let rule = PauseDecl {
         of,
         count: count?,
         length: length?,
         place: reader.place(&field.node.place),
     };
-    let allowed = rule.count != Some(0);
-    Some((rule, allowed))
+    Some((rule, gap?))
 }
 
 /// `of = "heart"`, `of = ["A", "worker.heart"]`.

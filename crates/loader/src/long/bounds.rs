@@ -1,6 +1,7 @@
 //! Describes fault budgets and message limits as the bounds listed with a verdict.
 
 use crate::times::Times;
+use fencepost_language::document::fraction::Fraction;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::LossKind;
 use fencepost_language::program::clocks::Rate;
@@ -16,7 +17,21 @@ pub(super) fn of(adversary: &AdversaryDecl, times: &Times) -> Vec<String> {
     let losses = adversary.losses.iter().filter_map(loss);
     let crashes = adversary.crashes.iter().filter_map(crash);
     let clocks = adversary.clocks.iter().flat_map(|it| clocks(it, times));
-    let all = counts.chain(lengths).chain(faults).chain(losses);
+    let gaps = adversary
+        .pauses
+        .iter()
+        .enumerate()
+        .filter_map(|(at, rule)| {
+            let (gap, of) = (times.gap_of(at)?, owner_suffix(rule));
+            Some(format!(
+                "no pause{of} within {gap} of the same thread's last one"
+            ))
+        });
+    let all = counts
+        .chain(lengths)
+        .chain(gaps)
+        .chain(faults)
+        .chain(losses);
     let partitions = adversary
         .partition
         .iter()
@@ -77,6 +92,9 @@ pub(super) fn clocks(decl: &ClockDecl, times: &Times) -> Vec<String> {
         .as_ref()
         .filter(|(rates, _)| rates[..] != [Rate::TRUE]);
     let rate = rate.map(|(rates, _)| {
+        if let Some(drift) = drift(rates).filter(|_| times.is_timed()) {
+            return format!("clocks{of} that drift by at most {}", drift.percentage());
+        }
         let rates: Vec<String> = rates.iter().map(ToString::to_string).collect();
         format!("clocks{of} that run at {}", rates.join(" or "))
     });
@@ -94,6 +112,17 @@ pub(super) fn clocks(decl: &ClockDecl, times: &Times) -> Vec<String> {
         }
     });
     offset.into_iter().chain(rate).chain(jump).collect()
+}
+
+/// The distance from 1 of two rates that lie evenly around it.
+fn drift(rates: &[Rate]) -> Option<Fraction> {
+    let excess = |rate: &Rate| {
+        let (own, of) = (i64::from(rate.own), i64::from(rate.of));
+        Fraction::from(own - of).over(of.into())
+    };
+    let [slow, fast] = rates else { return None };
+    let (slow, fast) = (excess(slow)?, excess(fast)?);
+    (slow.plus(fast)? == 0.into()).then(|| slow.max(fast))
 }
 
 fn count(rule: &PauseDecl) -> Option<String> {

@@ -1,15 +1,13 @@
-//! Reads `[clock]` and `[clock.NAME]`: offsets, drift rates and jumps. Rates are reduced to lowest
-//! terms.
+//! Reads `[clock]` and `[clock.NAME]`: offsets, rates and jumps.
 
 use fencepost_language::document::SpecError;
 use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::node::{Entry, Node, Value};
+use fencepost_language::document::node::{Entry, Value};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::program::clocks::Rate;
 use fencepost_language::resolve::declaration::{ClockDecl, JumpDecl, Offset};
 
-use super::Reader;
 use super::adversary::pausable;
+use super::{Reader, rate};
 use crate::keys;
 
 pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
@@ -17,7 +15,11 @@ pub(super) fn read(reader: &mut Reader<'_>, fields: &Fields<'_>) {
         return;
     };
     let entries = reader.entries(&field);
-    let is_own = |entry: &&Entry| keys::CLOCK.iter().any(|key| key.name == entry.key);
+    // A service or a client can be named `drift`.
+    let is_own = |entry: &&Entry| {
+        keys::CLOCK.iter().any(|key| key.name == entry.key)
+            && (entry.key != "drift" || entry.node.table().is_none())
+    };
     let own: Vec<&Entry> = entries.iter().filter(is_own).collect();
     clocks(reader, None, &field, &own);
     for entry in entries.iter().filter(|entry| !is_own(entry)) {
@@ -66,7 +68,13 @@ fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entrie
         let place = reader.place(&entry.key_place);
         match entry.key.as_str() {
             "offset" => decl.offset = offset(reader, &field).map(|offset| (offset, place)),
-            "rate" => decl.rate = rates(reader, &field).map(|rates| (rates, place)),
+            "rate" | "drift" if decl.rate.is_some() => {
+                let title = format!("{} has both `rate` and `drift`", quoted(&table.path));
+                let error = SpecError::at(&entry.key_place, title, "both set the clocks' rates");
+                reader.errors.push(error.help(["keep one of them"]));
+            }
+            "rate" => decl.rate = rate::listed(reader, &field).map(|rates| (rates, place)),
+            "drift" => decl.rate = rate::of_drift(reader, &field).map(|rates| (rates, place)),
             _ => decl.jump = jump(reader, &field).map(|jump| (jump, place)),
         }
     }
@@ -130,84 +138,6 @@ fn check_offsets(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<()> {
         reader.time(&Field { path, node: &size }, keys::CLOCK_TICKS)?;
     }
     Some(())
-}
-
-fn rates(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Vec<Rate>> {
-    let nodes = match &field.node.value {
-        Value::List(list) => list.as_slice(),
-        _ => std::slice::from_ref(field.node),
-    };
-    let mut rates: Vec<Rate> = Vec::new();
-    for node in nodes {
-        let path = field.path.clone();
-        let rate = rate(reader, &Field { path, node })?;
-        if !rates.contains(&rate) {
-            rates.push(rate);
-        }
-    }
-    let phases = match reader.times.is_timed() {
-        true => rates.len(),
-        false => rates.iter().map(|rate| usize::from(rate.of)).sum(),
-    };
-    if rates.is_empty() || phases > MAX_PHASES {
-        let allowed = "a list of one rate or a few, such as `[\"7/8\", \"1\", \"9/8\"]`";
-        reader.errors.push(field.must_be(allowed));
-        return None;
-    }
-    Some(rates)
-}
-
-/// The initial phase is one nondeterministic choice, which has at most 255 options.
-const MAX_PHASES: usize = 255;
-
-/// `"9/8"`, `1`, `"speed/8"`: both sides may be parameters.
-fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
-    let range = if reader.times.is_timed() {
-        keys::TIMED_RATE
-    } else {
-        keys::RATE
-    };
-    let allowed = format!(
-        "a rate such as `\"9/8\"`, with numbers from {} to {}",
-        range.start(),
-        range.end()
-    );
-    let text = match &field.node.value {
-        Value::Whole(number) => number.to_string(),
-        Value::Text(text) => text.clone(),
-        _ => {
-            reader.errors.push(field.must_be(&allowed));
-            return None;
-        }
-    };
-    let (own, of) = text.split_once('/').unwrap_or((&text, "1"));
-    let mut part = |text: &str| {
-        let node = Node {
-            value: Value::Text(text.trim().to_string()),
-            ..field.node.clone()
-        };
-        let path = field.path.clone();
-        let value = reader.value(&Field { path, node: &node })?;
-        let value = u16::try_from(value).ok();
-        let value = value.filter(|value| range.contains(value));
-        if value.is_none() {
-            reader.errors.push(field.must_be(&allowed));
-        }
-        value
-    };
-    let (own, of) = (part(own)?, part(of)?);
-    let common = common_divisor(own, of);
-    Some(Rate {
-        own: own / common,
-        of: of / common,
-    })
-}
-
-fn common_divisor(one: u16, other: u16) -> u16 {
-    match other {
-        0 => one,
-        _ => common_divisor(other, one % other),
-    }
 }
 
 fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {

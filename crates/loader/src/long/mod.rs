@@ -13,6 +13,7 @@ mod parameter;
 mod partition;
 mod program_text;
 mod property;
+mod rate;
 mod reader;
 mod service;
 mod summary;
@@ -51,6 +52,12 @@ pub(super) struct LongForm {
 }
 
 impl LongForm {
+    /// The settings of the clocks, one phrase each.
+    pub(super) fn clocks(&self) -> Vec<String> {
+        let all = self.decl.adversary.clocks.iter();
+        all.flat_map(|it| bounds::clocks(it, &self.times)).collect()
+    }
+
     /// Whether a resolver error is independent of code that failed to load. Client errors may
     /// follow from broken services.
     pub(super) fn is_independent(&self, found: &LocatedDiagnostic) -> bool {

@@ -1,6 +1,7 @@
 //! Reads `[parameter]`, and the parameters of client copies and library components.
 
 use fencepost_language::document::SpecError;
+use fencepost_language::document::amount::Amount;
 use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::keys::Key;
@@ -9,7 +10,6 @@ use fencepost_language::document::wording::{did_you_mean, listed};
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::{Reader, name};
-use crate::evaluate::Amount;
 use crate::{keys, times};
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
@@ -38,7 +38,7 @@ fn read(reader: &mut Reader<'_>, field: &Field<'_>) -> Parameter {
         }
         _ => (constant(reader, field), None),
     };
-    let lacks_words = matches!((&value, &one_of), (Some(word @ Constant::Word(_)), None) if word.duration().is_none());
+    let lacks_words = matches!((&value, &one_of), (Some(word @ Constant::Word(_)), None) if word.amount().is_none());
     Parameter {
         name: field.path.clone(),
         // Do not also report an invalid parameter as unused.
@@ -65,8 +65,11 @@ fn number_or_flag(field: &Field<'_>) -> Result<Constant, SpecError> {
     match (field.node.whole(), &field.node.value) {
         (Some(number), _) if i32::try_from(number).is_ok() => Ok(Constant::Number(number)),
         (_, Value::Flag(flag)) => Ok(Constant::YesNo(*flag)),
+        (_, Value::Number(text) | Value::Text(text)) if field.node.fraction().is_some() => {
+            Ok(Constant::Word(text.trim().to_string()))
+        }
         _ => Err(field
-            .must_be("a whole number, `true`, `false`, or a choice")
+            .must_be("a number, `true`, `false`, or a choice")
             .help(a_choice(field.node))),
     }
 }
@@ -138,9 +141,10 @@ pub(super) fn own(reader: &mut Reader<'_>, field: &Field<'_>, name: &str) -> Opt
             let word = reader.errors.take(one_of(field, words));
             Constant::Word(word.or_else(|| words.first().cloned())?)
         }
-        (Value::Text(_), None) => match reader.amount(field).unwrap_or(Amount::Number(1)) {
-            Amount::Number(number) => Constant::Number(number),
-            Amount::Duration(_) => evaluated_duration(reader, field)?,
+        (Value::Text(_), None) if field.node.fraction().is_none() => match reader.amount(field) {
+            Some(Amount::Number(_)) => Constant::Number(reader.value(field).unwrap_or(1)),
+            Some(Amount::Duration(_)) => evaluated_duration(reader, field)?,
+            None => Constant::Number(1),
         },
         _ => constant(reader, field)?,
     };
@@ -225,7 +229,7 @@ fn component_argument(
 }
 
 fn evaluated_duration(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Constant> {
-    let nanos = times::nanos(field, &mut reader.decl.parameters);
+    let nanos = reader.times.nanos(field, &mut reader.decl.parameters);
     reader.errors.take(nanos).map(Constant::of_duration)
 }
 

@@ -3,7 +3,9 @@
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
+use fencepost_language::document::amount::{Amount, NEVER_ROUNDED, not_whole};
 use fencepost_language::document::fields::{Field, Fields};
+use fencepost_language::document::fraction::Fraction;
 use fencepost_language::document::keys::Key;
 use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::quoted;
@@ -12,7 +14,6 @@ use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
 
 use crate::code::{ParseCache, Source};
-use crate::evaluate::Amount;
 use crate::fencing::Fencing;
 use crate::times::{self, Times};
 use crate::{evaluate, keys};
@@ -91,8 +92,20 @@ impl Reader<'_> {
         number
     }
 
-    /// Evaluates a number or expression.
+    /// Evaluates a whole number or expression.
     pub(super) fn value(&mut self, field: &Field<'_>) -> Option<i64> {
+        let number = self.fraction(field)?;
+        let whole = number.whole().ok_or_else(|| match field.node.text() {
+            Some(text) => {
+                times::invalid(field, &not_whole(number, text.contains('/'))).help([NEVER_ROUNDED])
+            }
+            None => field.must_be("a whole number, or a parameter in quotes"),
+        });
+        self.errors.take(whole)
+    }
+
+    /// Evaluates a number or expression that need not be whole.
+    pub(super) fn fraction(&mut self, field: &Field<'_>) -> Option<Fraction> {
         match self.amount(field)? {
             Amount::Number(number) => Some(number),
             Amount::Duration(_) => self.errors.take(Err(times::invalid(

@@ -136,8 +136,9 @@ fn pauses(adversary: &AdversaryDecl, times: &Times) -> String {
     if rules.is_empty() {
         return "no pauses".to_string();
     }
-    let rule = |rule: &PauseDecl| {
-        let pauses = crate::short::pauses(rule.count, rule.length, times);
+    let rule = |(at, rule): (usize, &PauseDecl)| {
+        let gap = times.timing.as_ref().map_or(0, |it| it.pause_gaps[at]);
+        let pauses = crate::short::pauses(rule.count, rule.length, gap, times);
         if rule.of.is_empty() {
             pauses
         } else {
@@ -145,7 +146,7 @@ fn pauses(adversary: &AdversaryDecl, times: &Times) -> String {
         }
     };
     let apart = adversary.apart.iter().map(|name| format!("{name} apart"));
-    all(rules.iter().map(rule).chain(apart))
+    all(rules.iter().enumerate().map(rule).chain(apart))
 }
 
 fn fault(rule: &FaultDecl) -> Option<String> {

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::parts::{
     bound, budget, client_name, described, expectations, file_format, kebab_case, list, number,
-    one_of, or_duration, required, table, time, variant_kind, words,
+    one_of, or_duration, pause_gap, required, table, time, variant_kind, words,
 };
 use crate::keys;
 use crate::library::{COMPONENTS, Component, ComponentParameter};
@@ -96,13 +96,14 @@ fn parameter() -> Value {
 }
 
 fn constant() -> Value {
-    or_duration(json!({ "type": ["integer", "boolean"] }))
+    let share = json!({ "type": "string", "pattern": r"^[0-9]+(\.[0-9]+)? *%?$" });
+    or_duration(json!({ "anyOf": [{ "type": ["number", "boolean"] }, share] }))
 }
 
 fn of_choice(key: &str) -> Value {
     match key {
         "value" => described(
-            json!({ "type": ["integer", "boolean", "string"] }),
+            json!({ "type": ["number", "boolean", "string"] }),
             "The value, one of the words if there are any.",
         ),
         "one-of" => described(
@@ -177,7 +178,7 @@ fn copies() -> Value {
         "type": "object",
         "properties": { "name": name },
         "required": ["name"],
-        "additionalProperties": { "type": ["integer", "boolean", "string"] },
+        "additionalProperties": { "type": ["number", "boolean", "string"] },
     });
     let max = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
     json!({ "anyOf": [
@@ -204,7 +205,7 @@ fn of_code(key: &str) -> Value {
     }
 }
 
-fn clock() -> Value {
+pub(super) fn clock() -> Value {
     let own = table(keys::CLOCK, &[], of_clock);
     json!({
         "type": "object",
@@ -214,7 +215,7 @@ fn clock() -> Value {
 }
 
 fn of_clock(key: &str) -> Value {
-    let rate = json!({ "type": ["string", "integer"] });
+    let rate = json!({ "type": ["string", "number"] });
     match key {
         "offset" => described(
             json!({ "anyOf": [
@@ -226,7 +227,11 @@ fn of_clock(key: &str) -> Value {
         ),
         "rate" => described(
             json!({ "anyOf": [rate, { "type": "array", "items": rate, "minItems": 1 }] }),
-            "The possible clock rates, such as `9/8`. Each clock keeps its initial rate.",
+            "The possible clock rates, such as `0.99` or `9/8`. Each clock keeps its initial rate.",
+        ),
+        "drift" => described(
+            json!({ "type": ["string", "number"] }),
+            "How much faster or slower than true time a clock can run, such as `1%` or `100ppm`.",
         ),
         "jump" => described(
             table(keys::JUMP, &["times"], of_jump),
@@ -287,6 +292,7 @@ fn of_pauses(key: &str) -> Value {
             number_or_expression(&range::PAUSE_LENGTH),
             "The maximum length of a pause, in ticks or with a unit.",
         ),
+        "gap" => pause_gap(),
         "of" => described(
             json!({ "anyOf": [words(), { "type": "array", "items": words() }] }),
             "Who may be paused: kinds of clients, clients, nodes, threads.",

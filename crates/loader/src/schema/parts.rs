@@ -126,3 +126,10 @@ pub(super) fn step() -> Value {
         "The longest time that a ready thread takes for its next step.",
     )
 }
+
+pub(super) fn pause_gap() -> Value {
+    described(
+        words(),
+        "In a timed model, the shortest time from the end of a pause to the next one of the same thread.",
+    )
+}

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 
 use super::parts::{
     bound, client_name, described, expectations, file_format, kebab_case, list, number, one_of,
-    or_duration, required, step, table, time, variant_kind, words,
+    or_duration, pause_gap, required, step, table, time, variant_kind, words,
 };
 use crate::fencing::Fencing;
 use crate::short::read::{lock, program};
@@ -45,6 +45,7 @@ fn of_model(key: &str) -> Value {
             "The protected resource and its fencing rule.",
         ),
         "time" => time(),
+        "clock" => described(super::long::clock(), "Clock drift and jumps."),
         "adversary" => described(
             table(keys::ADVERSARY, &["pauses"], of_adversary),
             "The allowed faults.",
@@ -160,6 +161,7 @@ fn of_pauses(key: &str) -> Value {
             or_duration(bound(&range::PAUSE_LENGTH)),
             "The maximum length of a pause, in ticks or with a unit.",
         ),
+        "gap" => pause_gap(),
         _ => Value::Bool(true),
     }
 }
@@ -195,9 +197,10 @@ fn settings() -> Value {
     fixed.extend(["clients", crate::CLIENT_COUNT].map(|key| (key.to_string(), count.clone())));
     let name = client_name();
     let name = name.trim_matches(['^', '$']);
-    let of_clients: Map<_, _> = names(keys::CLIENT)
+    let mut patterns: Map<_, _> = names(keys::CLIENT)
         .map(|key| (format!(r"^client\.(\*|{name})\.{key}$"), of_client(key)))
         .collect();
+    patterns.insert(r"^(drift$|clock\.)".into(), json!(true));
     // Without quotes, a dotted key is a nested table.
     let pauses =
         |key: &str| json!({ "anyOf": [of_adversary(key), table(keys::PAUSES, &[], of_pauses)] });
@@ -210,13 +213,14 @@ fn settings() -> Value {
         ("lock", table(keys::LOCK, &[], of_lock)),
         ("resource", table(keys::RESOURCE, &[], of_resource)),
         ("adversary", table(keys::ADVERSARY, &[], pauses)),
+        ("clock", super::long::clock()),
         ("client", clients),
     ];
     fixed.extend(nested.map(|(key, schema)| (key.to_string(), schema)));
     json!({
         "type": "object",
         "properties": fixed,
-        "patternProperties": of_clients,
+        "patternProperties": patterns,
         "additionalProperties": false,
     })
 }

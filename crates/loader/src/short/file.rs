@@ -46,6 +46,19 @@ pub(crate) fn expanded(root: &Node, short: &Short, required: &[PropertyId]) -> S
         None => programs.0,
     };
     file.network(short, &services);
+    if let Some(clock) = root.entry("clock").and_then(|it| it.node.table()) {
+        file.table("clock");
+        for entry in &clock.entries {
+            let is_bare =
+                entry.key.chars().all(|it| it.is_ascii_alphanumeric()) && !entry.key.is_empty();
+            let key = if is_bare {
+                entry.key.clone()
+            } else {
+                string(&entry.key)
+            };
+            file.line(&format!("{key} = {}", entry.node.value.written()));
+        }
+    }
     file.adversary(short);
     file.0
 }
@@ -201,17 +214,21 @@ impl File {
             .map(|client| string(&client.name))
             .collect();
         let all = pausable.len() == short.clients.len();
-        let Pauses { count, length } = short.pauses;
+        let Pauses { count, length, gap } = short.pauses;
         let longest = length.map_or_else(|| bound(None), |time| short.times.in_toml(time));
+        let limits = match gap {
+            0 => longest,
+            gap => format!("{longest}, gap = {}", string(&duration::literal(gap))),
+        };
         let pauses = match (count, length) {
             (Some(0), _) => "\"none\"".to_string(),
             _ if pausable.is_empty() => "\"none\"".to_string(),
-            (None, None) if all => "\"any\"".to_string(),
-            _ if all => format!("{{ count = {}, length = {} }}", bound(count), longest),
+            (None, None) if all && gap == 0 => "\"any\"".to_string(),
+            _ if all => format!("{{ count = {}, length = {} }}", bound(count), limits),
             _ => format!(
                 "{{ count = {}, length = {}, of = [{}] }}",
                 bound(count),
-                longest,
+                limits,
                 pausable.join(", ")
             ),
         };

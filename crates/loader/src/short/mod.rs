@@ -24,9 +24,10 @@ pub(super) use summary::line;
 use crate::times::Times;
 use fencepost_language::document::node::{Node, Value};
 use fencepost_language::program::Bound;
+use fencepost_language::program::timing::Nanos;
 
 /// Any of these keys identifies the long form.
-const LONG_FORM_KEYS: [&str; 5] = ["parameter", "service", "node", "network", "clock"];
+const LONG_FORM_KEYS: [&str; 4] = ["parameter", "service", "node", "network"];
 
 pub(super) fn is_long(root: &Node) -> bool {
     let names_clients = root
@@ -36,9 +37,9 @@ pub(super) fn is_long(root: &Node) -> bool {
         .iter()
         .any(|key| root.entry(key).is_some());
     let is_long = LONG_FORM_KEYS.iter().any(|key| root.entry(key).is_some());
-    is_long || (names_clients && !is_short)
+    is_long || !is_short && (names_clients || root.entry("clock").is_some())
 }
 
-pub(super) fn pauses(count: Bound, length: Bound, times: &Times) -> String {
-    summary::pauses(shape::Pauses { count, length }, times)
+pub(super) fn pauses(count: Bound, length: Bound, gap: Nanos, times: &Times) -> String {
+    summary::pauses(shape::Pauses { count, length, gap }, times)
 }

@@ -1,6 +1,7 @@
 //! The data types of a validated short-form model.
 
 use fencepost_language::program::Bound;
+use fencepost_language::program::timing::Nanos;
 
 use super::seeded_fault::SeededFault;
 use crate::fencing::Fencing;
@@ -91,6 +92,8 @@ pub(crate) struct Pauses {
     pub count: Bound,
     /// The longest pause, in ticks, at least 1. Without bound a client may stay paused for ever.
     pub length: Option<Ticks>,
+    /// The shortest time between two pauses of one client.
+    pub gap: Nanos,
 }
 
 impl Step {

@@ -1,5 +1,6 @@
 //! The one-line summary of a short-form model's settings, shown in reports.
 
+use fencepost_language::document::duration;
 use fencepost_language::program::Bound;
 
 use super::bounds::often;
@@ -96,7 +97,7 @@ fn times(bound: Bound, unbounded: &str, what: &str) -> String {
 }
 
 pub(crate) fn pauses(pauses: Pauses, times: &Times) -> String {
-    match (pauses.count, pauses.length) {
+    let described = match (pauses.count, pauses.length) {
         (Some(0), _) => "no pauses".to_string(),
         (None, None) => "pauses of any number and length".to_string(),
         (None, Some(length)) => {
@@ -108,5 +109,12 @@ pub(crate) fn pauses(pauses: Pauses, times: &Times) -> String {
         (Some(count), Some(length)) => {
             format!("up to {count} pauses of up to {}", times.described(length))
         }
+    };
+    match pauses.gap {
+        0 => described,
+        gap => format!(
+            "{described} with gaps of at least {}",
+            duration::format(gap)
+        ),
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Every search of every command goes through [`check`]. ARCHITECTURE.md lists each reason for a further search.
 
+mod in_flight;
 mod split;
 #[cfg(test)]
 mod tests;
@@ -34,7 +35,8 @@ pub struct Checked {
     pub program: Arc<Program>,
     /// What the searches of that program established.
     pub findings: Findings,
-    /// Counterexamples from before a restart, if a limit kept them from being found again.
+    /// Counterexamples in other programs: from before a restart, if a limit kept them from being found again, or from
+    /// an incomplete search with larger links.
     pub earlier: Vec<Checked>,
 }
 
@@ -56,11 +58,13 @@ pub fn check_until(
     until: Until,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
-    let pass = Pass {
-        until,
-        ..Pass::new(task)
-    };
-    Driver::new(engine, pass, limits).run(Driver::confirm_merged_notices)
+    in_flight::with_enough_room(task, limits, |task, limits| {
+        let pass = Pass {
+            until,
+            ..Pass::new(task)
+        };
+        Driver::new(engine, pass, limits).run(Driver::confirm_merged_notices)
+    })
 }
 
 /// Runs one pass over the program as it is, without the restarts that would change the program or the engine.
@@ -252,6 +256,7 @@ impl<'a> Driver<'a> {
         let Pass { program, asked, .. } = &self.task;
         findings.asked = *asked;
         findings.bounds.extend(self.bounds.iter().cloned());
+        findings.bounds.extend(in_flight::bound(program, &findings));
         findings.cutoffs.extend(known_in_advance(program, *asked));
         let selected = program.selected_property();
         let has_deadline =

@@ -96,7 +96,10 @@ impl Execution {
             let node = program.node_of_pause(*of);
             let is_running =
                 state.is_up(Machine::Node(node)) && state.paused.iter().all(|it| it.of != *of);
-            if is_running && !events.contains(&Event::Pause(*of)) {
+            if is_running
+                && !state.is_in_pause_gap(program, *of)
+                && !events.contains(&Event::Pause(*of))
+            {
                 events.push(Event::Pause(*of));
             }
         }

@@ -82,9 +82,12 @@ impl<'a> Run<'a> {
                 lose(program, variables, value);
                 self.inhabitants(node)
                     .for_each(|client| self.lose_client(client));
-                self.state
-                    .paused
-                    .retain(|it| program.node_of_pause(it.of) != node);
+                for pause in std::mem::take(&mut self.state.paused) {
+                    match program.node_of_pause(pause.of) == node {
+                        true => self.state.start_pause_gap(program, pause.of),
+                        false => self.state.paused.push(pause),
+                    }
+                }
             }
         }
     }

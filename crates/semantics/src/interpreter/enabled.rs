@@ -693,7 +693,9 @@ impl<'a> EventList<'a> {
     fn can_pause(&self, of: PauseTarget) -> bool {
         let (program, state) = (self.program(), self.state);
         let is_paused = state.paused.iter().any(|paused| paused.of == of);
-        let Some(rule) = pause_rule(program, state, of).filter(|_| !is_paused) else {
+        let Some(rule) = pause_rule(program, state, of)
+            .filter(|_| !is_paused && !state.is_in_pause_gap(program, of))
+        else {
             return false;
         };
         let is_endless = program.adversary.pauses[rule].length.is_none();

@@ -294,8 +294,8 @@ impl Run<'_> {
         Ok(())
     }
 
-    /// Checks a link's capacity. Exceeding an explicit `under-way` bound is a cutoff; exceeding the
-    /// computed one is an error.
+    /// Checks a link's capacity. Exceeding a bound is a cutoff; exceeding the capacity that is computed for
+    /// ticks is an error.
     pub(super) fn check_capacity(&mut self, at: usize) -> Fallible<()> {
         let program = self.program();
         let (link, number) = (program.network.links[at], self.state.letters[at].len());
@@ -303,7 +303,7 @@ impl Run<'_> {
             return Ok(());
         }
         let delay = program.network.delay(link.service);
-        if delay.is_some_and(|delay| delay.under_way.is_some()) {
+        if program.timing.is_some() || delay.is_some_and(|delay| delay.under_way.is_some()) {
             self.cut(super::cutoff::Cutoff::InFlightBound);
             return Ok(());
         }

@@ -34,6 +34,8 @@ impl Run<'_> {
 
     pub(super) fn resume(&mut self, of: PauseTarget) {
         self.state.paused.retain(|paused| paused.of != of);
+        let program = self.program();
+        self.state.start_pause_gap(program, of);
         self.emit(Observation::Resumed(of));
     }
 

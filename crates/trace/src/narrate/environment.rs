@@ -52,6 +52,12 @@ impl Narrator<'_> {
             Site::Operation(it, _) => {
                 format!("{}'s call has waited {age}", phrase::thread(program, it))
             }
+            Site::PauseGap(it) => {
+                format!(
+                    "{} can be paused again, after {age}",
+                    program.pause_name(it)
+                )
+            }
             _ => format!("a timer expires after {age}"),
         });
     }

@@ -5,10 +5,12 @@ pub(super) mod dimensions;
 use std::collections::BTreeSet;
 
 use super::diagnostics::Diagnostics;
+use crate::document::amount::{Amount, NEVER_ROUNDED, not_whole};
 use crate::document::duration;
+use crate::document::fraction::Fraction;
 use crate::document::wording::{did_you_mean, quoted};
 use crate::resolve::declaration::{Constant, Parameter};
-use crate::syntax::ast::{BinaryOp, Expr, Span, Spanned, SpannedExpr};
+use crate::syntax::ast::{BinaryOp, CallTarget, Expr, Span, SpannedExpr};
 use crate::syntax::hints;
 
 #[derive(Debug)]
@@ -71,21 +73,68 @@ pub(super) fn find<'p>(
     Some(found)
 }
 
+/// The exact value of a constant expression.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum Value {
+    Amount(Amount),
+    YesNo(bool),
+    Word(String),
+}
+
+impl Value {
+    fn of(constant: &Constant) -> Value {
+        match (constant, constant.amount()) {
+            (Constant::Number(number), _) => Value::Amount(Amount::number(*number)),
+            (Constant::YesNo(value), _) => Value::YesNo(*value),
+            (Constant::Word(_), Some(amount)) => Value::Amount(amount),
+            (Constant::Word(word), None) => Value::Word(word.clone()),
+        }
+    }
+
+    pub(super) fn is_duration(&self) -> bool {
+        matches!(self, Value::Amount(Amount::Duration(_)))
+    }
+}
+
+/// The operands of `min(a, b)` or `max(a, b)`, and whether it is the maximum.
+pub(super) fn extremum(expr: &SpannedExpr) -> Option<(&SpannedExpr, &SpannedExpr, bool)> {
+    let Expr::Call(call) = &expr.node else {
+        return None;
+    };
+    let is_plain = call.service.is_none()
+        && call.to == CallTarget::Unsaid
+        && call.enough.is_none()
+        && call.gather.is_none()
+        && call.within.is_none();
+    match (call.operation.node.as_str(), &call.args[..]) {
+        (name @ ("min" | "max"), [one, other]) if is_plain => Some((one, other, name == "max")),
+        _ => None,
+    }
+}
+
 pub(super) fn evaluate(
     expr: &SpannedExpr,
     parameters: &Parameters<'_>,
     used: &mut BTreeSet<u32>,
-) -> Result<Constant, NotConstant> {
+) -> Result<Value, NotConstant> {
+    let mut of = |part| evaluate(part, parameters, used);
+    if let Some((left, right, is_max)) = extremum(expr) {
+        let (one, other) = (of(left)?, of(right)?);
+        let [one, other] = dimensions::alike((left, &one), (right, &other), parameters)?;
+        let is_first = (one.magnitude() > other.magnitude()) == is_max;
+        return Ok(Value::Amount(if is_first { one } else { other }));
+    }
     match &expr.node {
-        Expr::Number(number) => Ok(Constant::Number(*number)),
-        Expr::Yes => Ok(Constant::YesNo(true)),
-        Expr::No => Ok(Constant::YesNo(false)),
+        Expr::Number(number) => Ok(Value::Amount(Amount::number(*number))),
+        Expr::Yes => Ok(Value::YesNo(true)),
+        Expr::No => Ok(Value::YesNo(false)),
         Expr::Name(text) if duration::has_unit(text) => {
             dimensions::literal(text, &expr.span, parameters)
         }
-        Expr::Name(name) => match find(name, parameters, used) {
-            Some(parameter) => Ok(parameter.value.clone()),
-            None => Err(NotConstant {
+        Expr::Name(name) => match (Fraction::parse(name), find(name, parameters, used)) {
+            (Some(fraction), _) => Ok(Value::Amount(Amount::Number(fraction))),
+            (None, Some(parameter)) => Ok(Value::of(&parameter.value)),
+            (None, None) => Err(NotConstant {
                 help: suggestion(name, parameters),
                 ..NotConstant::new(
                     &expr.span,
@@ -97,26 +146,25 @@ pub(super) fn evaluate(
             }),
         },
         Expr::Minus(inner) => {
-            let value = evaluate(inner, parameters, used)?;
-            match value.duration() {
-                Some(nanos) => Ok(Constant::of_duration(nanos.saturating_neg())),
-                None => Ok(Constant::Number(-as_number(inner, &value)?)),
-            }
+            let amount = as_amount(inner, &of(inner)?)?;
+            applied(&expr.span, Amount::number(0), "-", amount)
         }
-        Expr::Not(inner) => match evaluate(inner, parameters, used)? {
-            Constant::YesNo(value) => Ok(Constant::YesNo(!value)),
+        Expr::Not(inner) => match of(inner)? {
+            Value::YesNo(value) => Ok(Value::YesNo(!value)),
             _ => Err(NotConstant::new(&inner.span, "this has to be yes or no")),
         },
-        Expr::Choose(yes, condition, no) => match evaluate(condition, parameters, used)? {
-            Constant::YesNo(true) => evaluate(yes, parameters, used),
-            Constant::YesNo(false) => evaluate(no, parameters, used),
+        Expr::Choose(yes, condition, no) => match of(condition)? {
+            Value::YesNo(true) => of(yes),
+            Value::YesNo(false) => of(no),
             _ => Err(NotConstant::new(
                 &condition.span,
                 "this has to be yes or no",
             )),
         },
         Expr::Binary(left, operator, right) => {
-            binary(&expr.span, left, operator, right, parameters, used)
+            let (one, other) = (of(left)?, of(right)?);
+            let operands = [(&**left, &one), (&**right, &other)];
+            binary(&expr.span, operator.node, operands, parameters)
         }
         _ => Err(NotConstant::new(
             &expr.span,
@@ -141,87 +189,70 @@ pub(super) fn number(
     as_number(expr, &evaluate(expr, parameters, used)?)
 }
 
-pub(super) fn as_number(expr: &SpannedExpr, value: &Constant) -> Result<i64, NotConstant> {
-    match value {
-        Constant::Number(number) => Ok(*number),
-        _ if value.duration().is_some() => Err(NotConstant::new(
+pub(super) fn as_number(expr: &SpannedExpr, value: &Value) -> Result<i64, NotConstant> {
+    let Amount::Number(number) = as_amount(expr, value)? else {
+        return Err(NotConstant::new(
             &expr.span,
             "this is a duration, not a number",
-        )),
-        Constant::YesNo(_) | Constant::Word(_) => {
+        ));
+    };
+    number.whole().ok_or_else(|| {
+        let is_quotient = matches!(&expr.node, Expr::Binary(_, it, _) if it.node == BinaryOp::Over);
+        NotConstant::new(&expr.span, not_whole(number, is_quotient)).help(NEVER_ROUNDED)
+    })
+}
+
+fn as_amount(expr: &SpannedExpr, value: &Value) -> Result<Amount, NotConstant> {
+    match value {
+        Value::Amount(amount) => Ok(*amount),
+        Value::YesNo(_) | Value::Word(_) => {
             Err(NotConstant::new(&expr.span, "this has to be a number"))
         }
     }
 }
 
-fn binary(
-    span: &Span,
-    left: &SpannedExpr,
-    operator: &Spanned<BinaryOp>,
-    right: &SpannedExpr,
-    parameters: &Parameters<'_>,
-    used: &mut BTreeSet<u32>,
-) -> Result<Constant, NotConstant> {
-    let one = evaluate(left, parameters, used)?;
-    let other = evaluate(right, parameters, used)?;
-    if one.duration().or(other.duration()).is_some() {
-        return dimensions::binary(
-            span,
-            (left, &one),
-            operator.node,
-            (right, &other),
-            parameters,
-        );
-    }
-    if let BinaryOp::Is | BinaryOp::IsNot | BinaryOp::And | BinaryOp::Or = operator.node {
-        return match (operator.node, &one, &other) {
-            (BinaryOp::Is, _, _) => Ok(Constant::YesNo(one == other)),
-            (BinaryOp::IsNot, _, _) => Ok(Constant::YesNo(one != other)),
-            (BinaryOp::And, Constant::YesNo(a), Constant::YesNo(b)) => {
-                Ok(Constant::YesNo(*a && *b))
-            }
-            (BinaryOp::Or, Constant::YesNo(a), Constant::YesNo(b)) => Ok(Constant::YesNo(*a || *b)),
-            _ => Err(NotConstant::new(span, "both sides have to be yes or no")),
-        };
-    }
-    let one = as_number(left, &one)?;
-    let other = as_number(right, &other)?;
-    let too_large = || NotConstant::new(span, "this is too large");
-    match operator.node {
-        BinaryOp::Plus => one
-            .checked_add(other)
-            .map(Constant::Number)
-            .ok_or_else(too_large),
-        BinaryOp::Minus => one
-            .checked_sub(other)
-            .map(Constant::Number)
-            .ok_or_else(too_large),
-        BinaryOp::Times => one
-            .checked_mul(other)
-            .map(Constant::Number)
-            .ok_or_else(too_large),
-        BinaryOp::Over => divided(span, one, other),
-        BinaryOp::Less => Ok(Constant::YesNo(one < other)),
-        BinaryOp::AtMost => Ok(Constant::YesNo(one <= other)),
-        BinaryOp::Greater => Ok(Constant::YesNo(one > other)),
-        BinaryOp::AtLeast | BinaryOp::And | BinaryOp::Or | BinaryOp::Is | BinaryOp::IsNot => {
-            Ok(Constant::YesNo(one >= other))
-        }
-    }
+fn applied(span: &Span, one: Amount, sign: &str, other: Amount) -> Result<Value, NotConstant> {
+    let result = one.apply(sign, other).map(Value::Amount);
+    result.map_err(|cause| NotConstant::new(span, cause))
 }
 
-fn divided(span: &Span, one: i64, other: i64) -> Result<Constant, NotConstant> {
-    if other == 0 {
-        return Err(NotConstant::new(span, "this divides by zero"));
+/// A constant expression and its value.
+type Operand<'a> = (&'a SpannedExpr, &'a Value);
+
+fn binary(
+    span: &Span,
+    operator: BinaryOp,
+    [left, right]: [Operand<'_>; 2],
+    parameters: &Parameters<'_>,
+) -> Result<Value, NotConstant> {
+    let alike = || dimensions::alike(left, right, parameters);
+    let sum = |sign| alike().and_then(|[one, other]| applied(span, one, sign, other));
+    let product = |sign| {
+        let (one, other) = (as_amount(left.0, left.1)?, as_amount(right.0, right.1)?);
+        applied(span, one, sign, other)
+    };
+    let compared = |holds: fn(&Fraction, &Fraction) -> bool| {
+        alike().map(|[one, other]| Value::YesNo(holds(&one.magnitude(), &other.magnitude())))
+    };
+    let has_unit = left.1.is_duration() || right.1.is_duration();
+    match (operator, left.1, right.1) {
+        (BinaryOp::Plus, ..) => sum("+"),
+        (BinaryOp::Minus, ..) => sum("-"),
+        (BinaryOp::Times, ..) => product("*"),
+        (BinaryOp::Over, _, by) if by.is_duration() => sum("/"),
+        (BinaryOp::Over, ..) => product("/"),
+        (BinaryOp::Is, ..) if has_unit => compared(Fraction::eq),
+        (BinaryOp::IsNot, ..) if has_unit => compared(Fraction::ne),
+        (BinaryOp::Is, one, other) => Ok(Value::YesNo(one == other)),
+        (BinaryOp::IsNot, one, other) => Ok(Value::YesNo(one != other)),
+        (BinaryOp::Less, ..) => compared(Fraction::lt),
+        (BinaryOp::AtMost, ..) => compared(Fraction::le),
+        (BinaryOp::Greater, ..) => compared(Fraction::gt),
+        (BinaryOp::AtLeast, ..) => compared(Fraction::ge),
+        (BinaryOp::And, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a && *b)),
+        (BinaryOp::Or, Value::YesNo(a), Value::YesNo(b)) => Ok(Value::YesNo(*a || *b)),
+        (BinaryOp::And | BinaryOp::Or, ..) => {
+            Err(NotConstant::new(span, "both sides have to be yes or no"))
+        }
     }
-    if one % other != 0 {
-        return Err(NotConstant {
-            help: Some(
-                "choose parameters that divide exactly: ticks and bounds are whole numbers"
-                    .to_string(),
-            ),
-            ..NotConstant::new(span, format!("{one} / {other} has a remainder"))
-        });
-    }
-    Ok(Constant::Number(one / other))
 }

@@ -34,7 +34,9 @@ fn is_unary_minus(lexemes: &[Lexeme], at: usize) -> bool {
         return true;
     };
     match lexemes[before].token {
-        Token::Number(_) | Token::Duration(_) | Token::Symbol(")" | "]") => false,
+        Token::Number(_) | Token::Duration(_) | Token::Fraction(_) | Token::Symbol(")" | "]") => {
+            false
+        }
         Token::Word(_) => joins(lexemes, before),
         Token::Symbol(_) => true,
     }

@@ -172,7 +172,7 @@ impl<'a> Cursor<'a> {
     pub(super) fn unexpected(&self, expected: &str) -> Diagnostic {
         let found = match self.ahead(0) {
             Some(Token::Word(word)) => format!("`{word}`"),
-            Some(Token::Duration(text)) => format!("`{text}`"),
+            Some(Token::Duration(text) | Token::Fraction(text)) => format!("`{text}`"),
             Some(Token::Number(number)) => format!("`{number}`"),
             Some(Token::Symbol(symbol)) => format!("`{symbol}`"),
             None => "the end of the line".to_string(),

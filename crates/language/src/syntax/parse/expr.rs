@@ -266,6 +266,10 @@ impl Cursor<'_> {
                 self.advance();
                 Ok(at(Expr::Name(text.clone()), self.since(start)))
             }
+            Some(Token::Fraction(text)) => {
+                self.advance();
+                Ok(at(Expr::Name(text.clone()), self.since(start)))
+            }
             Some(Token::Symbol("(")) => {
                 self.advance();
                 let inner = self.expr()?;

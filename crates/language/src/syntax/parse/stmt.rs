@@ -5,7 +5,7 @@ use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
 use super::token::{Lexeme, Line, Token};
 use crate::syntax::ast::{
-    Basis, Binder, Block, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
+    Basis, Binder, Block, DOUBLING, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
 };
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
@@ -520,7 +520,7 @@ impl Cursor<'_> {
         }
         let call = into_call(self.or()?)?;
         if self.take(&["every"]) {
-            let interval = self.expr()?;
+            let interval = self.interval()?;
             return Ok(Stmt::RetryEvery {
                 targets,
                 call,
@@ -528,6 +528,20 @@ impl Cursor<'_> {
             });
         }
         Ok(Stmt::Retry { targets, call })
+    }
+
+    /// `200ms`, or `1s doubling to 16s`.
+    fn interval(&mut self) -> ParseResult<SpannedExpr> {
+        let first = self.expr()?;
+        if !self.take(&["doubling"]) {
+            return Ok(first);
+        }
+        self.expect(&["to"])?;
+        let cap = self.expr()?;
+        let span = first.span.start..cap.span.end;
+        let mut call = into_call(at(Expr::Name(DOUBLING.to_string()), span.clone()))?;
+        call.args = vec![first, cap];
+        Ok(at(Expr::Call(Box::new(call)), span))
     }
 
     fn has_symbol(&self, symbol: &str) -> bool {

@@ -10,6 +10,7 @@ use winnow::token::{one_of, take_while};
 use super::indent::{Levels, width};
 use crate::document::characters::{invisible, is_space, is_typographic_quote};
 use crate::document::duration;
+use crate::document::fraction::Fraction;
 use crate::document::wording::quoted;
 use crate::syntax::ast::Span;
 use crate::syntax::diagnostic::Diagnostic;
@@ -22,6 +23,8 @@ pub(crate) enum Token {
     Number(i64),
     /// A number with a unit, not yet validated.
     Duration(String),
+    /// A decimal or a percentage.
+    Fraction(String),
     Symbol(&'static str),
 }
 
@@ -206,7 +209,13 @@ fn word(input: &mut &str) -> ModalResult<Token> {
 }
 
 fn number(input: &mut &str) -> ModalResult<Token> {
-    let (literal, rest) = input.split_at(duration::literal_len(input));
+    let length = duration::literal_len(input);
+    let (literal, rest) = input.split_at(length + usize::from(input[length..].starts_with('%')));
+    if Fraction::literal(literal).is_some() {
+        *input = rest;
+        return Ok(Token::Fraction(literal.to_string()));
+    }
+    let (literal, rest) = input.split_at(length);
     let suffix = literal.trim_start_matches(|c: char| c.is_ascii_digit());
     if duration::has_unit(literal) && !super::reserved::is_reserved(suffix) {
         *input = rest;

@@ -15,10 +15,12 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
         Value::Text(word) if word == "any" => Some(Pauses {
             count: None,
             length: None,
+            gap: 0,
         }),
         Value::Text(word) if word == "none" => Some(Pauses {
             count: Some(0),
             length: None,
+            gap: 0,
         }),
         Value::Table(_) => bounded(&field, times, errors),
         _ => {
@@ -42,8 +44,10 @@ fn bounded(field: &Field<'_>, times: &mut Times, errors: &mut Errors) -> Option<
             .required("length")
             .and_then(|field| times.bound(&field, range::PAUSE_LENGTH, &mut [])),
     );
+    let gap = errors.take(times.pause_gap(&fields, &mut []));
     Some(Pauses {
         count: count?,
         length: length?,
+        gap: gap?,
     })
 }

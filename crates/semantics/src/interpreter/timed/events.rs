@@ -207,6 +207,12 @@ impl Run<'_> {
             TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
                 drop(self.state.timers.remove(timer));
             }
+            // Settling drops a dead timer that no countdown refers to. Removing it here would renumber others.
+            TimeEvent::Expiry(timer)
+                if matches!(self.state.timers[timer].site, Site::PauseGap(_)) =>
+            {
+                self.state.timers[timer].site = Site::Dead;
+            }
             TimeEvent::Expiry(timer) => self.expire(timer),
         }
     }

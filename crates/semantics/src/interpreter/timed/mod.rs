@@ -11,6 +11,7 @@ mod countdowns;
 mod dead_timers;
 mod empty_waits;
 mod events;
+mod pause_gaps;
 mod promises;
 mod responses;
 mod settle;
@@ -75,6 +76,8 @@ pub enum Site {
     Step(ThreadId),
     /// The deadline of a client's handler for a notification.
     Handler(ClientId, u8),
+    /// The time after a pause in which its threads are not paused again.
+    PauseGap(PauseTarget),
     /// A promise that does not end together with a `grant` field. Only the monitors see it.
     Promise,
     /// The `within` of a pending instance of the selected property. It expires when that time has been exceeded.
@@ -90,7 +93,7 @@ impl Site {
             || self.is_ghost()
             || matches!(
                 self,
-                Site::Variable(_) | Site::Wait(_) | Site::Operation(..)
+                Site::Variable(_) | Site::Wait(_) | Site::Operation(..) | Site::PauseGap(_)
             )
     }
 

@@ -8,7 +8,7 @@ use fencepost_language::program::{Instruction, Program, Ticks};
 use smallvec::SmallVec;
 
 use super::countdowns::Countdown;
-use super::{Site, Timer};
+use super::{Site, Timer, pause_gaps};
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::run::Run;
 use crate::interpreter::signal::Signal;
@@ -109,6 +109,7 @@ impl Run<'_> {
                 None => Timer::new(site, 0, timing.step, None),
             });
         }
+        timers.extend(pause_gaps::running(&old));
         self.state.timers = timers;
         self.state.move_dead_timers_last(program);
         for (at, timer) in old.into_iter().enumerate() {

@@ -208,11 +208,7 @@ impl Transposition {
             .flatten()
             .for_each(|it| it.thread = pair.thread(program, it.thread));
         for pause in &mut state.paused {
-            pause.of = match pause.of.scope() {
-                PauseScope::Thread(it) => PauseTarget::Thread(pair.thread(program, it)),
-                PauseScope::Client(it) => program.client_pause(pair.client(it)),
-                PauseScope::Node(it) => PauseTarget::Node(pair.node(program, it)),
-            };
+            pause.of = self.pause(program, pause.of);
         }
         state.paused.sort_unstable();
         state
@@ -233,6 +229,14 @@ impl Transposition {
                 let first = |pool: u8| u16::from(pool) * IDS_PER_POOL;
                 *slot = *slot - first(pool) + first(pair.client(pool));
             }
+        }
+    }
+
+    fn pause(&self, program: &Program, target: PauseTarget) -> PauseTarget {
+        match target.scope() {
+            PauseScope::Thread(it) => PauseTarget::Thread(self.pair.thread(program, it)),
+            PauseScope::Client(it) => program.client_pause(self.pair.client(it)),
+            PauseScope::Node(it) => PauseTarget::Node(self.pair.node(program, it)),
         }
     }
 
@@ -257,6 +261,7 @@ impl Transposition {
     fn timer(&self, program: &Program, timer: &mut Timer) {
         match &mut timer.site {
             Site::Step(thread) => *thread = self.pair.thread(program, *thread),
+            Site::PauseGap(target) => *target = self.pause(program, *target),
             Site::Handler(client, _) => *client = self.pair.client(*client),
             _ => {}
         }

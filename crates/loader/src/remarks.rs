@@ -1,0 +1,57 @@
+//! Words what the resolver has noticed about the durations in code.
+
+use std::collections::BTreeSet;
+
+use fencepost_language::document::duration;
+use fencepost_language::document::wording::quoted;
+use fencepost_language::resolve::{Remark, RemarkKind};
+
+use crate::code::Source;
+
+/// Something in a valid model that its author probably did not mean. It changes no verdict and no exit code.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Warning {
+    /// The file.
+    pub origin: String,
+    /// The line, from 1.
+    pub line: usize,
+    /// The column, from 1.
+    pub column: usize,
+    /// The cause and the fix, without a full stop.
+    pub message: String,
+}
+
+/// The roundings, one phrase each, and the warnings.
+pub(crate) fn worded(
+    remarks: &BTreeSet<Remark>,
+    sources: &[Source],
+) -> (Vec<String>, Vec<Warning>) {
+    let (mut rounded, mut warnings) = (Vec::new(), Vec::new());
+    for remark in remarks {
+        let (source, span) = (
+            &sources[usize::from(remark.source)],
+            remark.span.0..remark.span.1,
+        );
+        let (line, column) = source.line_and_column(&span);
+        let text = quoted(source.code().get(span).unwrap_or_default());
+        match remark.kind {
+            RemarkKind::Rounded(to) => {
+                let to = to.map_or("the nanosecond".to_string(), duration::format);
+                rounded.push(format!("{text} (line {line}) is rounded to {to}"));
+            }
+            RemarkKind::Steps(nanos) => warnings.push(Warning {
+                origin: source.origin().to_string(),
+                line,
+                column,
+                message: format!(
+                    "{text} has no unit, so it counts steps and means {}; write a duration such as `{}`, \
+                     or a parameter that each timed variant sets",
+                    duration::format(nanos),
+                    duration::literal(nanos)
+                ),
+            }),
+        }
+    }
+    (rounded, warnings)
+}

@@ -1,0 +1,219 @@
+//! Drift, fractions, rounding, backoff, gaps between pauses and messages in flight. Each model derives its threshold.
+
+use serde_json::Value;
+
+use crate::process::{fencepost, stderr, stdout};
+
+const DRIFT: &str = "tests/timed/drift.toml --property belief-overlap";
+const GAP: &str = "tests/timed/pause-gap.toml --property belief-overlap";
+
+/// Asserts the exit code and that the unwrapped output has these parts. Returns the output.
+#[track_caller]
+fn shows(line: &str, code: i32, parts: &[&str]) -> String {
+    let output = fencepost(&line.split_whitespace().collect::<Vec<_>>());
+    let text = stdout(&output) + &stderr(&output);
+    assert_eq!(output.status.code(), Some(code), "{line}\n{text}");
+    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in parts {
+        assert!(unwrapped.contains(part), "no {part:?} in {text}");
+    }
+    text
+}
+
+fn json(line: &str) -> Value {
+    let output = fencepost(
+        &format!("{line} --format json")
+            .split_whitespace()
+            .collect::<Vec<_>>(),
+    );
+    serde_json::from_str(&stdout(&output)).unwrap()
+}
+
+#[test]
+fn every_spelling_of_a_drift_has_the_same_threshold() {
+    // 0.025 / 1.975 is 1.266%.
+    for (setting, code) in [
+        ("drift=1.26%", 0),
+        ("clock.drift=12700ppm", 1),
+        ("clock.drift=0.0126", 0),
+        ("clock.rate=[0.9874,1.0126]", 0),
+        ("clock.rate=['0.9873','1.0127']", 1),
+        ("share=99%", 1),
+    ] {
+        shows(&format!("check {DRIFT} --set {setting}"), code, &[]);
+    }
+    shows(
+        &format!("check {DRIFT}"),
+        0,
+        &["clocks that drift by at most 1%"],
+    );
+}
+
+#[test]
+fn a_drift_that_no_rate_represents_is_widened_visibly() {
+    let note = "`clock.drift` is widened to rates from 65534/65535 to 65535/65534";
+    shows(&format!("check {DRIFT} --set drift=10ppm"), 0, &[note]);
+}
+
+#[test]
+fn invalid_drifts_name_the_cause() {
+    for drift in ["1", "100%", "-1%", "true"] {
+        shows(
+            &format!("check {DRIFT} --set drift={drift}"),
+            2,
+            &["below 100%"],
+        );
+    }
+    shows(
+        "check --set drift=100ppm",
+        2,
+        &["denominator is at most 100"],
+    );
+}
+
+#[test]
+fn the_short_form_takes_a_drift() {
+    // The server's clock ends the lease before the promised time, and the other client gets it.
+    let check = "check --set time.step=10ms --set lock.ttl=30s --set lock.servers=1 --property grant-overlap";
+    shows(check, 0, &[]);
+    shows(
+        &format!("{check} --set drift=1% --verbose"),
+        1,
+        &["drift by at most 1%"],
+    );
+}
+
+#[test]
+fn margin_and_sweep_vary_the_drift() {
+    let summary = "safe up to 1.26%; violated from 1.27%; configured 1%";
+    shows(
+        &format!("margin {DRIFT} drift"),
+        0,
+        &[summary, "Monotone by construction"],
+    );
+    let report = json(&format!("margin {DRIFT} drift --resolution 0.1% --to 2%"));
+    assert_eq!(report["unit"], "ppm");
+    assert_eq!(report["intervals"][0]["to"], 12_000);
+    shows(
+        &format!("sweep drift=0%..2%..0.5% {DRIFT}"),
+        0,
+        &["violated in 2 of 5 cells"],
+    );
+    shows(&format!("sweep drift=0..2 {DRIFT}"), 2, &["need a unit"]);
+}
+
+#[test]
+fn margin_varies_a_fractional_parameter() {
+    // 0.99 / 1.01 is 98.02%.
+    shows(
+        &format!("margin {DRIFT} share --resolution 0.1%"),
+        0,
+        &["to 98%; violated from 98.1%"],
+    );
+}
+
+#[test]
+fn rounding_is_reported() {
+    let check = format!("check {DRIFT} --set ttl=10000000001ns --set network.delay=20ms/3");
+    let notes = [
+        "`network.delay` is rounded to 6.666667 ms",
+        "`ttl * share` (line 31) is rounded to 9.750000001 s",
+    ];
+    shows(&check, 0, &notes);
+    assert_eq!(json(&check)["runs"][0]["rounded"], Value::from_iter(notes));
+    assert!(!shows(&format!("check {DRIFT}"), 0, &[]).contains("rounded"));
+}
+
+#[test]
+fn every_form_of_backoff_waits_equally_long() {
+    let timed = "--set time.step=10ms --set least=1s --set cap=16s --set slack=100ms";
+    for style in ["statement", "minimum", "test"] {
+        for (settings, unit) in [("", ""), (timed, "s")] {
+            for (total, code) in [(46, 1), (47, 0), (49, 1)] {
+                let settings = format!("{settings} --set style={style} --set total={total}{unit}");
+                shows(
+                    &format!("check tests/timed/backoff.toml {settings}"),
+                    code,
+                    &[],
+                );
+            }
+        }
+    }
+    shows(
+        "check tests/timed/backoff.toml --set least=17",
+        2,
+        &["at most the cap"],
+    );
+}
+
+#[test]
+fn a_gap_keeps_pauses_apart() {
+    shows(
+        &format!("check {GAP}"),
+        0,
+        &["no pause within 52 s of the same thread's last one"],
+    );
+    let summary = "violated from 0 s to 1.02 s; safe from 1.021 s";
+    shows(&format!("margin {GAP} adversary.pauses.gap"), 0, &[summary]);
+    // The lease of 10 s also covers the work and two steps, and a third after a pause that interrupts one.
+    shows(
+        &format!("margin {GAP} pause"),
+        0,
+        &["safe up to 8.969 s; violated from 8.97 s"],
+    );
+}
+
+#[test]
+fn a_gap_is_refused_where_it_has_no_exact_meaning() {
+    shows(
+        "check --set adversary.pauses={count=2,length=3,gap=5}",
+        2,
+        &["not supported in ticks"],
+    );
+    let rules = "[{count=2,length='1s',gap='5s'},{count=1,length='2s',of='A'}]";
+    shows(
+        &format!("check {GAP} --set adversary.pauses={rules}"),
+        2,
+        &["give each client one rule"],
+    );
+}
+
+#[test]
+fn links_grow_until_the_search_is_exact() {
+    let run = |settings: &str| {
+        json(&format!("check tests/timed/burst.toml {settings}"))["runs"][0].clone()
+    };
+    let verdict = |run: &Value| run["properties"][0]["verdict"].clone();
+    assert_eq!(verdict(&run("")), "proved");
+    assert_eq!(
+        verdict(&run("--set messages=12 --set fails=yes")),
+        "violated"
+    );
+    let cut = run("--set messages=13 --set fails=yes");
+    assert_ne!(verdict(&cut), "proved");
+    assert_eq!(
+        cut["bounds"][0],
+        "at most 12 messages in flight from a thread to a server"
+    );
+}
+
+#[test]
+fn a_time_without_a_unit_is_a_warning() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("bare.toml");
+    let text = include_str!("../timed/pause-gap.toml").replace("wait 1s", "wait 1");
+    std::fs::write(&path, text).unwrap();
+    let check = format!("check {} --property belief-overlap", path.display());
+    shows(
+        &check,
+        0,
+        &["bare.toml:20: `1` has no unit, so it counts steps and means 10 ms"],
+    );
+    shows(
+        &format!("{check} --format github"),
+        0,
+        &["::warning ", "line=20"],
+    );
+    assert_eq!(json(&check)["runs"][0]["warnings"][0]["line"], 20);
+    assert!(!shows(&format!("check {GAP}"), 0, &[]).contains("warning"));
+}
