@@ -108,6 +108,12 @@ impl Compiled {
         &self.system.program
     }
 
+    /// The guarded commands that it evaluates.
+    #[must_use]
+    pub fn system(&self) -> &System {
+        &self.system
+    }
+
     /// The lines executed so far.
     #[must_use]
     pub fn coverage(&self) -> &Coverage {

@@ -5,6 +5,7 @@
 pub mod catalogue;
 pub mod effort;
 pub mod memory;
+pub mod random_clients;
 pub mod random_data;
 pub mod random_model;
 pub mod random_property;

@@ -98,6 +98,9 @@ pub struct Command {
     pub body: Procedure,
     /// The fairness marks of its transitions.
     pub marks: u32,
+    /// The client that acts: by its code or its messages, as the target of a fault, or as the first client that a rule
+    /// or a declared fault binds.
+    pub actor: Option<ClientId>,
 }
 
 /// A function of the state.

@@ -3,7 +3,9 @@
 //! An action is urgent as soon as its condition holds or, with `within`, when its deadline expires. As in a
 //! time Petri net, the deadline runs exactly while the condition holds.
 
-use fencepost_language::program::{CodeId, Domain, Expr as Source, InternalAction, Machine};
+use fencepost_language::program::{
+    ClientId, CodeId, Domain, Expr as Source, InternalAction, Machine,
+};
 use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::{Builder, Key};
@@ -115,7 +117,8 @@ impl<'a> Builder<'a> {
                         |_| true,
                     );
                 },
-            );
+            )
+            .actor = bound_client(instance);
             self.urgent(true, |b| b.is_urgent(action));
         }
     }
@@ -156,7 +159,8 @@ impl<'a> Builder<'a> {
                                 |_| true,
                             );
                         },
-                    );
+                    )
+                    .actor = bound_client(instance);
                 }
             }
         }
@@ -171,6 +175,11 @@ impl<'a> Builder<'a> {
         };
         server_name(&service.name, servers, instance.server, name) + &instance.suffix(self.program)
     }
+}
+
+fn bound_client(instance: &Instance) -> Option<ClientId> {
+    let (_, client) = instance.binding.iter().find(|it| it.0 == Domain::Client)?;
+    ClientId::try_from(*client).ok()
 }
 
 fn arguments(instance: &Instance) -> Vec<Value> {

@@ -63,8 +63,18 @@ impl Builder<'_> {
             nonzero: None,
             body,
             marks: 0,
+            actor: None,
         });
         &mut self.out.commands[index]
+    }
+
+    /// Records the actor of the commands that `declare` appends.
+    pub(super) fn acting(&mut self, actor: Option<ClientId>, declare: impl FnOnce(&mut Self)) {
+        let first = self.out.commands.len();
+        declare(self);
+        for command in &mut self.out.commands[first..] {
+            command.actor = actor;
+        }
     }
 
     /// Appends a condition that blocks the tick.

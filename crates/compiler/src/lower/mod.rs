@@ -32,7 +32,7 @@ mod value;
 
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
+use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use self::builder::{Builder, Frame, Output};
@@ -121,48 +121,48 @@ pub fn lower(
 impl Builder<'_> {
     fn commands(&mut self) {
         self.condition_command();
-        for (client, declared) in (0..).zip(&self.program.clients) {
-            let pauses = self.pauses_of(client);
-            pauses
-                .iter()
-                .for_each(|(target, it)| self.unpause_command(*target, it));
-            declared
-                .threads
-                .clone()
-                .for_each(|it| self.thread_commands(it));
-            self.handler_commands(client);
-            declared
-                .threads
-                .clone()
-                .for_each(|it| self.resume_commands(it));
-            for message in &self.layout.messages {
-                if declared
-                    .threads
-                    .contains(&self.link_of(message).from.thread)
-                {
-                    self.delivery_command(message);
-                }
-            }
-            pauses
-                .iter()
-                .for_each(|(target, it)| self.pause_command(*target, it));
+        for client in self.clients() {
+            self.acting(Some(client), |b| b.client_commands(client));
         }
         for link in &self.layout.links {
             self.urgent(false, |b| b.get(link.urgent));
         }
-        self.clients().for_each(|it| self.arrival_commands(it));
+        for client in self.clients() {
+            self.acting(Some(client), |b| b.arrival_commands(client));
+        }
         self.action_commands();
         self.declared_fault_commands();
-        self.program
-            .adversary
-            .machines()
-            .into_iter()
-            .for_each(|it| self.crash_commands(it));
+        for machine in self.program.adversary.machines() {
+            let actor = match machine {
+                Machine::Node(node) => self.program.inhabitants(node).next(),
+                Machine::Server(..) => None,
+            };
+            self.acting(actor, |b| b.crash_commands(machine));
+        }
         self.partition_commands();
         self.initial_command();
         self.jump_commands();
         // The search tests these in order, and it is usually a thread that blocks the tick.
         self.out.urgent.sort_by_key(|it| it.recurs);
+    }
+
+    fn client_commands(&mut self, client: ClientId) {
+        let threads = &self.program.clients[usize::from(client)].threads;
+        let pauses = self.pauses_of(client);
+        pauses
+            .iter()
+            .for_each(|(target, it)| self.unpause_command(*target, it));
+        threads.clone().for_each(|it| self.thread_commands(it));
+        self.handler_commands(client);
+        threads.clone().for_each(|it| self.resume_commands(it));
+        for message in &self.layout.messages {
+            if threads.contains(&self.link_of(message).from.thread) {
+                self.delivery_command(message);
+            }
+        }
+        pauses
+            .iter()
+            .for_each(|(target, it)| self.pause_command(*target, it));
     }
 }
 

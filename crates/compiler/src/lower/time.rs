@@ -3,6 +3,7 @@
 //! Every timer counts down by the same rule, in [`Builder::elapse`]. An expired timer stays expired, even if
 //! its clock is set back. A drifting clock is a cycle of phases, each of which advances it by whole ticks.
 
+use fencepost_language::program::clocks::ClockOwner;
 use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::Builder;
@@ -122,6 +123,10 @@ impl Builder<'_> {
         for (rule, budget) in clocks.jumps.iter().zip(&self.layout.jump_budgets) {
             for &clock in rule.of.iter().filter(|_| rule.times != Some(0)) {
                 let label = format!("clock of {} jumps", clocks.all[usize::from(clock)].name);
+                let actor = match clocks.all[usize::from(clock)].of {
+                    ClockOwner::Node(node) => self.program.inhabitants(node).next(),
+                    ClockOwner::Server(..) | ClockOwner::Shared(_) => None,
+                };
                 let guard =
                     |b: &mut Self| b.has_budget(*budget).and(b.all_hold(&b.start_of_tick()));
                 self.command(label, Priority::Environment, Vec::new(), guard, |b| {
@@ -146,7 +151,8 @@ impl Builder<'_> {
                         b.elapse(timer, &ticks);
                     }
                     b.update_beliefs();
-                });
+                })
+                .actor = actor;
             }
         }
     }

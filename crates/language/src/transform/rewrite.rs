@@ -14,6 +14,15 @@ pub(crate) enum Part<'a> {
 type Visit<'v> = dyn FnMut(Part<'_>) + 'v;
 
 impl Program {
+    /// Visits every expression, after its operands.
+    pub fn rewrite_expressions(&mut self, mut visit: impl FnMut(&mut Expr)) {
+        self.rewrite(&mut |part| {
+            if let Part::Expr(expr) = part {
+                visit(expr);
+            }
+        });
+    }
+
     /// Visits every scalar type and every expression.
     pub(crate) fn rewrite(&mut self, visit: &mut Visit<'_>) {
         let mut variables = Vec::new();

@@ -1,16 +1,54 @@
-//! Proofs for any number of identical clients, by view abstraction.
+//! Proofs for any number of identical clients, by view abstraction (Abdulla, Haziza and Holík).
+//!
+//! A *view* is the global state and two clients; the others are *hidden*. [`prove`] computes a set of views that has
+//! every projection of every reachable state, for every number of clients. docs/soundness.md has the argument.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `scope`, `queue`, `sites` | Which programs are accepted |
+//! | `shape`, `codec`, `store` | Views, and how they correspond to compiled states |
+//! | `hidden`, `pair` | The steps of a view's members |
+//! | `effects`, `join` | The steps of outsiders |
+//! | `closure` | The fixpoint |
+//! | `cross_check` | A test of the result against real clients |
+
+mod closure;
+mod codec;
+mod cross_check;
+mod effects;
+mod hidden;
+mod join;
+mod pair;
+mod queue;
+mod scope;
+mod shape;
+mod sites;
+mod store;
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Instant;
 
 use fencepost_language::program::Program;
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::static_cutoffs::known_in_advance;
 
-use crate::failure::Failure;
-use crate::findings::Bound;
+use self::closure::Closure;
+use self::cross_check::cross_check;
+use self::pair::{Instance, Pair};
+use self::scope::Scope;
+use crate::cancel::Deadline;
+use crate::failure::{Cause, Failure};
+use crate::findings::{Bound, Findings};
 use crate::limits::{Limit, Limits};
+use crate::sequential::guarded;
+
+/// How many states of three real clients are expanded to check a proof.
+const CHECKED_STATES: usize = 4000;
 
 /// The properties that [`prove`] can prove.
 pub const PROPERTIES: [Property; 5] = [
@@ -34,7 +72,7 @@ pub struct ViewFindings {
     pub unsupported: Option<Unsupported>,
     /// The number of views.
     pub views: u64,
-    /// The number of states that were put together from several views.
+    /// The number of times that the step of an outsider was applied to a view.
     pub joins: u64,
     /// The limit that stopped the search, if any.
     pub limit: Option<Limit>,
@@ -56,6 +94,15 @@ pub struct Unsupported {
     pub location: Option<(u16, Span)>,
 }
 
+impl Unsupported {
+    fn new(construct: impl Into<String>) -> Unsupported {
+        Unsupported {
+            construct: construct.into(),
+            location: None,
+        }
+    }
+}
+
 /// Tries to prove the asked properties among [`PROPERTIES`] for any number of clients.
 ///
 /// `with_clients(n)` is the program with `n` copies of its client, or `None` if it cannot have that many.
@@ -68,13 +115,158 @@ pub fn prove(
     asked: PropertySet,
     limits: &Limits,
 ) -> Result<ViewFindings, Failure> {
-    let _ = (with_clients, asked, limits);
-    Ok(ViewFindings {
+    let mut findings = ViewFindings {
         from: 2,
-        unsupported: Some(Unsupported {
-            construct: "this model".to_owned(),
-            location: None,
-        }),
         ..ViewFindings::default()
-    })
+    };
+    let asked = asked.iter().filter(|it| PROPERTIES.contains(it)).collect();
+    let search = || guarded(|| search(with_clients, asked, &mut findings), Vec::new);
+    let internal = |message| Failure::new(Cause::World, format!("view abstraction: {message}"));
+    match Deadline::new(limits, Instant::now()).run(search) {
+        Ok(Ok(Ok(()))) => {}
+        Ok(Ok(Err(Obstacle::Unsupported(construct)))) => findings.unsupported = Some(construct),
+        Ok(Ok(Err(Obstacle::Mismatch(message)))) => return Err(internal(message)),
+        Ok(Err(panic)) => return Err(internal(panic.message)),
+        Err(limit) => findings.limit = Some(limit),
+    }
+    Ok(findings)
+}
+
+enum Obstacle {
+    Unsupported(Unsupported),
+    /// Real clients contradict the views.
+    Mismatch(String),
+}
+
+impl From<Unsupported> for Obstacle {
+    fn from(construct: Unsupported) -> Obstacle {
+        Obstacle::Unsupported(construct)
+    }
+}
+
+/// One model with two, three and four clients.
+#[derive(Clone)]
+struct Family {
+    programs: [Arc<Program>; 3],
+    scope: Scope,
+}
+
+impl Family {
+    fn new(with_clients: &dyn Fn(usize) -> Option<Arc<Program>>) -> Result<Family, Unsupported> {
+        let load = |count| {
+            let program = with_clients(count).filter(|it| it.clients.len() == count);
+            program.ok_or_else(|| {
+                Unsupported::new(format!(
+                    "a model that cannot have {count} identical clients"
+                ))
+            })
+        };
+        let programs = [load(2)?, load(3)?, load(4)?];
+        let scope = Scope::of(&programs[0], &[&programs[1], &programs[2]])?;
+        Ok(Family { programs, scope })
+    }
+
+    /// The family of a derived program, if the derivation applies.
+    fn derived(&self, derive: fn(&Program) -> Option<Program>) -> Option<Family> {
+        let [two, three, four] = self.programs.each_ref().map(|it| derive(it).map(Arc::new));
+        Some(Family {
+            programs: [two?, three?, four?],
+            scope: self.scope.clone(),
+        })
+    }
+
+    /// An empty closure, and the models of three and four real clients.
+    fn compile(&self, asked: PropertySet) -> Result<(Closure, [Instance; 2]), Unsupported> {
+        let [two, three, four] = &self.programs;
+        let pair = Pair::new(two, &self.scope, asked)?;
+        let real = [
+            Instance::new(three, &self.scope, asked)?,
+            Instance::new(four, &self.scope, asked)?,
+        ];
+        match real
+            .iter()
+            .all(|it| it.codec.shape == pair.instance.codec.shape)
+        {
+            true => Ok((Closure::new(pair), real)),
+            false => Err(Unsupported::new(
+                "state that depends on the number of clients",
+            )),
+        }
+    }
+}
+
+/// Computes closures until one proves all properties that are left. Each starts again without the monitors of those
+/// that the last one could not prove, or with a weaker assumption.
+fn search(
+    with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
+    mut asked: PropertySet,
+    result: &mut ViewFindings,
+) -> Result<(), Obstacle> {
+    let mut given = Family::new(with_clients)?;
+    let mut notices: fn(&Program) -> Option<Program> = Program::without_merged_notices;
+    let mut can_repeat_handlers = given.derived(Program::with_repeated_handlers).is_some();
+    while !asked.is_empty() {
+        let family = given.derived(notices).unwrap_or_else(|| given.clone());
+        let (mut closure, [three, _]) = family.compile(asked)?;
+        let known = family
+            .programs
+            .iter()
+            .flat_map(|it| known_in_advance(it, asked));
+        let mut findings = Findings {
+            asked,
+            cutoffs: known.collect(),
+            ..Findings::default()
+        };
+        let lost = close(&mut closure, &mut findings, result)?;
+        if findings.cutoffs.contains(&Cutoff::ForgottenGrant)
+            && let Some(keeping) = given.derived(Program::with_kept_grants)
+        {
+            given = keeping;
+        } else if findings.cutoffs.contains(&Cutoff::NoticeQueue) && can_repeat_handlers {
+            (notices, can_repeat_handlers) = (Program::with_repeated_handlers, false);
+        } else if lost.is_empty() {
+            cross_check(&mut closure, &three, CHECKED_STATES).map_err(Obstacle::Mismatch)?;
+            let proved = asked
+                .iter()
+                .filter(|it| findings.verdict(*it, &[]).is_proof());
+            result.proved = proved.collect();
+            result.cutoffs.extend(findings.cutoffs);
+            let queue = given.scope.queue.iter();
+            result.assumptions = queue
+                .map(|it| format!("`{}` has room for every client", it.name))
+                .collect();
+            break;
+        } else {
+            result.cutoffs.extend(findings.cutoffs);
+            asked = asked.iter().filter(|it| !lost.contains(*it)).collect();
+        }
+    }
+    Ok(())
+}
+
+/// Advances a closure until it is complete, or some properties cannot be proved. Returns those.
+fn close(
+    closure: &mut Closure,
+    findings: &mut Findings,
+    result: &mut ViewFindings,
+) -> Result<PropertySet, Unsupported> {
+    loop {
+        let may_grow = closure.advance()?;
+        (result.views, result.joins) = (closure.views.all.len() as u64, closure.joins);
+        findings
+            .cutoffs
+            .extend(closure.pair.instance.model.cutoffs().met());
+        let obstructed = findings
+            .asked
+            .iter()
+            .filter(|it| findings.obstacle(*it).is_some());
+        let lost = closure.violated.union(obstructed.collect());
+        if !lost.is_empty() {
+            return Ok(lost);
+        }
+        if !may_grow {
+            findings.complete(lost);
+            return Ok(lost);
+        }
+    }
 }

@@ -21,6 +21,7 @@ use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
+pub use ranks::GrantOrderSlots;
 pub(crate) use ranks::Principal;
 use ranks::Ranks;
 pub use tracking::{DeadGrant, GrantTracking, TrackedAgent, TrackedClient};
@@ -132,6 +133,10 @@ impl GrantOrder {
             of_handler,
             writes: tracking.writes,
         }
+    }
+
+    pub(crate) fn layout(&self) -> GrantOrderSlots {
+        self.ranks.layout()
     }
 
     /// Whether a thread of the client can take a grant because its attempt is open.

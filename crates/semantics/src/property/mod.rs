@@ -55,7 +55,7 @@ mod uses;
 pub use beliefs::belief_change;
 pub use control_flow::can_execute_twice;
 pub use facts::MOST_FACTS;
-pub use grant_order::{DeadGrant, GrantTracking, TrackedAgent, TrackedClient};
+pub use grant_order::{DeadGrant, GrantOrderSlots, GrantTracking, TrackedAgent, TrackedClient};
 pub use id::PropertyId;
 pub use info::PropertyInfo;
 pub use jobs::Jobs;

@@ -16,7 +16,7 @@ use super::duplicate_effect::DuplicateEffect;
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::ghost_state::GhostState;
-use super::grant_order::DeadGrant;
+use super::grant_order::{DeadGrant, GrantOrder, GrantOrderSlots};
 use super::grant_overlap::GrantOverlap;
 use super::layout::{Footprint, Layout, SlotIndex};
 use super::liveness::Liveness;
@@ -342,6 +342,11 @@ impl Monitors {
         client: ClientId,
     ) -> Option<(u16, Option<u16>)> {
         self.ghost.ledger.place(lock, server, client)
+    }
+
+    /// The slots for the order of grants, of each lock for which it is tracked.
+    pub fn grant_orders(&self) -> impl Iterator<Item = GrantOrderSlots> {
+        self.ghost.ledger.orders().map(GrantOrder::layout)
     }
 
     /// Slot ranges that must be sorted again after normalisation.

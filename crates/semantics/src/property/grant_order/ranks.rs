@@ -26,6 +26,18 @@ pub(super) struct Ranks {
     overtaken: Vec<(DataId, SlotIndex)>,
 }
 
+/// The slots that hold the order of one lock's grants.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GrantOrderSlots {
+    /// The rank of each client, thread, handler and message: 1 is the oldest grant in use, and 0 is none.
+    pub ranks: Vec<u16>,
+    /// Whether the highest rank is the latest grant.
+    pub newest: u16,
+    /// For each guarded value, the highest rank that is older than the grant of one of its writes.
+    pub overtaken: Vec<u16>,
+}
+
 impl Ranks {
     /// `of` names the lock. A principal without a slot is always under no grant.
     pub(super) fn new<'a>(
@@ -60,6 +72,14 @@ impl Ranks {
         self.rank_slots()
             .chain([self.newest])
             .chain(self.overtaken.iter().map(|it| it.1))
+    }
+
+    pub(super) fn layout(&self) -> GrantOrderSlots {
+        GrantOrderSlots {
+            ranks: self.rank_slots().collect(),
+            newest: self.newest,
+            overtaken: self.overtaken.iter().map(|it| it.1).collect(),
+        }
     }
 
     pub(super) fn slot(&self, principal: Principal) -> Option<SlotIndex> {

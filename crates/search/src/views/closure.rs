@@ -1,0 +1,142 @@
+//! The fixpoint: the least set of views that has the initial one and is closed under the steps of members and outsiders.
+//!
+//! It alternates between expanding all new views, which also records the effects of their steps, and a round of joins.
+//! Each view is expanded once, and joined once with each pair of effects.
+
+use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::PropertySet;
+
+use super::Unsupported;
+use super::effects::{Effects, Move};
+use super::join::Joiner;
+use super::pair::Pair;
+use super::store::{View, Views};
+use crate::cancel;
+use crate::limits::Progress;
+
+pub(super) struct Closure {
+    pub(super) pair: Pair,
+    pub(super) views: Views,
+    /// What some step of a view violates.
+    pub(super) violated: PropertySet,
+    pub(super) joins: u64,
+    effects: Effects,
+    joiner: Joiner,
+    /// How many views have been expanded.
+    expanded: usize,
+    /// How many have been in a round of joins.
+    joined: usize,
+    rounds: usize,
+}
+
+impl Closure {
+    pub(super) fn new(pair: Pair) -> Closure {
+        let codec = &pair.instance.codec;
+        let mut views = Views::new(&codec.shape);
+        let (initial, _) = views.view_of_pair(&codec.decode(&pair.instance.model.initial()));
+        views.all.insert(initial);
+        Closure {
+            views,
+            violated: PropertySet::EMPTY,
+            joins: 0,
+            effects: Effects::new(&codec.shape),
+            joiner: Joiner::new(&codec.shape),
+            expanded: 0,
+            joined: 0,
+            rounds: 0,
+            pair,
+        }
+    }
+
+    /// Expands one view, or runs one round of joins. Returns whether the set may still grow.
+    pub(super) fn advance(&mut self) -> Result<bool, Unsupported> {
+        match self.views.all.get_index(self.expanded) {
+            Some(view) => {
+                self.expand(*view)?;
+                self.expanded += 1;
+                self.check_limits(self.expanded);
+                Ok(true)
+            }
+            None => {
+                self.join_all()?;
+                Ok(self.expanded < self.views.all.len())
+            }
+        }
+    }
+
+    fn check_limits(&self, count: usize) {
+        let progress = Progress {
+            states: self.views.all.len(),
+            depth: self.rounds,
+            waiting: self.views.all.len() - self.expanded,
+        };
+        cancel::report(progress, count.is_multiple_of(cancel::MEMORY_STRIDE));
+    }
+
+    fn expand(&mut self, view: View) -> Result<(), Unsupported> {
+        let codec = &self.pair.instance.codec;
+        let (state, mut ordered) = (self.views.state(view), Vec::new());
+        for [observer, actor] in [[0, 1], [1, 0]] {
+            codec
+                .shape
+                .project(&state, &[observer, actor], &mut ordered);
+            let source = codec.encode(&ordered);
+            let before = codec.decode(&source);
+            for step in self.pair.steps(&source, observer == 1)? {
+                self.violated = self.violated.union(step.violated);
+                let (target, after) = self.views.view_of_pair(&step.target);
+                self.views.all.insert(target);
+                if let Some(group) = step.action {
+                    let own = Move {
+                        before: view.singles[actor],
+                        group,
+                        after,
+                    };
+                    self.effects
+                        .record(view.singles[observer], own, &before, &step.target);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn join_all(&mut self) -> Result<(), Unsupported> {
+        self.effects.begin_round();
+        for index in 0..self.expanded {
+            let view = self.views.all[index];
+            let pairs = self.effects.on_both(view.singles, index >= self.joined);
+            if !pairs.is_empty() {
+                let state = self.views.state(view);
+                for effects in pairs {
+                    self.joins += 1;
+                    if let Some(target) = self
+                        .joiner
+                        .join(&state, effects.map(|it| self.effects.values(it)))?
+                    {
+                        self.add_joined(target);
+                    }
+                }
+            }
+            if index.is_multiple_of(64) {
+                self.check_limits(index);
+            }
+        }
+        self.effects.end_round();
+        (self.joined, self.rounds) = (self.expanded, self.rounds + 1);
+        Ok(())
+    }
+
+    /// Adds a view unless no state has it, as when the head of the queue is behind another member.
+    fn add_joined(&mut self, mut state: Vec<u16>) {
+        let (view, _) = self.views.view_of_pair(&state);
+        if !self.views.all.contains(&view) {
+            let codec = &self.pair.instance.codec;
+            self.views.of_pair.normalise(&mut state);
+            let mut encoded = codec.decode(&codec.encode(&state));
+            self.views.of_pair.normalise(&mut encoded);
+            if encoded == state {
+                self.views.all.insert(view);
+            }
+        }
+    }
+}

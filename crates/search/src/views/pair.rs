@@ -1,0 +1,282 @@
+//! The steps of a view: the compiled model's successor function, on two clients and stand-ins for the hidden ones.
+
+use std::sync::Arc;
+
+use fencepost_compiler::{Compiled, Options};
+use fencepost_language::program::{ClientId, Instruction, Program, Type};
+use fencepost_semantics::next_state::{IDS_PER_POOL, NextState};
+use fencepost_semantics::property::PropertySet;
+
+use super::Unsupported;
+use super::codec::Codec;
+use super::hidden::with_stand_ins;
+use super::scope::Scope;
+use super::shape::{Normaliser, Sort};
+use super::sites;
+
+/// The most fields of one sort in a view.
+const MAX_FIELDS: usize = 100;
+
+/// A compiled model with its fields.
+#[derive(Debug)]
+pub(super) struct Instance {
+    pub(super) model: Compiled,
+    pub(super) codec: Codec,
+}
+
+impl Instance {
+    /// The program with all its clients.
+    pub(super) fn new(
+        program: &Arc<Program>,
+        scope: &Scope,
+        asked: PropertySet,
+    ) -> Result<Instance, Unsupported> {
+        let clients = program.clients.len();
+        let instance = Instance::of_first(clients, program, scope, asked)?;
+        match instance.model.like_clients() {
+            [alike] if alike.len() == clients => Ok(instance),
+            _ => Err(Unsupported::new(
+                "faults, clocks or initial values that tell clients apart",
+            )),
+        }
+    }
+
+    fn of_first(
+        clients: usize,
+        program: &Arc<Program>,
+        scope: &Scope,
+        asked: PropertySet,
+    ) -> Result<Instance, Unsupported> {
+        // A derived promise would be a hidden client's, and make it a party to violations.
+        let options = Options {
+            derives_promises: false,
+            ..Options::default()
+        };
+        let model = Compiled::new(program, asked, options)
+            .map_err(|it| Unsupported::new(format!("a model that cannot be compiled ({it})")))?;
+        let clients = ClientId::try_from(clients).expect("clients have 8-bit ids");
+        let codec = Codec::new(&model, clients, scope.queue.as_ref())?;
+        Ok(Instance { model, codec })
+    }
+
+    /// A quick test that rules most groups out.
+    pub(super) fn may_fire(&self, group: usize, state: &[u16]) -> bool {
+        let mut needs = self.model.groups()[group].needs.iter();
+        needs.all(|(slot, value)| state[usize::from(*slot)] == *value)
+    }
+
+    /// The state after a tick, unless something is urgent.
+    pub(super) fn tick(&self, state: &[u16]) -> Option<Vec<u16>> {
+        self.model.can_tick(state).then(|| {
+            let mut target = state.to_vec();
+            (0..self.model.parts().len()).for_each(|part| self.model.tick(part, &mut target));
+            target
+        })
+    }
+
+    /// The properties that the transition into a state has violated.
+    pub(super) fn violated(&self, state: &[u16]) -> PropertySet {
+        let Some((slot, properties)) = &self.model.system().violated else {
+            return PropertySet::EMPTY;
+        };
+        let bits = properties.iter().enumerate();
+        let set = bits.filter(|(bit, _)| state[usize::from(*slot)] >> bit & 1 == 1);
+        set.map(|it| *it.1).collect()
+    }
+}
+
+/// A transition group, and what it can learn about hidden clients.
+#[derive(Debug)]
+struct Group {
+    index: usize,
+    has_actor: bool,
+    /// Whether it can depend on a member of the open queue behind the head.
+    looks_into_queue: bool,
+    /// Whether it can depend on the promise to a hidden client.
+    hands_over: bool,
+}
+
+/// A transition of a view.
+pub(super) struct Step {
+    /// The transition group, if the second client acts. Otherwise no client does.
+    pub(super) action: Option<usize>,
+    /// The abstract successor, before normalisation.
+    pub(super) target: Vec<u16>,
+    pub(super) violated: PropertySet,
+}
+
+/// The model of two clients among any number.
+#[derive(Debug)]
+pub(super) struct Pair {
+    pub(super) instance: Instance,
+    /// Those of the second client, and those without an actor.
+    groups: Vec<Group>,
+    /// The slots that say whether a promise to a stand-in is running.
+    promises: Vec<usize>,
+    closed_queue: Option<Unsupported>,
+}
+
+impl Pair {
+    /// `program` has two clients.
+    pub(super) fn new(
+        program: &Arc<Program>,
+        scope: &Scope,
+        asked: PropertySet,
+    ) -> Result<Pair, Unsupported> {
+        let shape = Instance::new(program, scope, asked)?.codec.shape;
+        let mut stand_ins = 0;
+        for (sort, fields) in Normaliser::new(&shape.sorts(2)).sorts {
+            if fields.len() > MAX_FIELDS {
+                return Err(Unsupported::new(format!(
+                    "more than {MAX_FIELDS} variables with clients, ids or values of one counter"
+                )));
+            }
+            stand_ins = stand_ins.max(match sort {
+                Sort::Name => fields.len() - 2 + usize::from(scope.queue.is_some()),
+                // Each client has a pool, half of which is kept for new ids.
+                Sort::Id => fields.len() / usize::from(IDS_PER_POOL / 2 - 1),
+                _ => 0,
+            });
+        }
+        let extended = Arc::new(with_stand_ins(program, scope, stand_ins));
+        let instance = Instance::of_first(2, &extended, scope, asked)?;
+        let system = instance.model.system();
+        let mut promises = Vec::new();
+        if scope.hands_over && system.monitors.grant_orders().next().is_some() {
+            for (lock, _) in (0..).zip(&program.locks) {
+                let slots = (2..)
+                    .take(stand_ins)
+                    .filter_map(|it| system.monitors.promise(lock, 0, it));
+                promises.extend(slots.map(|it| usize::from(system.monitor_slots.start + it.0)));
+            }
+        }
+        let has_queue = |slots: &[u16]| {
+            let queue = instance.codec.queue;
+            queue.is_some_and(|queue| slots.iter().any(|it| queue.contains((*it).into())))
+        };
+        let is_searched = scope.queue.as_ref().is_some_and(|it| it.is_searched);
+        let commands = system.commands.iter().zip(&system.groups).enumerate();
+        let groups = commands.filter(|(_, it)| matches!(it.0.actor, None | Some(1)));
+        let groups = groups.map(|(index, (command, group))| Group {
+            index,
+            has_actor: command.actor.is_some(),
+            looks_into_queue: has_queue(&group.writes) || is_searched && has_queue(&group.reads),
+            hands_over: group
+                .reads
+                .iter()
+                .any(|it| promises.contains(&(*it).into())),
+        });
+        Ok(Pair {
+            groups: groups.collect(),
+            instance,
+            promises,
+            closed_queue: scope.closed_queue.clone(),
+        })
+    }
+
+    /// The steps of the second client and, unless `only_own`, those without an actor and the tick.
+    pub(super) fn steps(&self, state: &[u16], only_own: bool) -> Result<Vec<Step>, Unsupported> {
+        let (mut steps, mut longer) = (Vec::new(), None);
+        for group in self.groups.iter().filter(|it| it.has_actor || !only_own) {
+            if !self.instance.may_fire(group.index, state) {
+                continue;
+            }
+            let longer = match group.looks_into_queue {
+                true => &longer.get_or_insert_with(|| self.with_longer_queue(state))[..],
+                false => &[],
+            };
+            for source in longer.iter().map(Vec::as_slice).chain([state]) {
+                self.fire(group, source, &mut steps)?;
+                if group.hands_over {
+                    self.renew_hidden(group, source, &mut steps)?;
+                }
+            }
+        }
+        if !only_own && let Some(target) = self.instance.tick(state) {
+            steps.push(self.step(None, &target));
+        }
+        Ok(steps)
+    }
+
+    fn step(&self, action: Option<usize>, target: &[u16]) -> Step {
+        Step {
+            action,
+            target: self.instance.codec.decode(target),
+            violated: self.instance.violated(target),
+        }
+    }
+
+    fn fire(
+        &self,
+        group: &Group,
+        source: &[u16],
+        steps: &mut Vec<Step>,
+    ) -> Result<(), Unsupported> {
+        let Instance { model, codec } = &self.instance;
+        let mut has_duplicates = false;
+        let fired = model.fire(group.index, source, &mut |_, target| {
+            has_duplicates |= codec.queue.is_some_and(|it| it.has_duplicates(target));
+            steps.push(self.step(group.has_actor.then_some(group.index), target));
+        });
+        if model.has_lagged() {
+            return Err(self.inexact_counter());
+        }
+        fired.map_err(|error| {
+            let error = Unsupported::new(format!("a possible run-time error ({error})"));
+            self.closed_queue.clone().unwrap_or(error)
+        })?;
+        match has_duplicates {
+            true => Err(Unsupported::new("a client that may be in a queue twice")),
+            false => Ok(()),
+        }
+    }
+
+    /// Fires a group as if every hidden client had a running promise, so that a grant to one of them can be a renewal.
+    /// The violations are those that the group has without these promises.
+    fn renew_hidden(
+        &self,
+        group: &Group,
+        source: &[u16],
+        steps: &mut Vec<Step>,
+    ) -> Result<(), Unsupported> {
+        let (mut source, first) = (source.to_vec(), steps.len());
+        self.promises.iter().for_each(|it| source[*it] = 1);
+        self.fire(group, &source, steps)?;
+        for step in &mut steps[first..] {
+            step.violated = PropertySet::EMPTY;
+        }
+        Ok(())
+    }
+
+    /// The state with one more hidden client, named already or not, at each place behind the head of the open queue.
+    fn with_longer_queue(&self, state: &[u16]) -> Vec<Vec<u16>> {
+        let codec = &self.instance.codec;
+        let mut states = Vec::new();
+        if let Some(queue) = codec.queue {
+            let members = queue.members(state);
+            for member in (3..=codec.last_name(state) + 1).filter(|it| !members.contains(it)) {
+                for index in 1..=members.len() {
+                    let mut longer = state.to_vec();
+                    queue.insert(&mut longer, index, member);
+                    states.push(longer);
+                }
+            }
+        }
+        states
+    }
+
+    fn inexact_counter(&self) -> Unsupported {
+        const CONSTRUCT: &str = "raising a counter that may not be the highest of its class";
+        let model = &self.instance.model;
+        let classes = model.bounded(model.program()).classes;
+        let sites = sites::all(model.program());
+        let raise = sites.iter().find(|site| {
+            matches!(site.line, Some(Instruction::Raise(place))
+                if matches!(place.ty, Type::Counter(it) if !classes[usize::from(it)].ranks))
+        });
+        raise.map_or_else(
+            || Unsupported::new(CONSTRUCT),
+            |it| it.unsupported(CONSTRUCT),
+        )
+    }
+}

@@ -1,0 +1,330 @@
+//! The list of accepted constructs. docs/soundness.md has the argument for each.
+//!
+//! Together they ensure that a step depends only on the global state and on its actor, and that its effect on another
+//! client depends only on those and on that client. A construct that is not listed here is rejected.
+
+use fencepost_language::program::operands::{Access, Operand};
+use fencepost_language::program::{
+    Base, Domain, Expr, Instruction, Literal, Machine, PathStep, Place, Program, Type,
+};
+
+use super::Unsupported;
+use super::queue::{self, OpenQueue};
+use super::sites::{self, Site, contains, is_local};
+
+/// The name of a construct that is not accepted.
+type Verdict = Result<(), &'static str>;
+
+/// What the abstraction must know about an accepted program.
+#[derive(Clone, Debug)]
+pub(super) struct Scope {
+    pub(super) queue: Option<OpenQueue>,
+    /// Why a queue of clients is kept whole, which explains its overflow.
+    pub(super) closed_queue: Option<Unsupported>,
+    /// Whether a step can grant a lock to another client than its actor.
+    pub(super) hands_over: bool,
+}
+
+impl Scope {
+    /// `others` are the same model with other numbers of clients.
+    pub(super) fn of(program: &Program, others: &[&Program]) -> Result<Scope, Unsupported> {
+        check_environment(program).map_err(Unsupported::new)?;
+        let (queue, closed_queue) = match OpenQueue::of(program) {
+            Ok(queue) => (queue, None),
+            Err(reason) => (None, Some(reason)),
+        };
+        let sites = sites::all(program);
+        for site in &sites {
+            check_site(program, site, queue.is_some()).map_err(|it| site.unsupported(it))?;
+        }
+        others
+            .iter()
+            .try_for_each(|it| check_same_code(program, it))?;
+        for variable in sites::variables(program) {
+            let named = |it| Unsupported::new(format!("{it} (`{}`)", variable.name));
+            check_type(&variable.ty).map_err(named)?;
+            if variable.is_open() && contains(&variable.ty, &|it| *it == Type::Client) {
+                return Err(named("a variable that starts as any client"));
+            }
+        }
+        let hands_over = sites.iter().any(hands_over);
+        let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. }).into();
+        if hands_over && let Some(site) = sites::repeated_in_a_step(program, grants) {
+            return Err(site.unsupported(
+                "a step with two grants, where a lock can be handed to another client",
+            ));
+        }
+        Ok(Scope {
+            queue,
+            closed_queue,
+            hands_over,
+        })
+    }
+}
+
+fn require(condition: bool, otherwise: &'static str) -> Verdict {
+    condition.then_some(()).ok_or(otherwise)
+}
+
+fn check_environment(program: &Program) -> Verdict {
+    require(program.timing.is_none(), "a model that sets `time.step`")?;
+    require(program.properties.selected.is_none(), "a user property")?;
+    let clients = || program.clients.iter();
+    require(
+        clients().all(|it| it.kind == program.clients[0].kind),
+        "clients of several kinds",
+    )?;
+    require(
+        clients().all(|it| program.inhabitants(it.node).count() == 1),
+        "a node with several clients",
+    )?;
+    let mut separable = program
+        .adversary
+        .partitions()
+        .into_iter()
+        .flat_map(|it| &it.of);
+    require(
+        separable.all(|it| matches!(it, Machine::Server(..))),
+        "a partition that can cut off a client",
+    )?;
+    require(
+        program.classes.iter().all(|it| it.ranks) && program.keyed_classes().next().is_none(),
+        "counters that are not ranked as one class",
+    )?;
+    require(
+        !program.has_ambiguous_snapshots(),
+        "a snapshot that can be of several values",
+    )
+}
+
+fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdict {
+    require(
+        site.bound_clients.len() <= 1,
+        "a rule or fault for two clients",
+    )?;
+    site.line
+        .map_or(Ok(()), |it| check_line(program, site, it))?;
+    // The test of a search in the open queue may read the tables of the member that it tests.
+    let searches = site.expressions().filter_map(queue::search);
+    let searches: Vec<_> = searches.filter(|_| has_open_queue).collect();
+    let is_tested = |place: &Place, index: &Expr| {
+        searches.iter().any(|(member, test)| {
+            is_local(index, *member) && test.places().any(|it| std::ptr::eq(it, place))
+        })
+    };
+    site.operands.iter().try_for_each(|operand| match *operand {
+        Operand::Expr(expr) => check_expr(expr),
+        Operand::Place(place, access) => {
+            check_place(program, site, place, access)?;
+            require(
+                client_indexes(place).all(|it| {
+                    site.is_actor(it) || access == Access::Overwrite || is_tested(place, it)
+                }),
+                "reading the table entry of a client other than the caller",
+            )
+        }
+        Operand::Data(data) => require(
+            program.replicas(data.first).len() == 1,
+            "data that several servers replicate",
+        ),
+        Operand::Binder(_) | Operand::Target(_) => Ok(()),
+    })
+}
+
+fn check_line(program: &Program, site: &Site<'_>, line: &Instruction) -> Verdict {
+    match line {
+        Instruction::Grant { place, joins, .. } if hands_over(site) => {
+            let mut locks = program
+                .locks_of(place)
+                .map(|it| &program.locks[usize::from(it)]);
+            let is_stored_once =
+                locks.all(|it| it.shared || program.services[usize::from(it.service)].servers == 1);
+            require(
+                is_stored_once && !joins,
+                "a grant by one of several servers to a client other than the caller",
+            )
+        }
+        Instruction::Set(place, _) => require(
+            !contains(&place.ty, &|it| matches!(it, Type::Grant(_))),
+            "copying grants",
+        ),
+        // Messages between two servers share one order, whichever client they are for.
+        Instruction::Send(call) => {
+            let mut links = program.network.links.iter();
+            require(
+                !links.any(|it| it.from.server.is_some() && it.service == call.service),
+                "a delayed message to a service that servers send to",
+            )
+        }
+        Instruction::Step
+        | Instruction::Jump(_)
+        | Instruction::Branch(..)
+        | Instruction::Either(_)
+        | Instruction::Grant { .. }
+        | Instruction::Clear(_)
+        | Instruction::Revoke(_)
+        | Instruction::Raise(_)
+        | Instruction::StartTimer(..)
+        | Instruction::Push(..)
+        | Instruction::Remove(..)
+        | Instruction::Read(_)
+        | Instruction::Write(..)
+        | Instruction::Refuse
+        | Instruction::NoAnswer
+        | Instruction::Return(_)
+        | Instruction::Call(_)
+        | Instruction::Notify { .. }
+        | Instruction::Await { .. }
+        | Instruction::Wait { .. }
+        | Instruction::WaitUntil(_)
+        | Instruction::WaitAny
+        | Instruction::NextTick
+        | Instruction::Want(_)
+        | Instruction::Hold { .. }
+        | Instruction::Drop(_)
+        | Instruction::Serve(_)
+        | Instruction::Effect(..)
+        | Instruction::StartThread(_)
+        | Instruction::StopThread(_)
+        | Instruction::Stop
+        | Instruction::End => Ok(()),
+    }
+}
+
+fn hands_over(site: &Site<'_>) -> bool {
+    matches!(site.line, Some(Instruction::Grant { to, .. })
+        if !site.is_actor(to) && *to != Expr::Value(Literal::None))
+}
+
+fn check_expr(expr: &Expr) -> Verdict {
+    match expr {
+        Expr::Value(Literal::Client(_)) => Err("a named client, or a loop over all clients"),
+        Expr::AnyOf(Domain::Client, _) => Err("a choice among all clients"),
+        Expr::Value(_)
+        | Expr::Load(_)
+        | Expr::Caller
+        | Expr::MeClient
+        | Expr::MeServer
+        | Expr::Now
+        | Expr::Not(_)
+        | Expr::And(..)
+        | Expr::Or(..)
+        | Expr::Is(..)
+        | Expr::Less(..)
+        | Expr::Plus(..)
+        | Expr::Minus(..)
+        | Expr::Choose(..)
+        | Expr::IsRunning(_)
+        | Expr::LeftOf(_)
+        | Expr::VersionOf(_)
+        | Expr::SnapshotOf(_)
+        | Expr::IsStopped(_)
+        | Expr::IsUp(_)
+        | Expr::LengthOf(_)
+        | Expr::In(..)
+        | Expr::First(..)
+        | Expr::Pick(..)
+        | Expr::AnyOf(..)
+        | Expr::FreshId
+        | Expr::Record(_) => Ok(()),
+    }
+}
+
+pub(super) fn client_indexes(place: &Place) -> impl Iterator<Item = &Expr> {
+    place.path.iter().filter_map(|step| match step {
+        PathStep::Index(index, Domain::Client) => Some(index),
+        _ => None,
+    })
+}
+
+fn is_client_table(ty: &Type) -> bool {
+    matches!(ty, Type::Table(Domain::Client, _))
+}
+
+fn check_place(program: &Program, site: &Site<'_>, place: &Place, access: Access) -> Verdict {
+    let is_shared = |it: &Type| matches!(it, Type::Grant(lock) if program.sharing.is_shared(*lock));
+    require(!contains(&place.ty, &is_shared), "a shared grant")?;
+    check_type(&place.ty)?;
+    require(
+        !contains(&place.ty, &is_client_table),
+        "a whole table of all clients",
+    )?;
+    let indexes = client_indexes(place).count();
+    require(
+        indexes <= usize::from(matches!(place.base, Base::Server(_) | Base::Shared(_))),
+        "a table of pairs of clients, or a client's table of all clients",
+    )?;
+    require(
+        indexes == 0 || !matches!(place.ty, Type::Grant(_)),
+        "a lock per client",
+    )?;
+    require(
+        access == Access::Read
+            || site
+                .bound_clients
+                .iter()
+                .all(|it| place.base != Base::Local(*it)),
+        "an assignment to the client of `for any`",
+    )
+}
+
+fn check_type(ty: &Type) -> Verdict {
+    match ty {
+        Type::Instant { past, ahead } => require(
+            past <= ahead,
+            "instants that are compared with other stored instants",
+        ),
+        Type::Set(member, _) if contains(member, &|it| matches!(it, Type::Client | Type::Id)) => {
+            Err("a set of clients or ids")
+        }
+        Type::Table(Domain::Client, entry)
+            if contains(entry, &|it| matches!(it, Type::Grant(_) | Type::Data(_))) =>
+        {
+            Err("a shared grant, or a lock or data per client")
+        }
+        Type::Queue(part, _) | Type::Set(part, _) | Type::Table(_, part) => check_type(part),
+        Type::Record(fields) => fields.iter().try_for_each(|it| check_type(&it.1)),
+        Type::YesNo
+        | Type::Number { .. }
+        | Type::Choice { .. }
+        | Type::Client
+        | Type::Server(_)
+        | Type::Id
+        | Type::Counter(_)
+        | Type::Timer(_)
+        | Type::Grant(_)
+        | Type::Data(_)
+        | Type::Copy(_)
+        | Type::Version(_) => Ok(()),
+    }
+}
+
+/// A loop over all clients is unrolled, so it can count them without naming one.
+fn check_same_code(program: &Program, other: &Program) -> Result<(), Unsupported> {
+    const CONSTRUCT: &str = "code that depends on the number of clients";
+    for (id, (code, other)) in (0..).zip(program.codes.iter().zip(&other.codes)) {
+        // Jumps differ too, but they would point to the wrong line.
+        let differs = |pc: &usize| {
+            let line = &code.lines[*pc];
+            code.spans.get(*pc) != other.spans.get(*pc)
+                || line.targets().next().is_none() && Some(line) != other.lines.get(*pc)
+        };
+        if let Some(pc) = (0..code.lines.len())
+            .find(differs)
+            .filter(|_| code.lines != other.lines)
+        {
+            return Err(Site::of_line(program, id, pc).unsupported(CONSTRUCT));
+        }
+    }
+    let is_same_code = program.codes.len() == other.codes.len()
+        && (program.codes.iter().zip(&other.codes))
+            .all(|(a, b)| (&a.lines, &a.locals, &a.rests) == (&b.lines, &b.locals, &b.rests));
+    let is_same = is_same_code
+        && program.services == other.services
+        && program.kinds == other.kinds
+        && program.locks == other.locks
+        && program.data == other.data
+        && program.network.delays == other.network.delays
+        && program.adversary.losses == other.adversary.losses;
+    require(is_same, CONSTRUCT).map_err(Unsupported::new)
+}

@@ -1,0 +1,109 @@
+//! The form of an abstract state: the global fields, then the fields of each of its clients.
+//!
+//! A field is plain, or holds a value of which only equality or order matters. Such values start at [`FIRST`], and a
+//! [`Normaliser`] renumbers them. So every relation in a state is between two fields.
+
+use smallvec::SmallVec;
+
+/// The lowest value that is renumbered. Lower ones are constants: `none`, and the counter that was never raised.
+pub(super) const FIRST: u16 = 2;
+
+/// What a field holds. Only values of one sort are compared.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Sort {
+    /// A number up to this one, which is never renumbered.
+    Plain(u16),
+    /// The name of a client.
+    Name,
+    Id,
+    /// A counter of this class.
+    Counter(u8),
+    /// A grant, in the order with this index.
+    Grant(usize),
+    /// A place in the open queue.
+    Place,
+}
+
+impl Sort {
+    pub(super) fn is_ordered(self) -> bool {
+        matches!(self, Sort::Counter(_) | Sort::Grant(_) | Sort::Place)
+    }
+}
+
+/// The sort of each field.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Shape {
+    pub(super) global: Vec<Sort>,
+    /// The first is the client's own name.
+    pub(super) client: Vec<Sort>,
+}
+
+impl Shape {
+    pub(super) fn globals<'a>(&self, state: &'a [u16]) -> &'a [u16] {
+        &state[..self.global.len()]
+    }
+
+    pub(super) fn client<'a>(&self, state: &'a [u16], client: usize) -> &'a [u16] {
+        &state[self.global.len() + client * self.client.len()..][..self.client.len()]
+    }
+
+    /// Keeps the global fields and some clients, in the given order.
+    pub(super) fn project(&self, state: &[u16], clients: &[usize], projection: &mut Vec<u16>) {
+        projection.clear();
+        projection.extend(self.globals(state));
+        for client in clients {
+            projection.extend(self.client(state, *client));
+        }
+    }
+
+    /// The sorts of a state with this many clients.
+    pub(super) fn sorts(&self, clients: usize) -> Vec<Sort> {
+        [self.global.clone(), self.client.repeat(clients)].concat()
+    }
+}
+
+/// Renumbers the values of each sort from [`FIRST`]: by rank if they are ordered, otherwise by first occurrence.
+#[derive(Clone, Debug)]
+pub(super) struct Normaliser {
+    /// Each sort that is not plain, and its fields.
+    pub(super) sorts: Vec<(Sort, Vec<usize>)>,
+}
+
+impl Normaliser {
+    pub(super) fn new(fields: &[Sort]) -> Normaliser {
+        let mut sorts = fields.to_vec();
+        sorts.retain(|it| !matches!(it, Sort::Plain(_)));
+        sorts.sort_unstable();
+        sorts.dedup();
+        let fields_of = |sort| (0..fields.len()).filter(|it| fields[*it] == sort).collect();
+        Normaliser {
+            sorts: sorts.into_iter().map(|it| (it, fields_of(it))).collect(),
+        }
+    }
+
+    /// The fields that are not plain.
+    pub(super) fn fields(&self) -> impl Iterator<Item = usize> {
+        self.sorts.iter().flat_map(|it| &it.1).copied()
+    }
+
+    pub(super) fn normalise(&self, state: &mut [u16]) {
+        let mut values = SmallVec::<[u16; 32]>::new();
+        for (sort, fields) in &self.sorts {
+            values.clear();
+            for field in fields {
+                if state[*field] >= FIRST && !values.contains(&state[*field]) {
+                    values.push(state[*field]);
+                }
+            }
+            if sort.is_ordered() {
+                values.sort_unstable();
+            }
+            for field in fields {
+                if let Some((number, _)) = (FIRST..).zip(&values).find(|it| *it.1 == state[*field])
+                {
+                    state[*field] = number;
+                }
+            }
+        }
+    }
+}
