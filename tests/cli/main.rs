@@ -15,6 +15,7 @@ mod annotations;
 mod any_clients;
 mod audit;
 mod authoring;
+mod catalogue_claims;
 mod catalogue_pages;
 mod check;
 mod ci_output;

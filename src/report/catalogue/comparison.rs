@@ -1,5 +1,5 @@
 //! The table that compares the systems. Its text is in `models/comparison.json`, where every claim names the variant
-//! that shows it. `tests/cli/catalogue_pages.rs` verifies the claims.
+//! that shows it. `tests/cli/catalogue_claims.rs` verifies the claims.
 
 use std::fmt::Write as _;
 
@@ -13,9 +13,10 @@ const COMPARISON: &str = include_str!("../../../models/comparison.json");
 const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
     entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
-    proved for two clients and rounded down to 100 ms. Each entry links to the verdicts; hover over it for the \
-    command that checks it. The causes are those that the models include, and each file's header lists what it \
-    leaves out.\n\n\
+    rounded down to 100 ms. It assumes exact clocks, and instant requests unless it names a delay. Each entry links \
+    to the verdicts; hover over it for the command that checks it, usually with two clients \
+    ([three clients and longer work](../docs/real-systems.md#three-clients-and-longer-work)). The causes are those \
+    that the models include, and each file's header lists what it leaves out.\n\n\
     | System | What breaks it | Pause that it tolerates | Fix |\n|---|---|---|---|\n";
 
 #[derive(Deserialize)]
@@ -26,6 +27,16 @@ struct Row {
     breaks: Vec<Claim>,
     pauses: Vec<Claim>,
     fixes: Vec<Claim>,
+    untimed: Option<Untimed>,
+}
+
+/// Why a system's safety does not depend on time.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Untimed {
+    reason: String,
+    /// Settings that remove the bounds on time, and change the verdict of none of the row's claims.
+    set: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -37,6 +48,11 @@ struct Claim {
     property: Option<String>,
     /// The tolerated pause: a duration, `any` or `none`.
     pause: Option<String>,
+    /// The tolerated delay of the service `store`, in place of a pause.
+    delay: Option<String>,
+    /// Overrides of the variant, as for `--set`.
+    #[serde(default)]
+    set: Vec<String>,
 }
 
 pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error> {
@@ -61,26 +77,57 @@ pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error>
     Ok(text)
 }
 
+/// The paragraph that explains why a system has no variant with real durations, or nothing.
+pub(super) fn untimed(model: &str) -> Result<String, serde_json::Error> {
+    let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
+    let row = rows.into_iter().find(|it| it.model == model);
+    Ok(row.and_then(|it| it.untimed).map_or_else(String::new, |it| {
+        format!(
+            "**Safety does not depend on time**, so there is no variant with real durations. {} The \
+             [comparison](README.md#choosing-a-lock) has the same verdicts with `{}`.\n\n",
+            it.reason,
+            options(&it.set).trim_start()
+        )
+    }))
+}
+
+/// The `--set` options of a shell command, each after a space.
+fn options(settings: &[String]) -> String {
+    let option = |it: &String| match it.contains([' ', '"']) {
+        true => format!(" --set '{it}'"),
+        false => format!(" --set {it}"),
+    };
+    settings.iter().map(option).collect()
+}
+
 /// The claim, followed by a link whose tooltip is the command that checks it.
 fn entry(model: &ModelFile, claim: &Claim) -> String {
-    let (pause, set) = match claim.pause.as_deref() {
-        None => (String::new(), String::new()),
-        Some("none") => ("**None** ".to_string(), String::new()),
-        Some("any") => (
-            "**Any** ".to_string(),
-            " --set adversary.pauses=any".to_string(),
+    let (limit, setting) = match (claim.pause.as_deref(), &claim.delay) {
+        (None, None) => (String::new(), None),
+        (None, Some(delay)) => (
+            format!("Or a delay of **{delay}** "),
+            Some(format!("network.store.delay=[0, \"{delay}\"]")),
         ),
-        Some(length) => (
+        (Some("none"), _) => ("**None** ".to_string(), None),
+        (Some("any"), _) => (
+            "**Any** ".to_string(),
+            Some("adversary.pauses=any".to_string()),
+        ),
+        (Some(length), _) => (
             format!("**{length}** "),
-            format!(" --set 'adversary.pauses={{ count = 1, length = &quot;{length}&quot; }}'"),
+            Some(format!(
+                "adversary.pauses={{ count = 1, length = \"{length}\" }}"
+            )),
         ),
     };
+    let settings = Vec::from_iter(claim.set.iter().cloned().chain(setting));
+    let set = options(&settings).replace('"', "&quot;");
     let variant = model.variant(&claim.variant).ok();
     let kind = variant
         .and_then(|it| it.kind)
         .filter(|it| !it.is_available());
     format!(
-        "{pause}{text} ([`{variant}`]({model}.md \"fencepost check {model} --variant {variant} --property {property}{set}\"){kind})",
+        "{limit}{text} ([`{variant}`]({model}.md \"fencepost check {model} --variant {variant} --property {property}{set}\"){kind})",
         text = cell(&claim.text),
         model = model.name,
         variant = claim.variant,

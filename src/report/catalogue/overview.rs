@@ -28,6 +28,16 @@ impl Configuration<'_> {
     fn known(&self) -> Verdicts<'_> {
         Verdicts::expected(self.variant, &self.settings)
     }
+
+    /// Whether `property` is a `stale-overwrite` that only the clients' speed prevents: an update is lost, and the
+    /// store refuses no write.
+    fn depends_on_speed(&self, property: PropertyId) -> bool {
+        let holds = |it: Property| self.known().holds(it.into());
+        property == Property::StaleOverwrite.into()
+            && holds(Property::StaleOverwrite) == Some(true)
+            && holds(Property::LostUpdate) == Some(false)
+            && holds(Property::FalseRejection).is_none()
+    }
 }
 
 /// Renders one row for each set of faults and kind of variant. Historical and hypothetical variants are left out.
@@ -92,15 +102,17 @@ fn verdict(
     kind: Option<VariantKind>,
     property: PropertyId,
 ) -> String {
-    let with = |holds| {
-        let mut of_kind = group.iter().filter(|it| it.variant.kind == kind);
-        of_kind.find(|it| it.known().holds(property) == Some(holds))
-    };
+    let of_kind = || group.iter().filter(|it| it.variant.kind == kind);
+    let with = |holds| of_kind().find(|it| it.known().holds(property) == Some(holds));
     let Some(broken) = with(false) else {
+        if of_kind().any(|it| it.depends_on_speed(property)) {
+            return "depends on speed".to_string();
+        }
         return with(true).map_or("–", |_| "proved").to_string();
     };
     let violated = violated(model, broken.variant, property);
-    let known: Vec<_> = group.iter().map(Configuration::known).collect();
+    let candidates = group.iter().filter(|it| !it.depends_on_speed(property));
+    let known: Vec<_> = candidates.map(Configuration::known).collect();
     let fixes = broken.known().fixes(property, &known);
     match fixes.is_empty() {
         true => violated,

@@ -30,8 +30,8 @@ const LEGEND: &str = "\n## Reading the verdicts\n\n\
     | hypothetical | A repair or a defect that no release has |\n\n\
     Each system starts with a summary of the first two kinds: the worst verdict among the variants with the same \
     faults and kind, and any single setting that another of them shows to prevent the violation. Where an \
-    update is lost and nothing fences the writes, a proof of `stale-overwrite` reflects only the model's pace: \
-    slower work can violate it.\n";
+    update is lost and nothing fences the writes, a proof of `stale-overwrite` holds only for clients with the \
+    model's speed, so the summary says *depends on speed*.\n";
 
 /// Renders an index of the models, followed by their expected verdicts.
 #[must_use]
@@ -72,9 +72,10 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
     let mut pages = Vec::new();
     for model in systems {
         let text = format!(
-            "{GENERATED}# {}\n\n{}\n[How to read these tables](README.md#reading-the-verdicts)\n",
+            "{GENERATED}# {}\n\n{}\n{}[How to read these tables](README.md#reading-the-verdicts)\n",
             model.name,
-            section(model, "")
+            section(model, ""),
+            comparison::untimed(&model.name)?
         );
         pages.push((format!("{}.md", model.name), text));
     }

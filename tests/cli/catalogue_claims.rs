@@ -1,0 +1,164 @@
+//! The claims of the table that compares the systems, `models/comparison.json`.
+
+use std::path::Path;
+
+use fencepost::catalogue;
+use fencepost_loader::VariantKind;
+use serde_json::Value;
+
+use crate::process::{fencepost, stderr, stdout};
+
+/// Variants whose proof with three clients takes more than two seconds. docs/real-systems.md has their commands.
+const SLOW_WITH_THREE: [(&str, &str); 0] = [];
+
+fn rows() -> Vec<Value> {
+    serde_json::from_str(include_str!("../../models/comparison.json")).unwrap()
+}
+
+fn text<'a>(value: &'a Value, key: &str) -> &'a str {
+    value[key].as_str().unwrap()
+}
+
+fn settings(value: &Value) -> impl Iterator<Item = &str> {
+    let list = value["set"].as_array().into_iter().flatten();
+    list.map(|it| it.as_str().unwrap())
+}
+
+fn property(claim: &Value) -> &str {
+    claim["property"].as_str().unwrap_or("lost-update")
+}
+
+/// The claims of a row, each with whether it says that its property holds.
+fn claims(row: &Value) -> impl Iterator<Item = (&Value, bool)> {
+    ["breaks", "pauses", "fixes"]
+        .into_iter()
+        .flat_map(move |column| {
+            let claims = row[column].as_array().unwrap().iter();
+            claims.map(move |it| (it, column != "breaks" && it["pause"] != "none"))
+        })
+}
+
+/// The pause or delay that a claim calls tolerable, lengthened by `extra`, as a setting.
+fn tolerated(claim: &Value, extra: &str) -> Option<String> {
+    match (claim["pause"].as_str(), claim["delay"].as_str()) {
+        (None, None) => None,
+        (None, Some(delay)) => Some(format!("network.store.delay=[0, \"{delay}{extra}\"]")),
+        (Some(word @ ("none" | "any")), _) => Some(format!("adversary.pauses={word}")),
+        (Some(length), _) => Some(format!(
+            "adversary.pauses={{ count = 1, length = \"{length}{extra}\" }}"
+        )),
+    }
+}
+
+/// Checks the property of a claim with further settings. Panics if it is unknown.
+fn holds<'a>(row: &Value, claim: &'a Value, more: impl IntoIterator<Item = &'a str>) -> bool {
+    let mut arguments = vec!["check", text(row, "model"), "--format=json"];
+    arguments.extend(["--variant", text(claim, "variant")]);
+    arguments.extend(["--property", property(claim)]);
+    for setting in settings(claim).chain(more) {
+        arguments.extend(["--set", setting]);
+    }
+    let output = fencepost(&arguments);
+    let report: Value = serde_json::from_str(&stdout(&output))
+        .unwrap_or_else(|_| panic!("{arguments:?}: {}", stderr(&output)));
+    let mut properties = report["runs"][0]["properties"].as_array().unwrap().iter();
+    let found = properties.find(|it| it["name"] == property(claim)).unwrap();
+    match text(found, "verdict") {
+        "proved" | "proved within bounds" => true,
+        "violated" => false,
+        other => panic!("{arguments:?}: {other}"),
+    }
+}
+
+#[test]
+fn every_system_is_compared_and_has_real_durations_unless_time_does_not_matter() {
+    let rows = rows();
+    let models = Path::new(env!("CARGO_MANIFEST_DIR")).join("models");
+    for (name, _) in catalogue::entries() {
+        if *name == "study-guide" || !models.join(format!("{name}.toml")).exists() {
+            continue;
+        }
+        let row = rows.iter().find(|row| row["model"] == *name).expect(name);
+        let variants = catalogue::get(name).unwrap().variants;
+        assert!(variants.iter().all(|it| it.kind.is_some()), "{name}");
+        let shipped = Some(VariantKind::AsShipped);
+        assert!(variants.iter().any(|it| it.kind == shipped), "{name}");
+        let is_timed = variants.iter().any(|it| it.name == "defaults");
+        assert_eq!(is_timed, row["untimed"].is_null(), "{name}");
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn no_variant_has_a_warning() {
+    for file in catalogue::models() {
+        for variant in &file.variants {
+            let model = file.model(Some(&variant.name), &[]).unwrap();
+            let warnings = model.warnings();
+            assert!(warnings.is_empty(), "{}: {warnings:?}", variant.name);
+        }
+    }
+}
+
+#[test]
+fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
+    for row in rows() {
+        let file = catalogue::get(text(&row, "model")).unwrap();
+        let is_in = |column: &str, claim| row[column].as_array().unwrap().contains(claim);
+        for (claim, is_proof) in claims(&row) {
+            let variant = file.variant(text(claim, "variant")).unwrap();
+            assert!(is_in("fixes", claim) || variant.kind.unwrap().is_available());
+            let is_limit = tolerated(claim, "").is_some();
+            assert_eq!(is_limit, is_in("pauses", claim), "{claim}");
+            if settings(claim).next().is_some() {
+                assert!(is_limit, "only limits are checked with settings: {claim}");
+                continue;
+            }
+            let mut expectations = variant.expectations.iter();
+            let found = expectations.find(|(id, _)| id.name() == property(claim));
+            let verdict = if is_proof { "proved" } else { "violated" };
+            assert!(found.unwrap().1.word.starts_with(verdict), "{claim}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn every_tolerated_pause_or_delay_is_proved_and_a_longer_one_loses_an_update() {
+    for row in rows() {
+        for (claim, is_proof) in claims(&row) {
+            let Some(limit) = tolerated(claim, "") else {
+                continue;
+            };
+            assert_eq!(holds(&row, claim, [&*limit]), is_proof, "{claim}");
+            if let Some(longer) = tolerated(claim, " 100ms").filter(|it| *it != limit) {
+                assert!(!holds(&row, claim, [&*longer]), "{claim}");
+            }
+        }
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn unbounded_pauses_and_delays_change_no_claim_of_an_untimed_system() {
+    for row in rows().iter().filter(|it| !it["untimed"].is_null()) {
+        for (claim, is_proof) in claims(row) {
+            let unbounded = settings(&row["untimed"]);
+            assert_eq!(holds(row, claim, unbounded), is_proof, "{claim}");
+        }
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn proofs_hold_with_three_clients() {
+    for row in rows() {
+        for (claim, _) in claims(&row).filter(|(_, is_proof)| *is_proof) {
+            if !SLOW_WITH_THREE.contains(&(text(&row, "model"), text(claim, "variant"))) {
+                let limit = tolerated(claim, "");
+                let more = limit.as_deref().into_iter().chain(["clients=3"]);
+                assert!(holds(&row, claim, more), "{claim}");
+            }
+        }
+    }
+}
