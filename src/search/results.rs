@@ -224,6 +224,7 @@ fn parse_entry(text: &str) -> Option<(Property, Undecided)> {
     let property = Property::from_name(name)?;
     let all = [
         Undecided::Unconfirmed,
+        Undecided::ClockRanges,
         Undecided::NotRebuilt,
         Undecided::MergedNotices,
     ];

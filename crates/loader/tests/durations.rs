@@ -227,8 +227,7 @@ fn invalid_settings_name_the_cause() {
 fn unsupported_code_is_rejected() {
     let many: String = (1..=201).map(|it| format!("wait {it}s\n")).collect();
     for (code, cause) in [
-        ("wait left of t", "`left of` is not supported"),
-        ("wait until now < now", "`now` is not supported"),
+        ("wait 0..left of t", "`left of` as a value is not supported"),
         ("push entry(expiry: t) to entries", "contain timers"),
         ("d = lock.renew\ne = d\nwait d + e", "several durations"),
         (

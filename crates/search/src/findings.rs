@@ -70,6 +70,8 @@ pub enum Undecided {
     Cutoff(Cutoff),
     /// The zone engine can neither confirm nor exclude a violation.
     Unconfirmed,
+    /// The extremes of the clocks' offsets and jumps are safe, but the values between them may not be.
+    ClockRanges,
     /// A violation was found, but a limit stopped the reconstruction of its path.
     NotRebuilt,
     /// Notices were merged, and no search has shown that to be exact.
@@ -89,6 +91,9 @@ impl Undecided {
             Undecided::Cutoff(cutoff) => cutoff.reason(),
             Undecided::Unconfirmed => {
                 "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try without clock drift and jumps, or with durations further from the threshold"
+            }
+            Undecided::ClockRanges => {
+                "no violation occurs at the extremes of the clocks' offsets and jumps, but one between them cannot be excluded; list the offsets to check, as in `offset = [0, \"1s\", \"2s\"]`, or try smaller jumps"
             }
             Undecided::NotRebuilt => {
                 "a violation was found, but the search was stopped before its path could be rebuilt; raise the limit"

@@ -8,36 +8,35 @@ use crate::property::{Monitors, Property, PropertySet};
 
 /// Those that apply to a check of these properties.
 pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
-    let guards = [
-        (Cutoff::InstantRange, program.instants_overflow()),
-        (Cutoff::Snapshots, program.compares_snapshots()),
-        (Cutoff::BufferedSnapshot, program.has_buffered_snapshots()),
-        (
-            Cutoff::PauseRules,
-            depends_on_order(&program.adversary.pauses)
-                || crash_rules_compete(&program.adversary.crashes),
-        ),
-        (
-            Cutoff::ClockDrift,
-            program
-                .adversary
-                .clocks
-                .all
-                .iter()
-                .any(|it| it.is_read && it.beats.iter().any(|phase| phase.rate != Rate::TRUE)),
-        ),
-        (
-            Cutoff::MissingWant,
-            (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
-                && program.missing_want().is_some(),
-        ),
-        (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
-        (Cutoff::Jobs, Property::has_untracked_jobs(program)),
-        (
-            Cutoff::Progress,
-            Monitors::new(program, asked).lacks_loops(),
-        ),
-    ];
+    let guards =
+        [
+            (Cutoff::InstantRange, program.instants_overflow()),
+            (Cutoff::Snapshots, program.compares_snapshots()),
+            (Cutoff::BufferedSnapshot, program.has_buffered_snapshots()),
+            (
+                Cutoff::PauseRules,
+                depends_on_order(&program.adversary.pauses)
+                    || crash_rules_compete(&program.adversary.crashes),
+            ),
+            (
+                Cutoff::ClockDrift,
+                program.timing.is_none()
+                    && program.adversary.clocks.all.iter().any(|it| {
+                        it.is_read && it.beats.iter().any(|phase| phase.rate != Rate::TRUE)
+                    }),
+            ),
+            (
+                Cutoff::MissingWant,
+                (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
+                    && program.missing_want().is_some(),
+            ),
+            (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
+            (Cutoff::Jobs, Property::has_untracked_jobs(program)),
+            (
+                Cutoff::Progress,
+                Monitors::new(program, asked).lacks_loops(),
+            ),
+        ];
     let met = guards.into_iter().filter(|(_, is_met)| *is_met);
     met.map(|(cutoff, _)| cutoff).collect()
 }

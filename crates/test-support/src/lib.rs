@@ -10,4 +10,5 @@ pub mod random_data;
 pub mod random_model;
 pub mod random_property;
 pub mod random_sharing;
+pub mod random_stamps;
 pub mod rng;

@@ -4,7 +4,7 @@ use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
     ServiceId, ThreadId, Type, Variable, YieldPoint,
 };
-use fencepost_semantics::interpreter::{ObservedValue, Value, describe_instant};
+use fencepost_semantics::interpreter::{ObservedValue, Value, describe_instant, describe_stamp};
 
 use super::phrase::{self, plain};
 use super::{Frame, Trace, time};
@@ -224,7 +224,7 @@ pub(super) fn describe(
         }
         (_, Value::Instant(offset)) => describe_instant(ty, *offset),
         (Type::Client, Value::None) => "nobody".to_string(),
-        (_, value) => shown(program, value.shown()),
+        (_, value) => describe_stamp(value).unwrap_or_else(|| shown(program, value.shown())),
     }
 }
 

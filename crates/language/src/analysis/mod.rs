@@ -5,6 +5,7 @@ pub(crate) mod capacity;
 mod comparisons;
 mod grants;
 mod holding;
+pub(crate) mod instant_flow;
 pub mod live_variables;
 pub mod missing_annotations;
 mod protected_values;

@@ -15,6 +15,7 @@ pub mod partition;
 pub mod pauses;
 pub mod properties;
 pub mod sharing;
+pub mod stamps;
 pub mod timing;
 
 use std::collections::BTreeSet;

@@ -4,6 +4,7 @@
 
 pub use crate::document::duration::{MAX_DURATION, Nanos};
 use crate::document::wording::counted;
+use crate::program::stamps::Stamps;
 use crate::program::{Program, Ticks, Type};
 
 /// The highest index of a duration.
@@ -22,6 +23,8 @@ pub struct Timing {
     pub in_flight: u8,
     /// For each pause rule, the shortest time from the end of a pause to the next one of the same thread, or 0.
     pub pause_gaps: Vec<Nanos>,
+    /// What its instants are compared with.
+    pub stamps: Stamps,
 }
 
 /// The values of [`Timing::in_flight`] that a search tries, in order.
@@ -35,6 +38,7 @@ impl Timing {
             durations,
             in_flight: IN_FLIGHT[0],
             pause_gaps: Vec::new(),
+            stamps: Stamps::default(),
         }
     }
 

@@ -569,6 +569,8 @@ impl Lower<'_, '_> {
         };
         if gather.node == Aggregate::Same {
             self.check_comparable(&value, &gather.span);
+        } else if let Aggregate::Highest | Aggregate::Lowest = gather.node {
+            self.check_without_instants(&value, &gather.span);
         }
         let ordered = is_duration(&value)
             || matches!(

@@ -58,11 +58,8 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         .into_iter()
         .filter(|owner| owner.runs || owner.reads)
         .collect();
-    let phases = if program.timing.is_some() {
-        constant_phases
-    } else {
-        beats
-    };
+    let is_timed = program.timing.is_some();
+    let phases = if is_timed { constant_phases } else { beats };
     let mut clocks = Clocks::default();
     let mut jumping: Vec<(u32, JumpRule)> = Vec::new();
     let readers: Vec<&Owner> = owners.iter().filter(|owner| owner.reads).collect();
@@ -83,8 +80,8 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
         if rates.is_none() && offset.is_none() && jump.is_none() {
             continue;
         }
-        // A drifting clock that is only read still loads. The search answers unknown for it.
-        if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs) {
+        // In ticks, a drifting clock that is only read still loads. The search answers unknown for it.
+        if let Some((_, place)) = rates.filter(|_| owner.reads && owner.runs && !is_timed) {
             report_unbounded_drift(report, *place, &owner.name);
         }
         let (ahead, apart) = match offset {
@@ -93,7 +90,12 @@ pub(super) fn clocks(decl: &ModelDecl, program: &Program, report: &mut Diagnosti
             Some((Offset::Apart(ticks), _)) => {
                 let own = i16::try_from(*ticks).unwrap_or(i16::MAX);
                 let all = widest.map_or(-own..=own, |widest| 0..=widest);
-                (all.collect(), Some(*ticks))
+                // These are indexes of durations. A second search covers the offsets between the extremes.
+                let is_listed = |it: &i16| [0, widest.unwrap_or(own)].contains(&it.abs());
+                (
+                    all.filter(|it| !is_timed || is_listed(it)).collect(),
+                    Some(*ticks),
+                )
             }
             Some((Offset::Any, place)) => {
                 report_unbounded_offset(report, *place, &owner.name);
@@ -173,7 +175,7 @@ fn report_unbounded_offset(report: &mut Diagnostics, place: u32, name: &str) {
         .in_declaration(place, title)
         .label("the code reads it with `now`")
         .note("`\"any\"` is for clocks that are never compared")
-        .help("give the maximum skew in ticks, such as `offset = 3`");
+        .help("give the maximum skew, such as `offset = 3` in ticks or `offset = \"1s\"`");
 }
 
 fn report_unbounded_jumps(report: &mut Diagnostics, place: u32) {

@@ -14,7 +14,7 @@ use crate::program::properties::PropertyKind;
 use crate::program::timing::{DURATION_BOUND, MAX_DURATIONS, Nanos, STEP_KEY, Timing};
 use crate::program::{Program, Ticks, Type};
 use crate::resolve::declaration::{
-    Constant, LocatedDiagnostic, ModelDecl, Parameter, PropertyDecl,
+    Constant, LocatedDiagnostic, ModelDecl, Offset, Parameter, PropertyDecl,
 };
 use crate::syntax::ast::Span;
 use crate::transform::rewrite::Part;
@@ -127,8 +127,7 @@ pub fn resolve_timed(
     Err(report.into_sorted())
 }
 
-/// The declarations with indexes into `table`, and with the step as a parameter. Clock offsets are left alone: only
-/// `now` can observe them.
+/// The declarations with indexes into `table`, and with the step as a parameter.
 fn reindexed(
     decl: &ModelDecl,
     properties: &[PropertyDecl],
@@ -141,6 +140,23 @@ fn reindexed(
         _ => None,
     });
     let adversary = &mut decl.adversary;
+    let index = |time: Ticks| {
+        table
+            .index(declared.duration(time))
+            .expect("the table starts with the declared durations")
+    };
+    for (offset, _) in adversary.clocks.iter_mut().flat_map(|it| &mut it.offset) {
+        match offset {
+            Offset::Apart(time) => *time = index(*time),
+            Offset::OneOf(all) => {
+                for it in all.iter_mut() {
+                    *it = it.signum() * index(it.unsigned_abs()).cast_signed();
+                }
+                all.sort_unstable();
+            }
+            Offset::Any => {}
+        }
+    }
     let delays = decl.services.iter_mut().flat_map(|it| &mut it.delay);
     let jumps = adversary.clocks.iter_mut().flat_map(|it| &mut it.jump);
     let times = delays
@@ -150,9 +166,7 @@ fn reindexed(
         .chain(adversary.pauses.iter_mut().flat_map(|it| &mut it.length))
         .chain(adversary.partition.iter_mut().flat_map(|it| &mut it.length));
     for time in times {
-        *time = table
-            .index(declared.duration(*time))
-            .expect("the table starts with the declared durations");
+        *time = index(*time);
     }
     decl.parameters.push(Parameter {
         name: STEP_KEY.to_string(),

@@ -108,8 +108,9 @@ impl Lower<'_, '_> {
         )
     }
 
-    /// Rejects an operation that compares values, if these contain a timer.
+    /// Rejects an operation that compares values, if these contain a timer or an instant.
     pub(super) fn check_comparable(&mut self, ty: &Type, span: &Span) {
+        self.check_without_instants(ty, span);
         if self.is_timed() && contains_timer(ty) {
             self.unsupported(
                 span,

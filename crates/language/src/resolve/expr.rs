@@ -38,9 +38,6 @@ impl Lower<'_, '_> {
                 None => Typed::new(Expr::MeClient, Type::Client),
             },
             ast::Expr::Caller => self.caller(expr),
-            ast::Expr::Now if self.is_timed() => {
-                self.unsupported(span, "`now`", "start a timer and test it with `is over`")
-            }
             ast::Expr::Now => Typed::new(Expr::Now, Type::Instant { past: 0, ahead: 0 }),
             ast::Expr::Name(name) => self.name(name, expr, expected),
             ast::Expr::Index(..) => self.loaded(expr),
@@ -59,6 +56,7 @@ impl Lower<'_, '_> {
                 let typed = self.is_in(member, of);
                 if *not { negated(typed) } else { typed }
             }
+            ast::Expr::LeftOf(_) if self.is_timed() => self.misplaced_remainder(span),
             ast::Expr::LeftOf(of) => self.left_of(of),
             ast::Expr::VersionOf(of) => self.version_of(of),
             ast::Expr::LengthOf(of) => match self.collection(of) {
@@ -327,6 +325,9 @@ impl Lower<'_, '_> {
         if self.lacks_words(left) || self.lacks_words(right) {
             return (self.reported_elsewhere(), Typed::unknown());
         }
+        if let Some(sides) = self.remainder_sides(left, right) {
+            return sides;
+        }
         // A literal is a number of steps if the other side is a duration.
         let is_literal = self.is_timed() && matches!(left.node, ast::Expr::Number(_));
         if is_literal || self.is_bare_word(left) && !self.is_bare_word(right) {
@@ -396,7 +397,9 @@ impl Lower<'_, '_> {
                     return Typed::unknown();
                 }
                 let (ty, given) = (ty.clone(), given.clone());
-                self.check_comparable(&ty, &(left.span.start..right.span.end));
+                if !matches!(ty, Type::Instant { .. }) {
+                    self.check_comparable(&ty, &(left.span.start..right.span.end));
+                }
 
                 self.unify_counters(&ty, &given);
             }
@@ -471,8 +474,7 @@ impl Lower<'_, '_> {
             return Typed::unknown();
         };
         if self.is_timed() && matches!(ty, Type::Instant { .. }) {
-            self.expr(right, None);
-            return self.unsupported(span, "an instant", "use a timer");
+            return self.instant_sum(one, right, plus);
         }
         let Some((other, low, high)) = self.number(right) else {
             return Typed::unknown();
@@ -694,18 +696,11 @@ impl Lower<'_, '_> {
         }
     }
 
-    fn left_of(&mut self, of: &SpannedExpr) -> Typed {
+    pub(super) fn left_of(&mut self, of: &SpannedExpr) -> Typed {
         let Some(found) = self.place(of) else {
             return Typed::unknown();
         };
         self.reads(&found);
-        if self.is_timed() {
-            return self.unsupported(
-                &of.span,
-                "`left of`",
-                "start a second, shorter timer and test it with `is over`",
-            );
-        }
         let (max, endless) = match &found.ty {
             Ty::Is(Type::Timer(max)) => (Some(*max), false),
             Ty::Is(Type::Grant(lock)) => {

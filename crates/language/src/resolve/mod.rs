@@ -32,6 +32,8 @@ mod size;
 mod statement;
 mod summary;
 mod tabulation;
+mod thresholds;
+mod time_stamps;
 mod type_exprs;
 mod types;
 mod unused;
@@ -127,10 +129,15 @@ fn resolve_once(
         report.unlocated(why);
     }
     size::check_state(&env, &program, &mut report);
+    if durations.is_some() {
+        thresholds::fill(&mut program, &mut report);
+    }
     if !report.is_empty() {
         return Err(report.into_sorted());
     }
-    program.bound_instants(env.shift, clocks::max_skew(decl));
+    if durations.is_none() {
+        program.bound_instants(env.shift, clocks::max_skew(decl));
+    }
     Ok(program)
 }
 

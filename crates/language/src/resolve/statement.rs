@@ -296,7 +296,7 @@ impl Lower<'_, '_> {
     }
 
     fn start_timer(&mut self, timer: &SpannedExpr, length: &SpannedExpr, span: &Span) {
-        let ticks = self.ticks(length);
+        let ticks = self.length_or_remainder(length);
         let Some(found) = self.place(timer) else {
             return;
         };

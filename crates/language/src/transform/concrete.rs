@@ -1,5 +1,6 @@
 //! A program with the abstractions of its values switched off, for the interpreter's concrete mode.
 
+use crate::program::stamps::Precision;
 use crate::program::{Program, Ticks, Type};
 use crate::transform::rewrite::Part;
 
@@ -8,6 +9,9 @@ impl Program {
     pub fn concrete(&self) -> Program {
         let mut program = self.clone();
         program.count_versions();
+        if let Some(timing) = &mut program.timing {
+            timing.stamps.precision = Precision::Concrete;
+        }
         for class in &mut program.classes {
             (class.ranks, class.bound) = (false, u16::MAX - 1);
         }

@@ -1,70 +1,87 @@
-//! The finite abstraction of instants, chosen by a data-flow analysis.
+//! The finite abstraction of instants in ticks, chosen by a data-flow analysis.
 //!
-//! An instant is stored relative to now. If no value is moved by more than `d` ticks in total between `now` and a
-//! comparison, no comparison can measure a distance above the *horizon*, `2d + 1` plus the spread of the clocks.
+//! An instant is stored relative to now. Additions can bring two past instants closer by at most the furthest that
+//! one is moved up and the other down. The *horizon* exceeds that sum, reaches the latest instant that can be
+//! computed, and includes the spread of the clocks. So no comparison can measure a wider gap.
 //!
 //! - If every comparison has a current operand, instants older than the horizon are merged (`past == ahead`).
 //! - Otherwise their order is kept, and only gaps wider than the horizon shrink to it (`past > ahead`).
-//! - If a variable feeds itself (`t = t + 5`), no `d` exists. The addition is guarded, and cuts the search off when
-//!   its operand may be inexact or its result is out of range.
+//! - If a variable feeds itself (`t = t + 5`), no horizon exists. The addition is guarded, and cuts the search off
+//!   when its operand may be inexact or its result is out of range.
 
 use std::collections::BTreeMap;
 
+use crate::analysis::instant_flow::{Facts, Flow, is_instant, largest};
 use crate::program::operands::Operand;
-use crate::program::{Base, CodeId, Expr, Instruction, Literal, Place, Program, Ticks, Type};
+use crate::program::{CodeId, Expr, Instruction, Literal, Program, Ticks, Type};
 use crate::transform::rewrite::Part;
 
 /// The oldest instant that can be stored. A program that reaches it gets no proof.
 const MAX_AGE: Ticks = 30_000;
 
-fn is_instant(ty: &Type) -> bool {
-    matches!(ty, Type::Instant { .. })
-}
-
-/// A node of the data-flow graph.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Node {
-    Local(CodeId, u16),
-    /// A variable by its owner and number.
-    Variable(Owner, u16),
-    Answer(CodeId),
-    Notice(u8),
-}
-
-/// The owner of a variable, by the number of its source text.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Owner {
-    Server(u16),
-    Shared(u16),
-    Client(u16),
-    Node,
-}
-
-/// What is known of the instants that reach a node.
+/// Bounds on how instants have been moved since they were read.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Reach {
-    /// The greatest total by which one has been moved.
+    /// The greatest sum of the sizes of its addends.
     moved: u64,
+    /// The lowest and the highest sum of its addends.
+    earliest: i64,
+    latest: i64,
+    /// How far one has been moved up since the tick in which it was read.
+    up: u64,
+    /// How far one has been moved down: below now in that tick, and by any addend afterwards.
+    down: u64,
     /// Whether one can come from an earlier tick.
     is_old: bool,
 }
 
-impl Reach {
+impl Facts for Reach {
+    fn read(_: CodeId) -> Reach {
+        Reach::default()
+    }
+
+    fn moved(self, addends: &[i64]) -> Reach {
+        let low = addends.iter().copied().min().unwrap_or(0);
+        let high = addends.iter().copied().max().unwrap_or(0);
+        let (up, down) = match self.is_old {
+            true => (
+                self.up + high.max(0).unsigned_abs(),
+                self.down + low.min(0).unsigned_abs(),
+            ),
+            false => (0, (self.earliest + low).min(0).unsigned_abs()),
+        };
+        Reach {
+            moved: self.moved + largest(addends),
+            earliest: self.earliest + low,
+            latest: self.latest + high,
+            up,
+            down,
+            ..self
+        }
+    }
+
+    fn stored(self, lasts: bool, total: u64) -> Reach {
+        let is_old = self.is_old || lasts;
+        match self.moved > total {
+            true => Reach {
+                moved: total + 1,
+                is_old,
+                ..Reach::default()
+            },
+            false => Reach { is_old, ..self },
+        }
+    }
+
     fn join(self, other: Reach) -> Reach {
         Reach {
             moved: self.moved.max(other.moved),
+            earliest: self.earliest.min(other.earliest),
+            latest: self.latest.max(other.latest),
+            up: self.up.max(other.up),
+            down: self.down.max(other.down),
             is_old: self.is_old || other.is_old,
         }
     }
-}
-
-struct Flow<'a> {
-    program: &'a Program,
-    /// The largest addend in the program, which bounds those that are not constant.
-    max_addend: Ticks,
-    /// The sum of all addends. Only a cycle moves an instant further.
-    total: u64,
-    known: BTreeMap<Node, Reach>,
 }
 
 impl Program {
@@ -76,15 +93,19 @@ impl Program {
             return;
         }
         let source = self.clone();
-        let flow = Flow::of(&source, max_addend);
-        let mut moved = 0;
+        let flow = Flow::<Reach>::of(&source, max_addend.into());
+        let mut all = Reach::default();
         source.each_expression(&mut |code, expr| {
-            moved = moved.max(flow.value(code, expr).map_or(0, |it| it.moved));
+            all = all.join(flow.value(code, expr).unwrap_or_default());
         });
-        if moved > flow.total {
-            moved = 2 * flow.total;
-        }
-        let horizon = 2 * moved + 1 + u64::from(clock_spread);
+        let (moved, reach) = match all.moved > flow.total {
+            true => (2 * flow.total, 4 * flow.total + 1),
+            false => (
+                all.moved,
+                (all.up + all.down + 1).max(all.latest.unsigned_abs()),
+            ),
+        };
+        let horizon = reach + u64::from(clock_spread);
         let is_current = |code, expr: &Expr| flow.value(code, expr).is_none_or(|it| !it.is_old);
         let gaps = match source.compares_stored(is_instant, &is_current) {
             true => source.max_instants() as u64 + 2,
@@ -160,139 +181,7 @@ pub fn shrink_gaps(instants: impl Iterator<Item = i32>, horizon: i32) -> BTreeMa
     shrunk
 }
 
-impl<'a> Flow<'a> {
-    fn of(program: &'a Program, max_addend: Ticks) -> Flow<'a> {
-        let mut flow = Flow {
-            program,
-            max_addend,
-            total: 0,
-            known: BTreeMap::new(),
-        };
-        let mut total = 0;
-        program.each_expression(&mut |code, expr| {
-            if let Expr::Plus(at, by) | Expr::Minus(at, by) = expr
-                && flow.value(code, at).is_some()
-            {
-                total += flow.addend(by);
-            }
-        });
-        flow.total = total;
-        loop {
-            let before = flow.known.clone();
-            for (code, it) in (0..).zip(&program.codes) {
-                it.lines.iter().for_each(|line| flow.follow(code, line));
-            }
-            // The local of `first x in q where …` stands for each member.
-            program.each_expression(&mut |code, expr| {
-                if let Expr::First(_, Some((local, _))) | Expr::Pick(_, Some((local, _))) = expr {
-                    flow.add(Node::Local(code, *local), flow.value(code, expr));
-                }
-            });
-            if flow.known == before {
-                return flow;
-            }
-        }
-    }
-
-    fn addend(&self, by: &Expr) -> u64 {
-        match by {
-            Expr::Value(Literal::Number(ticks)) => ticks.unsigned_abs().into(),
-            _ => self.max_addend.into(),
-        }
-    }
-
-    fn node(&self, code: CodeId, place: &Place) -> Node {
-        let source = self.program.codes[usize::from(code)].source;
-        match place.base {
-            Base::Local(local) => Node::Local(code, local),
-            Base::Server(at) => Node::Variable(Owner::Server(source), at),
-            Base::Shared(at) => Node::Variable(Owner::Shared(source), at),
-            Base::Client(at) => Node::Variable(Owner::Client(source), at),
-            Base::Node(at) => Node::Variable(Owner::Node, at),
-        }
-    }
-
-    /// What is known of the instants in a value; `None` if it has none.
-    fn value(&self, code: CodeId, expr: &Expr) -> Option<Reach> {
-        match expr {
-            Expr::Now => Some(Reach::default()),
-            Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _) => {
-                let known = self.known.get(&self.node(code, place)).copied();
-                (place.ty.count(is_instant, self.program) > 0).then(|| known.unwrap_or_default())
-            }
-            Expr::Plus(at, by) | Expr::Minus(at, by) => self.value(code, at).map(|it| Reach {
-                moved: it.moved + self.addend(by),
-                ..it
-            }),
-            Expr::Choose(_, a, b) => self
-                .value(code, a)
-                .into_iter()
-                .chain(self.value(code, b))
-                .reduce(Reach::join),
-            Expr::Record(fields) => fields
-                .iter()
-                .filter_map(|it| self.value(code, it))
-                .reduce(Reach::join),
-            _ => None,
-        }
-    }
-
-    fn add(&mut self, to: Node, value: Option<Reach>) {
-        let Some(value) = value else { return };
-        let mut operations = self.program.services.iter().flat_map(|it| &it.operations);
-        let is_transient =
-            matches!(to, Node::Local(code, _) if operations.any(|it| it.code == code && !it.waits));
-        let known = self.known.entry(to).or_default();
-        *known = known.join(Reach {
-            moved: value.moved.min(self.total + 1),
-            is_old: value.is_old || !is_transient,
-        });
-    }
-
-    fn follow(&mut self, code: CodeId, line: &Instruction) {
-        let program = self.program;
-        match line {
-            Instruction::Set(place, value) | Instruction::Push(place, value) => {
-                self.add(self.node(code, place), self.value(code, value));
-            }
-            Instruction::Return(values) => values
-                .iter()
-                .for_each(|it| self.add(Node::Answer(code), self.value(code, it))),
-            Instruction::Call(call) | Instruction::Send(call) => {
-                let callee = program.callee(call).code;
-                for (local, argument) in (0..).zip(&call.args) {
-                    self.add(Node::Local(callee, local), self.value(code, argument));
-                }
-                for place in &call.into {
-                    self.add(
-                        self.node(code, place),
-                        self.known.get(&Node::Answer(callee)).copied(),
-                    );
-                }
-            }
-            Instruction::Notify {
-                notice,
-                value: Some(value),
-                ..
-            } => {
-                self.add(Node::Notice(*notice), self.value(code, value));
-                let handlers = program.kinds.iter().flat_map(|it| &it.handlers);
-                for handler in handlers.filter(|it| it.notice == *notice && it.takes_value) {
-                    self.add(Node::Local(handler.code, 0), self.value(code, value));
-                }
-            }
-            Instruction::Await {
-                notice,
-                into: Some(place),
-                ..
-            } => self.add(
-                self.node(code, place),
-                self.known.get(&Node::Notice(*notice)).copied(),
-            ),
-            _ => {}
-        }
-    }
-
+impl Flow<'_, Reach> {
     /// Makes each stored addition on a cycle overflow, which cuts the search off, if its operand is older than `exact`.
     fn guard(&self, code: CodeId, line: &mut Instruction, exact: Ticks) {
         let stored = match line {

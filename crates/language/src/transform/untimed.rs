@@ -8,11 +8,15 @@ use crate::transform::rewrite::Part;
 
 impl Program {
     /// The program with threads at any pace instead of pauses, and with any result for each test of a timer.
-    /// The caller must ignore the deadlines of handlers. `None` if an operation waits for a timer.
+    /// The caller must ignore the deadlines of handlers. `None` if an operation waits for a timer, or code has `left of`.
     pub fn without_timers(&self) -> Option<Program> {
+        let mut measures = false;
+        self.each_expression(&mut |_, it| measures |= matches!(it, Expr::LeftOf(_)));
         let operations = self.services.iter().flat_map(|it| &it.operations);
         let mut lines = operations.flat_map(|it| &self.codes[usize::from(it.code)].lines);
-        if lines.any(|it| matches!(it, Instruction::WaitUntil(condition) if tests_timer(condition)))
+        if measures
+            || lines
+                .any(|it| matches!(it, Instruction::WaitUntil(condition) if tests_timer(condition)))
         {
             return None;
         }

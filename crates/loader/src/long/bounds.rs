@@ -80,8 +80,18 @@ pub(super) fn clocks(decl: &ClockDecl, times: &Times) -> Vec<String> {
         Offset::Any | Offset::Apart(0) => None,
         Offset::Apart(ticks) => Some(format!(
             "clocks{of} at most {} apart",
-            counted(*ticks, "tick")
+            times.described(*ticks)
         )),
+        Offset::OneOf(all) if times.is_timed() => {
+            let sign = |it: i16| if it < 0 { "-" } else { "" };
+            let all = all
+                .iter()
+                .map(|it| sign(*it).to_string() + &times.described(it.unsigned_abs()));
+            Some(format!(
+                "clocks{of} {} ahead",
+                Vec::from_iter(all).join(" or ")
+            ))
+        }
         Offset::OneOf(all) => {
             let all: Vec<String> = all.iter().map(ToString::to_string).collect();
             Some(format!("clocks{of} {} ticks ahead", all.join(" or ")))

@@ -86,14 +86,16 @@ fn clocks(reader: &mut Reader<'_>, of: Option<String>, table: &Field<'_>, entrie
 fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
     match &field.node.value {
         Value::Text(word) if word == "any" => Some(Offset::Any),
-        // Only `now` can observe an offset, and timed models do not have it.
-        _ if reader.times.is_timed() => check_offsets(reader, field).map(|()| Offset::Any),
         Value::List(list) => {
             let max = i16::try_from(*keys::CLOCK_TICKS.end()).unwrap_or(i16::MAX);
             let mut all = Vec::new();
             for node in list {
                 let path = field.path.clone();
                 let one = Field { path, node };
+                if reader.times.is_timed() {
+                    all.push(signed_duration(reader, &one)?);
+                    continue;
+                }
                 let value = reader.value(&one)?;
                 let value = i16::try_from(value).ok();
                 let Some(value) = value.filter(|value| (-max..=max).contains(value)) else {
@@ -118,26 +120,16 @@ fn offset(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Offset> {
     }
 }
 
-/// Validates one duration or a list of them, which may be negative.
-fn check_offsets(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<()> {
-    for node in field
-        .node
-        .list()
-        .unwrap_or(std::slice::from_ref(field.node))
-    {
-        let mut size = node.clone();
-        if let Some(text) = field
-            .node
-            .list()
-            .and(node.text())
-            .and_then(|it| it.strip_prefix('-'))
-        {
-            size.value = Value::Text(text.to_string());
-        }
-        let path = field.path.clone();
-        reader.time(&Field { path, node: &size }, keys::CLOCK_TICKS)?;
+/// The index of a duration, with the sign that is written before it.
+fn signed_duration(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<i16> {
+    let mut size = field.node.clone();
+    let negated = field.node.text().and_then(|it| it.strip_prefix('-'));
+    if let Some(text) = negated {
+        size.value = Value::Text(text.to_string());
     }
-    Some(())
+    let path = field.path.clone();
+    let index = reader.time(&Field { path, node: &size }, keys::CLOCK_TICKS)?;
+    Some(index.cast_signed() * if negated.is_some() { -1 } else { 1 })
 }
 
 fn jump(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<JumpDecl> {

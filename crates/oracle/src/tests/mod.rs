@@ -3,9 +3,11 @@
 mod audit;
 mod bases;
 mod explore;
+mod grid;
 mod laws;
 mod protocols;
 mod sharing;
+mod stamps;
 mod thresholds;
 mod timed;
 mod user_properties;

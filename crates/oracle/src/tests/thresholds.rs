@@ -12,7 +12,7 @@ const SESSION: &str = include_str!("../../../../tests/timed/session.toml");
 const ELECTION: &str = include_str!("../../../../tests/timed/election.toml");
 
 /// The findings and the verdict. The oracle has confirmed the counterexample.
-fn check(text: &str, property: &str, settings: &[&str]) -> (Findings, &'static str) {
+pub(super) fn check(text: &str, property: &str, settings: &[&str]) -> (Findings, &'static str) {
     let settings: Vec<_> = settings
         .iter()
         .map(|it| Override::parse(it).unwrap())

@@ -2,6 +2,7 @@
 //!
 //! Every search of every command goes through [`check`]. ARCHITECTURE.md lists each reason for a further search.
 
+mod clock_ranges;
 mod in_flight;
 mod split;
 #[cfg(test)]
@@ -22,7 +23,7 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::Limits;
 use crate::reference::Reference;
-use crate::zones::Zones;
+use clock_ranges::ZonesWithClockRanges;
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -98,7 +99,7 @@ impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
         // The compiled model does not record which of several values a snapshot is of.
         let engine: &dyn Engine = match &task.program {
-            program if program.timing.is_some() => &Zones,
+            program if program.timing.is_some() => &ZonesWithClockRanges,
             program if program.has_ambiguous_snapshots() => &Reference,
             _ => engine,
         };

@@ -64,16 +64,14 @@ impl Run<'_> {
         }
     }
 
-    /// The offset of the executor's clock from true time.
-    pub(super) fn own_clock(&self, executor: Executor) -> i32 {
-        let owner = match executor {
+    /// Whose clock an executor reads.
+    pub(super) fn own_clock(&self, executor: Executor) -> ClockOwner {
+        match executor {
             Executor::Server {
                 service, server, ..
             } => ClockOwner::Server(service, server),
             Executor::Thread(thread) => ClockOwner::Node(self.program().node_of(thread)),
-        };
-        let clock = self.program().adversary.clocks.of(owner);
-        clock.map_or(0, |clock| self.state.clocks.all[clock].ahead)
+        }
     }
 
     /// The upper bound of a timer, allowing for backward jumps.
@@ -122,7 +120,7 @@ impl Run<'_> {
         self.faults += 1;
         self.emit(Observation::Jumped { clock, by });
         let it = &clocks.all[usize::from(clock)];
-        if it.is_read {
+        if it.is_read && timing.is_none() {
             self.state.clocks.all[usize::from(clock)].ahead += by;
         }
         match timing {

@@ -108,7 +108,7 @@ impl Cutoff {
                 "an operation sends or returns a snapshot that a write in the same step may replace; write before the `send`, and give the receiving service a `delay`"
             }
             Cutoff::MovedTimer => {
-                "a running timer is passed between clocks that drift or jump; start a new timer at the receiver"
+                "a running timer is passed between clocks that jump, or that have different rates; start a new timer at the receiver"
             }
             Cutoff::MissingWant => {
                 "the model does not say where a client asks for the lock; add `want` there"

@@ -434,8 +434,7 @@ impl Run<'_> {
         self.perform(event)?;
         self.follow_timers()?;
         self.count_down()?;
-        self.settle();
-        Ok(())
+        self.settle()
     }
 
     /// Executes an event without updating the beliefs and deadlines that follow from the state.

@@ -52,7 +52,7 @@ impl<'a> Run<'a> {
                 Executor::Server { server, .. } => Value::Server(server),
                 Executor::Thread(_) => Value::None,
             },
-            Expr::Now => Value::Instant(self.own_clock(frame.executor)),
+            Expr::Now => self.read_clock(frame.code, self.own_clock(frame.executor)),
             Expr::Not(inner) => Value::YesNo(!self.is_true(frame, inner)?),
             Expr::And(one, other) => {
                 Value::YesNo(self.is_true(frame, one)? && self.is_true(frame, other)?)
@@ -61,12 +61,18 @@ impl<'a> Run<'a> {
                 Value::YesNo(self.is_true(frame, one)? || self.is_true(frame, other)?)
             }
             Expr::Is(one, other) => {
-                let (one, other) = self.compared(frame, one, other)?;
-                Value::YesNo(one == other)
+                let (a, b) = self.compared(frame, one, other)?;
+                Value::YesNo(match self.is_less_in_time((one, &a), (other, &b))? {
+                    Some(is_less) => {
+                        !is_less && self.is_less_in_time((other, &b), (one, &a))? == Some(false)
+                    }
+                    None => a == b,
+                })
             }
             Expr::Less(one, other) => {
-                let (one, other) = self.compared(frame, one, other)?;
-                Value::YesNo(self.less(&one, &other)?)
+                let (a, b) = self.compared(frame, one, other)?;
+                let in_time = self.is_less_in_time((one, &a), (other, &b))?;
+                Value::YesNo(in_time.map_or_else(|| self.less(&a, &b), Ok)?)
             }
             Expr::Plus(one, other) => {
                 let (one, other) = (self.eval(frame, one)?, self.eval(frame, other)?);
@@ -168,6 +174,9 @@ impl<'a> Run<'a> {
             (Value::Timer(one), Value::Number(other)) => {
                 Ok(Value::Number(i32::from(*one) + sign * other))
             }
+            (at, Value::Number(by)) => self
+                .move_instant(at, sign * by)
+                .ok_or_else(|| self.error("a sum with `none`")),
             _ => Err(self.error("a sum with `none`")),
         }
     }

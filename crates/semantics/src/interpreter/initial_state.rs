@@ -18,7 +18,7 @@ impl Interpreter {
         // Internal actions can be enabled initially. An error in a guard is reported by the first
         // step, which evaluates it again.
         let _ = run.count_down();
-        run.settle();
+        run.settle().expect("no instant is stored yet");
         state
     }
 }

@@ -64,6 +64,20 @@ impl Run<'_> {
         condition.map_or(Ok(true), |condition| self.is_true(&mut frame, condition))
     }
 
+    /// A guard that fails counts as true. One that compares instants in continuous time reports its error here.
+    fn pass_guard(&mut self, frame: &mut Frame, guard: &Expr) -> Fallible<()> {
+        if self
+            .program()
+            .stamps()
+            .is_some_and(|it| !it.sources.is_empty())
+        {
+            self.at = Some((frame.code, 0));
+            return self.is_true(frame, guard).map(|_| ());
+        }
+        self.record_guard(frame, guard);
+        Ok(())
+    }
+
     pub(super) fn run_internal_action(&mut self, instance: &Instance) -> Fallible<()> {
         let service = &self.program().services[usize::from(instance.service)];
         let act = &service.acts[usize::from(instance.number)];
@@ -80,7 +94,7 @@ impl Run<'_> {
             act: instance.number,
         });
         let mut frame = self.frame(instance, act.code, &act.binders);
-        self.record_guard(&mut frame, &act.condition);
+        self.pass_guard(&mut frame, &act.condition)?;
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }
 
@@ -98,7 +112,7 @@ impl Run<'_> {
         });
         let mut frame = self.frame(instance, fault.code, &fault.binders);
         if let Some(guard) = &fault.condition {
-            self.record_guard(&mut frame, guard);
+            self.pass_guard(&mut frame, guard)?;
         }
         self.run_server_code(&mut frame, None, 0, false).map(|_| ())
     }

@@ -121,6 +121,7 @@ impl State {
     /// Normalises the counters and ids of this state and of the monitor `memory`, whose slot types
     /// are `meanings`.
     pub fn rename(&mut self, program: &Program, memory: &mut [u16], meanings: &[SlotType]) {
+        self.normalise_stamps(program);
         let live = self.live(program, memory, meanings);
         if live.iter().any(|it| rank(&live, *it) != it.1) {
             self.for_each(program, &mut |ty, value| {

@@ -1,5 +1,6 @@
 //! The names and values of the variables that an expression reads, for counterexamples.
 
+use fencepost_language::document::duration::format;
 use fencepost_language::program::operands::Operand;
 use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, Program, Type};
 
@@ -38,6 +39,15 @@ impl Run<'_> {
                         .map(|it| it == Value::YesNo(true));
                     let state = runs.map(|it| if it { "running" } else { "over" }.to_owned());
                     self.place_name(frame, place).zip(state)
+                }
+                (Expr::LeftOf(_), Some(place)) if self.program().timing.is_some() => {
+                    let left = match self.eval(frame, part) {
+                        Ok(Value::Number(it)) => u16::try_from(it).ok(),
+                        _ => None,
+                    };
+                    let left = left.map(|it| format(self.state.own_time_left(self.program(), it)));
+                    let name = self.place_name(frame, place);
+                    name.map(|it| format!("left of {it}")).zip(left)
                 }
                 (Expr::LeftOf(_) | Expr::IsRunning(_), Some(place)) => {
                     let left = self.eval(frame, &Expr::LeftOf(place.clone())).ok();
@@ -119,6 +129,16 @@ pub fn describe_instant(ty: &Type, offset: i32) -> String {
     }
 }
 
+/// As [`describe_instant`], in a timed program: "now + 30 s". `None` for other values.
+#[must_use]
+pub fn describe_stamp(value: &Value) -> Option<String> {
+    Some(match value.distance_from_now()? {
+        0 => "now".to_owned(),
+        distance @ 1.. => format!("now + {}", format(distance)),
+        distance => format!("now - {}", format(-distance)),
+    })
+}
+
 fn text(program: &Program, ty: &Type, value: &Value) -> String {
     match (value, ty) {
         (Value::None, Type::Client) | (Value::Grant { to: None, .. }, _) => "nobody".to_owned(),
@@ -167,6 +187,6 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
                 .map(|((name, ty), it)| format!("{name}: {}", text(program, ty, it)));
             format!("({})", fields.collect::<Vec<_>>().join(", "))
         }
-        _ => "none".to_owned(),
+        _ => describe_stamp(value).unwrap_or_else(|| "none".to_owned()),
     }
 }

@@ -30,6 +30,24 @@ pub fn timed(seed: u64) -> String {
     in_seconds(&in_ticks(seed, true))
 }
 
+/// The first timed model from this seed on that has `now` or `left of`. It may use them in unsupported ways.
+pub fn timed_with_instants(seed: u64) -> String {
+    let texts = (seed * 32..).map(|seed| {
+        let generator = Generator::new(seed, true);
+        Generator {
+            measures_time: true,
+            ..generator
+        }
+        .model()
+    });
+    in_seconds(
+        &texts
+            .into_iter()
+            .find(|it| mentions(it, &["now", "left"]))
+            .unwrap(),
+    )
+}
+
 /// A tick model. With `is_timed`, it has only constructs that [`in_seconds`] can convert.
 pub(crate) fn in_ticks(seed: u64, is_timed: bool) -> String {
     Generator::new(seed, is_timed).model()
@@ -69,6 +87,8 @@ struct Generator {
     seed: u64,
     rng: Rng,
     is_timed: bool,
+    /// Whether a timed model may have `now` and `left of`.
+    measures_time: bool,
     /// The number of lock servers.
     servers: usize,
     clients: usize,
@@ -97,6 +117,7 @@ impl Generator {
             faults,
             rng,
             is_timed,
+            measures_time: false,
             servers,
             labels: 0,
             lock_items: Vec::new(),
@@ -168,7 +189,7 @@ impl Generator {
     /// Whether code is allowed in this model.
     fn allows(&self, code: &str) -> bool {
         let rules: [(bool, &[&str]); 3] = [
-            (self.is_timed, &["now", "left"]),
+            (self.is_timed && !self.measures_time, &["now", "left"]),
             (self.faults.has_drift(), &["now"]),
             (!self.faults.can_notify(), &["notify", "notice", "await"]),
         ];

@@ -48,6 +48,8 @@ impl Narrator<'_> {
         out.summary.push(match timer.site {
             // The observations name the holder.
             Site::Lease(_) => return,
+            Site::Threshold { .. } => format!("a time stamp is {age} old"),
+            Site::Remainder { .. } => format!("a timer has run for {age}"),
             Site::Wait(it) => format!("{} has waited {age}", phrase::thread(program, it)),
             Site::Operation(it, _) => {
                 format!("{}'s call has waited {age}", phrase::thread(program, it))

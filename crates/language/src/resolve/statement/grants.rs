@@ -175,6 +175,16 @@ impl Lower<'_, '_> {
             length,
             promised,
         } = *lease;
+        if let Some(promise) = promised.or(length.filter(|_| !joins))
+            && self.measured(promise).is_some()
+        {
+            self.unsupported(
+                &promise.span,
+                "a new promise for `left of` something",
+                "grant a `copy of` the holder, or add `promised` with a constant",
+            );
+            return;
+        }
         let length = match length.map(|length| self.lease_length(length)) {
             Some(None) => return,
             other => other.flatten(),
@@ -214,7 +224,7 @@ impl Lower<'_, '_> {
 
     /// A lease length. Zero is rejected, because it would make proofs vacuous.
     pub(super) fn lease_length(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
-        let ticks = self.ticks(expr)?;
+        let ticks = self.length_or_remainder(expr)?;
         if self.env.growing.is_none() && !matches!(ticks.0, Expr::Value(_)) {
             self.env.growing = Some((None, self.report.source, expr.span.clone()));
         }

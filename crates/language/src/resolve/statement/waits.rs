@@ -16,7 +16,11 @@ impl Lower<'_, '_> {
             self.only_in(false, "wait", "a thread or an operation", span);
             return;
         }
-        let Some((value, high)) = self.ticks(min) else {
+        let shortest = match max {
+            None => self.length_or_remainder(min),
+            Some(_) => self.ticks(min),
+        };
+        let Some((value, high)) = shortest else {
             return;
         };
         if in_thread && high < 1 && !self.dead && !self.is_timed() {

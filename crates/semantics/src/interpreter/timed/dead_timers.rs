@@ -8,18 +8,23 @@ use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
 use super::settle::{clock_id, handle, timer_of};
+use super::stamp::{Reading, Stamp};
 use super::{Site, Timer};
 use crate::interpreter::run::Run;
 use crate::interpreter::{State, Value};
 
 impl Run<'_> {
-    /// Gives each running timer in a dead value a [`Site::Dead`] copy of its own. Does nothing in a tick program.
+    /// Gives each running timer in a dead value a [`Site::Dead`] copy of its own, and stops tracking its instants.
+    /// Does nothing in a tick program.
     pub(in crate::interpreter) fn mark_timers_dead(
         &mut self,
         value: &mut Value,
         owner: ClockOwner,
     ) {
         let program = self.program();
+        Stamp::update(value, |it| {
+            (it.reading, it.earlier) = (Reading::Untracked, Vec::new());
+        });
         match (value, &program.timing) {
             (Value::Timer(countdown @ 1..), Some(timing)) => {
                 let timer = match timer_of(*countdown) {
@@ -67,6 +72,12 @@ impl State {
         let mut order: Vec<usize> = (0..self.timers.len()).collect();
         order.sort_by_key(|it| is_dead(&self.timers[*it]));
         self.timers.sort_by_key(is_dead);
+        for timer in &mut self.timers {
+            if let Site::Remainder { of, .. } = &mut timer.site {
+                let new = (0..).zip(&order).find(|it| *it.1 == usize::from(*of));
+                *of = new.expect("a remainder has a timer").0;
+            }
+        }
         self.each_countdown(program, |countdown| {
             let old = timer_of(*countdown.value);
             let new = order.iter().position(|it| Some(*it) == old);

@@ -4,8 +4,8 @@ use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::{Nanos, Timing};
 
-use super::Site;
 use super::settle::{handle, timer_of};
+use super::{Site, Timer};
 use crate::interpreter::clocks::owners;
 
 use crate::interpreter::run::Run;
@@ -98,8 +98,10 @@ impl State {
     /// Replaces the tick in a list of events by the expiries. Returns whether there was one.
     fn replace_tick(&self, events: &mut Vec<Event>) -> bool {
         let may_wait = events.pop_if(|it| *it == Event::Tick).is_some();
-        let expiring =
-            (0..self.timers.len()).filter(|it| self.has_begun && self.timers[*it].site.expires());
+        let site = |timer: usize| self.timers[timer].site;
+        let expiring = (0..self.timers.len()).filter(|&it| {
+            self.has_begun && site(it).expires() && !(it > 0 && site(it - 1).precedes(site(it)))
+        });
         events.extend(expiring.map(|it| Event::from(TimeEvent::Expiry(it))));
         may_wait
     }
@@ -202,6 +204,12 @@ impl Run<'_> {
                     .timers
                     .retain(|it| !it.site.is_ghost() || it.age < it.most);
                 self.expire_dead_timers();
+                let program = self.program();
+                self.state.age_stamps(program, time);
+            }
+            // No countdown refers to it, so it is dropped when the state settles.
+            TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_comparison() => {
+                self.state.timers[timer].site = Site::Dead;
             }
             // No countdown refers to these timers, and they come last.
             TimeEvent::Expiry(timer) if self.state.timers[timer].site.is_ghost() => {
@@ -233,12 +241,13 @@ impl Run<'_> {
     /// Moves a clock by the duration with index `by`, backwards if that is negative.
     pub(in crate::interpreter) fn shift_timers(&mut self, timing: &Timing, clock: u8, by: i32) {
         let distance = timing.durations[by.unsigned_abs() as usize];
-        for timer in self
-            .state
-            .timers
-            .iter_mut()
-            .filter(|it| it.clock == Some(clock))
-        {
+        if let Some(ahead) = self.skews(timing).after_jump(clock, by > 0) {
+            self.state.clocks.all[usize::from(clock)].ahead = ahead;
+        }
+        // A threshold has a timer for the clock's new setting already.
+        let is_moved =
+            |it: &Timer| it.clock == Some(clock) && !matches!(it.site, Site::Threshold { .. });
+        for timer in self.state.timers.iter_mut().filter(|it| is_moved(it)) {
             match by > 0 {
                 // A timer that is over gets no further over.
                 true => timer.ahead = (timer.ahead + distance).min(timer.most + timer.back),

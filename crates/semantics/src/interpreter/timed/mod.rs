@@ -11,11 +11,15 @@ mod countdowns;
 mod dead_timers;
 mod empty_waits;
 mod events;
+mod instants;
 mod pause_gaps;
 mod promises;
+mod remainders;
 mod responses;
 mod settle;
 mod signature;
+mod skew;
+mod stamp;
 mod symmetry;
 mod transposition;
 
@@ -72,6 +76,22 @@ pub enum Site {
     Pause(PauseTarget),
     /// The longest duration of a partition.
     Partition,
+    /// The time until a clock has reached a threshold of a stored reading.
+    Threshold {
+        /// The reading, by its position among the stored ones.
+        reading: u16,
+        /// The clock, as an index into the program's settings.
+        setting: u8,
+        /// An index into the program's thresholds.
+        threshold: u8,
+    },
+    /// The time until another timer has only so much left.
+    Remainder {
+        /// The position of that timer.
+        of: u16,
+        /// An index into the program's remainders.
+        left: u8,
+    },
     /// The deadline of a ready thread's next step. It is 0 at a label that takes no time.
     Step(ThreadId),
     /// The deadline of a client's handler for a notification.
@@ -99,7 +119,30 @@ impl Site {
 
     /// Whether the timer expires before all other events of the same instant.
     pub fn is_half_open(self) -> bool {
-        matches!(self, Site::Lease(_) | Site::Promise)
+        self.is_comparison() || matches!(self, Site::Lease(_) | Site::Promise)
+    }
+
+    /// Whether the timer stands for the result of comparing an instant or `left of`.
+    pub fn is_comparison(self) -> bool {
+        matches!(self, Site::Threshold { .. } | Site::Remainder { .. })
+    }
+
+    /// Whether a timer with this site has to end before the next one in the list, whatever the rate of their clock.
+    fn precedes(self, next: Site) -> bool {
+        match (self, next) {
+            (
+                Site::Threshold {
+                    reading, setting, ..
+                },
+                Site::Threshold {
+                    reading: other,
+                    setting: on,
+                    ..
+                },
+            ) => (reading, setting) == (other, on),
+            (Site::Remainder { of, .. }, Site::Remainder { of: other, .. }) => of == other,
+            _ => false,
+        }
     }
 
     /// Whether only the monitors see the timer. It expires during a delay, so that paths do not depend on them.
@@ -138,6 +181,12 @@ impl Timer {
         let age = |own| true_time(own + self.back - self.ahead, rate).1;
         (age(self.least), age(self.most))
     }
+}
+
+/// How far a clock advances in a true time, rounded down.
+fn own_time(time: Nanos, rate: Rate) -> Nanos {
+    let (own, of) = (rate.of, rate.own);
+    true_time(time, Rate { own, of }).0
 }
 
 /// The true time in which a clock advances by `own`, rounded down and up. It is 0 if `own` is negative.

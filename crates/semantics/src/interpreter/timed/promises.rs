@@ -47,7 +47,8 @@ impl State {
                     timer.promises.retain(|it| *it != promise);
                 }
                 let agrees = |it: &Timer| {
-                    it.site.is_half_open() && (it.age, it.most, it.clock) == (0, length, None)
+                    matches!(it.site, Site::Lease(_) | Site::Promise)
+                        && (it.age, it.most, it.clock) == (0, length, None)
                 };
                 let at = self.timers.iter().position(agrees).unwrap_or_else(|| {
                     self.timers

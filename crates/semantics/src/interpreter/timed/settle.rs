@@ -2,15 +2,18 @@
 //!
 //! A countdown holds 0, the index of a duration, an [`interval`], or the handle of a timer.
 
+use std::mem::{Discriminant, discriminant};
+
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::timing::{MAX_DURATIONS, Timing};
 use fencepost_language::program::{Instruction, Program, Ticks};
 use smallvec::SmallVec;
 
 use super::countdowns::Countdown;
+use super::remainders::remainders;
 use super::{Site, Timer, pause_gaps};
 use crate::interpreter::cutoff::Cutoff;
-use crate::interpreter::run::Run;
+use crate::interpreter::run::{Fallible, Run};
 use crate::interpreter::signal::Signal;
 use crate::interpreter::{Observation, State};
 
@@ -43,7 +46,8 @@ pub(super) fn clock_id(program: &Program, owner: ClockOwner) -> Option<u8> {
 /// Countdowns with equal keys share a timer.
 #[derive(PartialEq)]
 enum Key {
-    Running(usize),
+    /// A lease or wait for `left of` a timer, and a timer on another clock, get a copy of it.
+    Running(usize, Option<u8>, Discriminant<Site>),
     Leases(Ticks, Option<u8>),
     Variables(Ticks, Option<ClockOwner>),
     Messages(Ticks, Option<Ticks>),
@@ -54,7 +58,7 @@ impl Key {
     fn of(countdown: &Countdown<'_>, clock: Option<u8>) -> Key {
         let value = *countdown.value;
         match (timer_of(value), countdown.site) {
-            (Some(timer), _) => Key::Running(timer),
+            (Some(timer), site) => Key::Running(timer, clock, discriminant(&site)),
             (_, Site::Lease(_)) => Key::Leases(value, clock),
             (_, Site::Variable(_)) => Key::Variables(value, countdown.owner),
             (_, Site::Message(_)) => Key::Messages(value, countdown.min),
@@ -65,10 +69,10 @@ impl Key {
 
 impl Run<'_> {
     /// Does nothing in a tick program.
-    pub(in crate::interpreter) fn settle(&mut self) {
+    pub(in crate::interpreter) fn settle(&mut self) -> Fallible<()> {
         let program = self.program();
         let Some(timing) = &program.timing else {
-            return;
+            return Ok(());
         };
         self.state.cancel_timeouts(program);
         let old = std::mem::take(&mut self.state.timers);
@@ -81,47 +85,64 @@ impl Run<'_> {
             let shared = keys.iter().position(|it| *it == key && key != Key::Single);
             let at = shared.unwrap_or_else(|| {
                 timers.push(match key {
-                    Key::Running(at) if old[at].site == Site::Dead => old[at].clone(),
-                    Key::Running(at) => Timer {
-                        site: countdown.site,
-                        ..old[at].clone()
-                    },
+                    Key::Running(at, ..) if old[at].site == Site::Dead => old[at].clone(),
+                    Key::Running(at, _, kind) => {
+                        changes_clock |= !run_alike(program, old[at].clock, clock);
+                        let mut timer = Timer {
+                            site: countdown.site,
+                            clock,
+                            ..old[at].clone()
+                        };
+                        timer
+                            .promises
+                            .retain(|_| kind == discriminant(&old[at].site));
+                        timer
+                    }
                     _ => start(timing, &countdown, clock),
                 });
                 keys.push(key);
                 timers.len() - 1
             });
-            changes_clock |= timers[at].clock != clock && timers[at].site != Site::Dead;
             *countdown.value = handle(at);
         });
         if changes_clock {
             self.cut(Cutoff::MovedTimer);
         }
+        let origins = keys.iter().map(|it| match it {
+            Key::Running(at, ..) => Some(*at),
+            _ => None,
+        });
+        let remainders = remainders(timing, &timers, origins, &old);
+        timers.extend(self.settle_stamps(timing, &old)?);
+        timers.extend(remainders);
+        self.state.timers = timers;
         let continuing = self.signals.iter().find_map(|(_, signal)| match signal {
             Signal::Continues(thread) => Some(Site::Step(*thread)),
             _ => None,
         });
         for (site, has_stepped) in self.ready() {
             let running = old.iter().find(|it| it.site == site && !has_stepped);
-            timers.push(match running {
+            self.state.timers.push(match running {
                 _ if continuing == Some(site) => Timer::new(site, 0, 0, None),
                 Some(timer) => timer.clone(),
                 None => Timer::new(site, 0, timing.step, None),
             });
         }
-        timers.extend(pause_gaps::running(&old));
-        self.state.timers = timers;
+        self.state.timers.extend(pause_gaps::running(&old));
         self.state.move_dead_timers_last(program);
         for (at, timer) in old.into_iter().enumerate() {
             if let Site::Response(_) = timer.site {
                 self.state.timers.push(timer);
-            } else if !timer.promises.is_empty() && !keys.contains(&Key::Running(at)) {
+            } else if !timer.promises.is_empty()
+                && !keys.contains(&Key::Running(at, timer.clock, discriminant(&timer.site)))
+            {
                 self.state.timers.push(Timer {
                     site: Site::Promise,
                     ..timer
                 });
             }
         }
+        Ok(())
     }
 
     /// The threads and handlers that must take a step, and whether each has just taken one.
@@ -146,6 +167,17 @@ impl Run<'_> {
         }
         ready
     }
+}
+
+/// Whether a timer has the same possible ends on both clocks.
+fn run_alike(program: &Program, one: Option<u8>, other: Option<u8>) -> bool {
+    let clocks = &program.adversary.clocks;
+    let rates = |clock: Option<u8>| match clock.map(usize::from) {
+        Some(it) if clocks.jumps_of(it).next().is_some() => None,
+        Some(it) if !clocks.keeps_time(it) => Some(&clocks.all[it].beats[..]),
+        _ => Some(&[][..]),
+    };
+    one == other || rates(one).is_some() && rates(one) == rates(other)
 }
 
 fn start(timing: &Timing, countdown: &Countdown<'_>, clock: Option<u8>) -> Timer {

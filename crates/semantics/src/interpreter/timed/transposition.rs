@@ -179,6 +179,13 @@ impl Transposition {
             return None;
         }
         let clocks = &program.adversary.clocks;
+        // Instants name their clock, and remainders their timer.
+        let mut compared = clocks.all.iter().filter(|it| it.is_read);
+        if compared.any(|it| pair.clock(program, it.of) != it.of)
+            || !program.stamps()?.remainders.is_empty()
+        {
+            return None;
+        }
         Some(Transposition {
             nodes,
             threads: swaps(&numbers(program.threads.len()), |it| {

@@ -1,0 +1,112 @@
+//! Lowers sums with instants, and the uses of `left of`, in a timed model.
+
+use super::clocks;
+use super::lower::{Lower, Typed};
+use super::types::{self, Ty, optional};
+use crate::program::{Expr, Literal, Ticks, Type};
+use crate::syntax::ast::{self, Span, SpannedExpr};
+
+impl Lower<'_, '_> {
+    pub(super) fn instant_sum(&mut self, at: Typed, by: &SpannedExpr, plus: bool) -> Typed {
+        let Some((by, _)) = self.duration(by) else {
+            return Typed::unknown();
+        };
+        let sum = if plus { Expr::Plus } else { Expr::Minus };
+        Typed {
+            expr: sum(Box::new(at.expr), Box::new(by)),
+            ..at
+        }
+    }
+
+    /// Rejects an operation that compares whole values, if these contain an instant.
+    pub(super) fn check_without_instants(&mut self, ty: &Type, span: &Span) {
+        if self.is_timed() && contains_instant(ty) {
+            self.unsupported(
+                span,
+                "comparing instants in collections, records or replies",
+                "keep them in a table such as `instant per client`, and compare two at a time",
+            );
+        }
+    }
+
+    /// The operand of an expression that is `left of` something, in a timed model.
+    pub(super) fn measured<'e>(&self, expr: &'e SpannedExpr) -> Option<&'e SpannedExpr> {
+        match &expr.node {
+            ast::Expr::LeftOf(of) if self.is_timed() => Some(of),
+            _ => None,
+        }
+    }
+
+    /// `left of`, where the interpreter can stand the running timer in for its remaining time.
+    fn remainder(&mut self, of: &SpannedExpr) -> Typed {
+        let left = self.left_of(of);
+        let ty = match &left.ty {
+            Ty::Is(ty) if types::can_be_none(ty) => optional(&types::duration()),
+            Ty::Is(_) => types::duration(),
+            _ => return Typed::unknown(),
+        };
+        Typed::new(left.expr, ty)
+    }
+
+    /// The length of a new timer, lease or wait, which may end together with another one.
+    pub(super) fn length_or_remainder(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
+        let Some(of) = self.measured(expr) else {
+            return self.ticks(expr);
+        };
+        let left = self.remainder(of);
+        let highest = self.env.durations?.timing.durations.len() - 1;
+        left.ty.known()?;
+        Some((left.expr, super::number::to_id(highest)))
+    }
+
+    /// The operands of a comparison, if one of them is `left of` something in a timed model.
+    pub(super) fn remainder_sides(
+        &mut self,
+        left: &SpannedExpr,
+        right: &SpannedExpr,
+    ) -> Option<(Typed, Typed)> {
+        if let Some(of) = self.measured(left) {
+            return Some(self.remainder_and_bound(of, right));
+        }
+        let (remainder, bound) = self.remainder_and_bound(self.measured(right)?, left);
+        Some((bound, remainder))
+    }
+
+    fn remainder_and_bound(&mut self, of: &SpannedExpr, bound: &SpannedExpr) -> (Typed, Typed) {
+        let remainder = self.remainder(of);
+        let typed = self.expr(bound, Some(&types::duration()));
+        let bound = match typed.expr {
+            _ if !typed.is_duration() => typed,
+            Expr::Value(Literal::Number(_)) if clocks::max_backward_jump(self.env.decl) > 0 => self
+                .unsupported(
+                    &of.span,
+                    "comparing `left of` where clocks jump back",
+                    "store the end as an instant, `end = now + ttl`, and compare that with `now`",
+                ),
+            Expr::Value(_) => typed,
+            _ => self.unsupported(
+                &bound.span,
+                "comparing `left of` with a variable",
+                "compare it with a constant duration",
+            ),
+        };
+        (remainder, bound)
+    }
+
+    pub(super) fn misplaced_remainder(&mut self, span: &Span) -> Typed {
+        self.unsupported(
+            span,
+            "`left of` as a value",
+            "compare it with a constant, write `start t for left of u` or `wait left of u`, or store the end as an instant",
+        )
+    }
+}
+
+fn contains_instant(ty: &Type) -> bool {
+    match ty {
+        Type::Instant { .. } => true,
+        Type::Queue(of, _) | Type::Set(of, _) | Type::Table(_, of) => contains_instant(of),
+        Type::Record(fields) => fields.iter().any(|(_, ty)| contains_instant(ty)),
+        _ => false,
+    }
+}
