@@ -46,6 +46,11 @@ jobs:
           name=fencepost-$TARGET
           mkdir dist "$name"
           cp installed/bin/* README.md CHANGELOG.md LICENSE-* "$name"
+          # The binary contains its dependencies and a font, whose licences ask for their notices.
+          (
+            cd "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*/
+            find . -type f \( -iname 'licen[cs]e*' -o -iname 'copying*' -o -iname 'notice*' \) -exec tail -n +1 {} +
+          ) >"$name/THIRD-PARTY-LICENSES"
           if [ "$RUNNER_OS" = Windows ]; then
             7z a "dist/$name.zip" "$name"
           else
