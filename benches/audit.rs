@@ -9,10 +9,9 @@
 )]
 
 use std::error::Error;
-use std::io::{BufWriter, Seek, Write};
+use std::io::{BufWriter, Write};
 use std::path::Path;
 use std::process::Command;
-use std::time::{Duration, Instant};
 
 use fencepost_audit::{Event, Op};
 use serde_json::Value;
@@ -55,23 +54,15 @@ fn measure(events: u32) -> Fallible<(f64, f64)> {
         write_log(&path, client, grants)?;
         command.arg(path);
     }
-    let (mut output, begin) = (tempfile::tempfile()?, Instant::now());
-    let mut child = command.stdout(output.try_clone()?).spawn()?;
-    let mut peak = 0;
-    while child.try_wait()?.is_none() {
-        peak = fencepost_test_support::memory::peak_bytes(child.id()).unwrap_or(peak);
-        std::thread::sleep(Duration::from_millis(5));
-    }
-    let seconds = begin.elapsed().as_secs_f64();
-    output.rewind()?;
-    let report: Value = serde_json::from_reader(output)?;
+    let measured = fencepost_test_support::process::measure(&mut [command])?;
+    let report: Value = serde_json::from_str(&measured.output)?;
     for result in report["properties"].as_array().ok_or("no properties")? {
         let is_seeded = result["name"] == "lost-update";
         if result["violations"] != if is_seeded { grants / LOST } else { 0 } {
             return Err(format!("unexpected result: {result}").into());
         }
     }
-    Ok((seconds, peak as f64 / 1e6))
+    Ok((measured.seconds, measured.bytes as f64 / 1e6))
 }
 
 /// The log of one of the clients that take turns at one lock, each on its own host.

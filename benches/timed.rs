@@ -1,6 +1,6 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
-//! `cargo bench --bench timed -- [two] [three] [scale] [margins]` selects tables; without arguments it prints all.
+//! `cargo bench --bench timed -- [question] [two] [three] [scale] [margins]` selects tables; without arguments it prints all.
 
 #![allow(
     clippy::print_stdout,
@@ -8,24 +8,32 @@
 )]
 
 use std::error::Error;
-use std::io::Seek;
 use std::process::Command;
-use std::time::{Duration, Instant};
 
+use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
-/// Each model, its kind of client, and the service that stores the data.
-const SYSTEMS: [(&str, &str, &str); 6] = [
-    ("redis-single", "worker", "store"),
-    ("redlock", "worker", "store"),
-    ("etcd-mutex", "worker", "store"),
-    ("zookeeper", "worker", "store"),
-    ("kubernetes-lease", "candidate", "objects"),
-    ("consul", "worker", "store"),
+/// The models of the smaller tables, each with the service that stores its data.
+const SYSTEMS: [(&str, &str); 6] = [
+    ("redis-single", "store"),
+    ("redlock", "store"),
+    ("etcd-mutex", "store"),
+    ("zookeeper", "store"),
+    ("kubernetes-lease", "objects"),
+    ("consul", "store"),
 ];
+
+/// Requests take 1 to 50 ms, a pause reaches 8 s, and clocks drift by 1%.
+const QUESTION: [&str; 3] = [
+    r#"network.delay=["1ms", "50ms"]"#,
+    r#"adversary.pauses={ count = 1, length = "8s" }"#,
+    "clock.drift=1%",
+];
+
+const LIMITS: [&str; 4] = ["--timeout", "120", "--max-memory", "4096"];
 
 fn main() -> Fallible<()> {
     let words: Vec<String> = std::env::args()
@@ -33,6 +41,9 @@ fn main() -> Fallible<()> {
         .filter(|it| !it.starts_with('-'))
         .collect();
     let is_selected = |table: &str| words.is_empty() || words.iter().any(|it| it == table);
+    if is_selected("question") {
+        question()?;
+    }
     for (table, clients) in [("two", 2), ("three", 3)] {
         if is_selected(table) {
             sizes(clients)?;
@@ -53,67 +64,118 @@ struct Run {
     peak_mb: usize,
 }
 
+impl Run {
+    /// The size of a `check`.
+    fn zones(&self) -> String {
+        let run = &self.report["runs"][0];
+        match run["complete"] == true {
+            true => run["states"].to_string(),
+            false => "cut off".into(),
+        }
+    }
+
+    /// The result of a `margin`.
+    fn edges(&self) -> Fallible<String> {
+        let summary = self.report["summary"].as_str().ok_or("no summary")?;
+        let mut phrases: Vec<_> = summary
+            .split("; ")
+            .filter(|it| !it.contains("configured"))
+            .collect();
+        phrases.extend((!self.report["cut_off"].is_null()).then_some("cut off"));
+        Ok(phrases.join("; "))
+    }
+}
+
 /// Runs the command on a `defaults` variant, and samples its peak memory.
 fn run(arguments: &[&str]) -> Fallible<Run> {
-    let (mut output, begin) = (tempfile::tempfile()?, Instant::now());
-    let mut child = Command::new(env!("CARGO_BIN_EXE_fencepost"))
+    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
+    command
         .args(arguments)
-        .args(["--variant", "defaults", "--format", "json"])
-        .stdout(output.try_clone()?)
-        .spawn()?;
-    let mut peak = 0;
-    while child.try_wait()?.is_none() {
-        peak = fencepost_test_support::memory::peak_bytes(child.id()).unwrap_or(peak);
-        std::thread::sleep(Duration::from_millis(5));
-    }
-    let seconds = begin.elapsed().as_secs_f64();
-    output.rewind()?;
+        .args(["--variant", "defaults", "--format", "json"]);
+    let measured = fencepost_test_support::process::measure(&mut [command])?;
     Ok(Run {
-        report: serde_json::from_reader(std::io::BufReader::new(output))?,
-        seconds,
-        peak_mb: peak >> 20,
+        report: serde_json::from_str(&measured.output)
+            .map_err(|_| format!("no report from {arguments:?}"))?,
+        seconds: measured.seconds,
+        peak_mb: measured.bytes >> 20,
     })
 }
 
 /// Checks every safety property that applies.
-fn safety(system: &str, settings: &[&str]) -> Fallible<Run> {
+fn safety(system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
     let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
+    let overrides = settings
+        .iter()
+        .map(|it| Override::parse(it).map_err(|error| error.to_string()));
     let model = file
-        .model(Some("defaults"), &[])
+        .model(Some("defaults"), &overrides.collect::<Result<Vec<_>, _>>()?)
         .map_err(|errors| errors[0].to_string())?;
     let asked = Property::ALL
         .into_iter()
         .filter(|it| !it.is_about_loops() && !it.is_note() && model.not_asked(*it).is_none());
-    let mut arguments = vec!["check", system, "--timeout", "120", "--max-memory", "4096"];
+    let count = clients.to_string();
+    let mut arguments = [&["check", system], &LIMITS[..]].concat();
+    if model.program.clients.len() != clients {
+        arguments.extend(["--clients", &count]);
+    }
     arguments.extend(asked.flat_map(|it| ["--property", it.name()]));
     arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
     run(&arguments)
+}
+
+/// The question for every `defaults` variant. The targets are 30 s for each command, and 2 s for `redis-single` and
+/// `kubernetes-lease`.
+fn question() -> Fallible<()> {
+    println!(
+        "\n| Model | Zones | `check` (s) | Peak MB | `margin … pause` | Time (s) |\n|---|--:|--:|--:|---|--:|"
+    );
+    for (system, _) in fencepost::catalogue::entries() {
+        let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
+        let Ok(model) = file.model(Some("defaults"), &[]) else {
+            continue;
+        };
+        // A service's own delay takes precedence over the general one.
+        let program = &model.program;
+        let delayed = (0..)
+            .zip(&program.services)
+            .filter(|it| program.network.delay(it.0).is_some());
+        let own: Vec<_> = delayed
+            .map(|it| QUESTION[0].replacen('.', &format!(".{}.", it.1.name), 1))
+            .collect();
+        let settings: Vec<_> = QUESTION
+            .into_iter()
+            .chain(own.iter().map(String::as_str))
+            .collect();
+        let mut arguments = [&["margin", system, "pause"], &LIMITS[..]].concat();
+        arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
+        match safety(system, 2, &settings).and_then(|check| Ok((check, run(&arguments)?))) {
+            Ok((check, margin)) => println!(
+                "| `{system}` | {} | {:.1} | {} | {} | {:.1} |",
+                check.zones(),
+                check.seconds,
+                check.peak_mb,
+                margin.edges()?,
+                margin.seconds
+            ),
+            Err(error) => println!("| `{system}` | | | | {error} | |"),
+        }
+    }
+    Ok(())
 }
 
 fn sizes(clients: usize) -> Fallible<()> {
     println!(
         "\n| {clients} clients | Pauses | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|"
     );
-    for (system, kind, _) in SYSTEMS {
+    for (system, _) in SYSTEMS {
         for pauses in ["none", "any"] {
-            let Run {
-                report,
-                seconds,
-                peak_mb,
-            } = safety(
-                system,
-                &[
-                    &format!("client.{kind}.copies={clients}"),
-                    &format!("adversary.pauses={pauses}"),
-                ],
-            )?;
-            let run = &report["runs"][0];
-            let zones = if run["complete"] == true {
-                run["states"].to_string()
-            } else {
-                "cut off".into()
-            };
-            println!("| `{system}` | {pauses} | {zones} | {seconds:.1} | {peak_mb} |");
+            let run = safety(system, clients, &[&format!("adversary.pauses={pauses}")])?;
+            println!(
+                "| `{system}` | {pauses} | {} | {:.1} | {} |",
+                run.zones(),
+                run.seconds,
+                run.peak_mb
+            );
         }
     }
     Ok(())
@@ -126,7 +188,7 @@ fn scale() -> Fallible<()> {
         .into_iter()
         .chain([("redis-single", "ttl=30s", "ttl=1h")])
     {
-        let (before, after) = (safety(system, &[from])?, safety(system, &[to])?);
+        let (before, after) = (safety(system, 2, &[from])?, safety(system, 2, &[to])?);
         let zones = |run: &Run| run.report["runs"][0]["states"].as_f64().ok_or("no count");
         println!(
             "| `{system}` | `{from}` | `{to}` | {:.2} | {:.2} |",
@@ -142,7 +204,7 @@ fn margins() -> Fallible<()> {
     println!(
         "\n| Model | One pause | Delay of each message to and from the storage |\n|---|---|---|"
     );
-    for (system, _, store) in SYSTEMS {
+    for (system, store) in SYSTEMS {
         let margin = |key: &str| -> Fallible<String> {
             let options = [
                 "--property",
@@ -154,13 +216,7 @@ fn margins() -> Fallible<()> {
                 "--timeout",
                 "60",
             ];
-            let report = run(&[&["margin", system, key], &options[..]].concat())?.report;
-            let summary = report["summary"].as_str().ok_or("no summary")?;
-            Ok(summary
-                .split("; ")
-                .filter(|it| !it.contains("configured"))
-                .collect::<Vec<_>>()
-                .join("; "))
+            run(&[&["margin", system, key], &options[..]].concat())?.edges()
         };
         println!(
             "| `{system}` | {} | {} |",

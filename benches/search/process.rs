@@ -1,10 +1,8 @@
-//! Measures child processes from outside.
+//! Measures a search that runs in child processes.
 
-use std::io::{Read, Seek};
 use std::process::Command;
-use std::time::{Duration, Instant};
 
-use fencepost_test_support::memory::peak_bytes;
+use fencepost_test_support::process::{self, Measured};
 
 use crate::Fallible;
 
@@ -32,27 +30,15 @@ impl Run {
 /// Runs commands side by side. Like SPIN, one of them prints the line `N states, stored`, and `Search not completed`
 /// if it stopped early. Also returns their output.
 pub(crate) fn measure(commands: &mut [Command]) -> Fallible<(Run, String)> {
-    let (mut output, begin) = (tempfile::tempfile()?, Instant::now());
-    let mut children = Vec::new();
-    for command in commands {
-        children.push((command.stdout(output.try_clone()?).spawn()?, 0.0));
+    let Measured {
+        seconds,
+        bytes,
+        statuses,
+        output: text,
+    } = process::measure(commands)?;
+    if let Some(status) = statuses.iter().find(|it| !it.success()) {
+        return Err(format!("a search ended with {status}").into());
     }
-    let mut is_running = true;
-    while std::mem::take(&mut is_running) {
-        std::thread::sleep(Duration::from_millis(10));
-        for (child, peak) in &mut children {
-            *peak = peak_bytes(child.id()).map_or(*peak, |it| it as f64);
-            match child.try_wait()? {
-                Some(status) if !status.success() => {
-                    return Err(format!("a search ended with {status}").into());
-                }
-                status => is_running |= status.is_none(),
-            }
-        }
-    }
-    let (seconds, mut text) = (begin.elapsed().as_secs_f64(), String::new());
-    output.rewind()?;
-    output.read_to_string(&mut text)?;
     let states = text
         .lines()
         .find_map(|line| line.trim().strip_suffix(" states, stored"));
@@ -62,7 +48,7 @@ pub(crate) fn measure(commands: &mut [Command]) -> Fallible<(Run, String)> {
             .parse()?,
         is_complete: !text.contains("Search not completed"),
         seconds,
-        bytes: children.iter().map(|it| it.1).sum(),
+        bytes: bytes as f64,
     };
     Ok((run, text))
 }

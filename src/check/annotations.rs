@@ -37,7 +37,7 @@ pub(crate) fn is_progress(id: PropertyId) -> bool {
 pub(super) fn may_lack_annotation(model: &Model, id: PropertyId, verdict: &Verdict) -> bool {
     model.format.predates_annotations()
         && match verdict {
-            Verdict::Unknown(Undecided::Unconfirmed) => is_progress(id),
+            Verdict::Unknown(Undecided::Unconfirmed | Undecided::UnlistedRates) => is_progress(id),
             Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => true,
             Verdict::Violated(_) => is_progress(id) || id == Property::ForeignRelease.into(),
             _ => false,
@@ -70,7 +70,10 @@ impl Search {
     pub(super) fn explains_unconfirmed_loops(&self) -> bool {
         let is_open = |id: &PropertyId| {
             self.query.carrier(*id).is_about_loops()
-                && matches!(self.verdict(*id), Verdict::Unknown(Undecided::Unconfirmed))
+                && matches!(
+                    self.verdict(*id),
+                    Verdict::Unknown(Undecided::Unconfirmed | Undecided::UnlistedRates)
+                )
         };
         let mut open = self.properties().filter(is_open);
         open.all(|id| self.assumed_verdict(id).is_some_and(|it| it.is_proof()))

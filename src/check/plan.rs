@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use fencepost_language::document::Override;
 use fencepost_loader::{Expected, Model, Settings};
+use fencepost_search::Sketch;
 use fencepost_semantics::property::PropertyId;
 
 use super::clients::ClientFamily;
-use super::search::Query;
+use super::search::{Method, Query};
 
 /// What to check in one variant with its overrides.
 #[derive(Clone, Debug)]
@@ -46,6 +47,8 @@ pub struct CheckPlan {
     pub(crate) expected_unknown: BTreeSet<PropertyId>,
     /// Present if the proofs are to hold for any number of clients.
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
+    /// How the built-in properties are decided.
+    pub(super) method: Method,
 }
 
 /// The condition under which a check passes.
@@ -61,7 +64,20 @@ impl CheckPlan {
     /// The searches that the check takes. There is at least one.
     #[must_use]
     pub fn queries(&self) -> Vec<Query> {
-        Query::all(&self.model, &self.properties)
+        let mut queries = Query::all(&self.model, &self.properties);
+        let built_in = queries
+            .iter_mut()
+            .filter(|it| it.model.program.properties.selected.is_none());
+        built_in.for_each(|it| it.method = self.method.clone());
+        queries
+    }
+
+    /// The same check, for a caller to whom one violation is answer enough. It may resemble the sketch.
+    pub(crate) fn refuting(self, sketch: Option<Arc<Sketch>>) -> CheckPlan {
+        CheckPlan {
+            method: Method::Refuting(sketch),
+            ..self
+        }
     }
 
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of

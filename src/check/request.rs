@@ -9,6 +9,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 use super::clients::ClientFamily;
 use super::plan::{CheckPlan, Criterion};
 use super::plan_error::RequestError;
+use super::search::Method;
 
 /// What to check in one model file.
 #[derive(Debug)]
@@ -180,6 +181,7 @@ impl<'a> Request<'a> {
             expected: expecting(true),
             expected_unknown: expecting(false),
             any_clients: None,
+            method: Method::Ordinary,
             model,
             properties,
             asked_by_name,

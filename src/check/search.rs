@@ -9,8 +9,8 @@ use std::time::Instant;
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Stop, Task, Undecided,
-    Verdict,
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Sketch, Stop, Task,
+    Undecided, Verdict,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
@@ -37,6 +37,8 @@ pub(super) enum Method {
     Ordinary,
     /// Likewise, but in one process, because the query follows from results that the others of a cluster lack.
     Local,
+    /// Like `Ordinary`, but a large search may end at its first violation, and leave out the other properties.
+    Refuting(Option<Arc<Sketch>>),
     /// By view abstraction, for any number of clients.
     Views(Arc<ClientFamily>),
 }
@@ -86,7 +88,7 @@ impl Query {
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
         let engine = match &self.method {
-            Method::Ordinary => engine,
+            Method::Ordinary | Method::Refuting(_) => engine,
             Method::Local => &Local(engine),
             Method::Views(family) => return self.search_views(family, limits),
         };
@@ -128,7 +130,20 @@ impl Query {
         engine: &dyn Engine,
         limits: &Limits,
     ) -> Result<Search, Failure> {
-        self.confirmed(fencepost_search::check(engine, &self.task(), limits)?)
+        let Method::Refuting(sketch) = &self.method else {
+            return self.confirmed(fencepost_search::check(engine, &self.task(), limits)?);
+        };
+        let checked =
+            fencepost_search::driver::refute(engine, &self.task(), sketch.as_ref(), limits)?;
+        let mut search = self.confirmed(checked)?;
+        if search.findings.limit().is_none() && !search.findings.violations.is_empty() {
+            let open = search.findings.open();
+            search
+                .query
+                .properties
+                .retain(|it| !open.contains(self.carrier(*it)));
+        }
+        Ok(search)
     }
 
     fn confirmed(&self, checked: Checked) -> Result<Search, Failure> {

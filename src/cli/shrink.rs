@@ -7,7 +7,7 @@ use fencepost_language::document::Override;
 use fencepost_language::document::wording::listed;
 use fencepost_loader::ModelFile;
 use fencepost_search::size::Size;
-use fencepost_search::{Limit, Limits};
+use fencepost_search::{Limit, Limits, Undecided};
 
 /// The most states that are sampled.
 const SAMPLE: usize = 20_000;
@@ -20,6 +20,15 @@ const GRACE: Duration = Duration::from_millis(500);
 
 /// `None` if the search was complete, or nothing is known within the time left.
 pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Option<String> {
+    // Then the size of the search was not the cause.
+    if search
+        .findings
+        .undecided
+        .values()
+        .any(|it| *it == Undecided::Confirming)
+    {
+        return None;
+    }
     let limits = match search.findings.limit()? {
         Limit::States(_) => Limits::default(),
         _ => Limits {

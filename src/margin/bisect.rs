@@ -5,6 +5,9 @@ use std::collections::BTreeMap;
 /// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
 const NEIGHBOURS: i64 = 12;
 
+/// How many counterexamples are followed to their edge before an interval is halved.
+const MAX_GUESSES: usize = 4;
+
 /// The result at one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
@@ -47,6 +50,9 @@ pub(super) struct Bisection<'a, E> {
     /// Whether a violation persists at all larger values.
     pub is_monotone: bool,
     pub check: &'a mut dyn FnMut(i64) -> Result<Verdict, E>,
+    /// Whether the latest counterexample seems to carry over to a value; `None` if there is none. It is much cheaper
+    /// than a check.
+    pub seems_violated: &'a dyn Fn(i64) -> Option<bool>,
     pub points: BTreeMap<i64, Verdict>,
 }
 
@@ -65,7 +71,7 @@ impl<E> Bisection<'_, E> {
             let Some(next) = self.probe(target, range.from - 1, at)? else {
                 break;
             };
-            self.bisect(next, at)?;
+            self.find_edges(next, at)?;
             at = next;
         }
         at = start;
@@ -74,7 +80,7 @@ impl<E> Bisection<'_, E> {
             let Some(next) = self.probe(target, at, range.to + 1)? else {
                 break;
             };
-            self.bisect(at, next)?;
+            self.find_edges(at, next)?;
             at = next;
         }
         Ok(())
@@ -90,6 +96,54 @@ impl<E> Bisection<'_, E> {
         match self.is_monotone {
             true => has(lasting),
             false => has(Verdict::Safe) && has(Verdict::Violated),
+        }
+    }
+
+    /// Narrows an interval. The edge is often where the latest counterexample stops working, so that comes first.
+    fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
+        let ends = [low, high];
+        for _ in 0..MAX_GUESSES {
+            for value in self.guess(low, high).into_iter().flatten() {
+                if value <= low || high <= value {
+                    continue;
+                }
+                let Some(value) = self.probe(value, low, high)? else {
+                    continue;
+                };
+                if self.points[&value] == self.points[&low] {
+                    low = value;
+                } else {
+                    high = value;
+                }
+            }
+        }
+        let points: Vec<_> = self
+            .points
+            .range(ends[0]..=ends[1])
+            .map(|it| *it.0)
+            .collect();
+        points
+            .windows(2)
+            .try_for_each(|it| self.bisect(it[0], it[1]))
+    }
+
+    /// The last value of an interval that seems violated, and the next one towards its safe end.
+    fn guess(&self, low: i64, high: i64) -> Option<[i64; 2]> {
+        let (mut violated, mut safe) = match (self.points[&low], self.points[&high]) {
+            (Verdict::Violated, Verdict::Safe) => (low, high),
+            (Verdict::Safe, Verdict::Violated) => (high, low),
+            _ => return None,
+        };
+        (self.seems_violated)(violated)?.then_some(())?;
+        loop {
+            let middle = self.range.floor(i64::midpoint(violated, safe));
+            if middle <= violated.min(safe) {
+                return Some([violated, safe]);
+            }
+            match (self.seems_violated)(middle)? {
+                true => violated = middle,
+                false => safe = middle,
+            }
         }
     }
 
@@ -139,10 +193,12 @@ mod tests {
             },
             is_monotone,
             check: &mut |value| Ok::<_, ()>(verdict(value)),
+            // Right at some values, and wrong at others.
+            seems_violated: &|value| (start != 0).then(|| verdict(value - start % 100) == Violated),
             points: BTreeMap::new(),
         };
         assert_eq!(search.run(), Ok(()));
-        assert!(search.points.len() < 40);
+        assert!(search.points.len() < 48);
         let pairs = search.points.iter().zip(search.points.iter().skip(1));
         pairs
             .filter(|(a, b)| a.1 != b.1)

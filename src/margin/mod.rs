@@ -6,9 +6,11 @@ mod plan;
 mod released;
 mod text;
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use fencepost_search::Limit;
+use fencepost_search::{Limit, Sketch};
 use indexmap::IndexSet;
 
 use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
@@ -51,6 +53,16 @@ impl<'a> Plan<'a> {
     ) -> Result<Margin<'a>, E> {
         let mut checks = BTreeMap::new();
         let mut is_stopped = false;
+        // That of the latest timed counterexample.
+        let sketch = RefCell::new(None::<Arc<Sketch>>);
+        let mut search = |plan: CheckPlan| search(plan.refuting(sketch.borrow().clone()));
+        let seems_violated = |value| {
+            let (sketch, plan) = (
+                sketch.borrow().clone()?,
+                self.check_at(value).ok().flatten(),
+            );
+            Some(plan.is_some_and(|it| sketch.fits(&it.model.program)))
+        };
         let mut check = |value| {
             if is_stopped {
                 return Err(None);
@@ -61,6 +73,13 @@ impl<'a> Plan<'a> {
             let Some(check) = plan.map(&mut search).transpose().map_err(Some)?.flatten() else {
                 return Ok(Verdict::Safe);
             };
+            if let Some(latest) = check
+                .searches
+                .iter()
+                .find_map(|it| it.findings.sketch.clone())
+            {
+                sketch.replace(Some(latest));
+            }
             is_stopped = check.cut_off().is_some() || check.error.is_some();
             Ok(Verdict::of(checks.entry(value).or_insert(check)))
         };
@@ -68,6 +87,7 @@ impl<'a> Plan<'a> {
             range,
             is_monotone: self.is_monotone,
             check: &mut check,
+            seems_violated: &seems_violated,
             points: BTreeMap::new(),
         };
         if let Err(Some(error)) = bisection.run() {

@@ -32,7 +32,7 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
                 statement(model, code, pc)
             )
         }),
-        Undecided::Unconfirmed if row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
+        Undecided::Unconfirmed | Undecided::UnlistedRates if row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
             let assumed = &row.search.assumed.as_ref()?.query.model.program;
             let marks = assumed.annotations().indefinitely.iter();
             let places: IndexSet<String> = marks.map(|it| statement(model, it.0, it.1)).collect();

@@ -21,6 +21,9 @@ use super::{Execution, time};
 /// The entry that only advances the time.
 pub(super) const TIME_PASSES: &str = "time passes";
 
+/// The entry that repeats the last round of busy loops until its time.
+pub(super) const ROUND_REPEATS: &str = "the last round has repeated";
+
 /// The keys of a schedule by clients.
 const EXCLUDED: [&str; 4] = ["client", "first", "happens", "until"];
 
@@ -194,6 +197,20 @@ impl Walk {
     fn follow(&mut self, entry: &Entry) -> Result<(), SpecError> {
         let program = &*std::sync::Arc::clone(&self.product.world.program);
         let failure = |title| SpecError::at(&entry.place, title, "in this event");
+        if entry.name == ROUND_REPEATS {
+            let time = entry.time.saturating_sub(self.now).cast_signed();
+            let event = TimeEvent::Repeat(time).into();
+            if self.product.choice(&self.node, &event).is_none()
+                || !self.product.ends_with_round(&self.events, time)
+            {
+                let title = format!(
+                    "the events before this one are no round that can repeat until {}",
+                    instant(program, entry.time)
+                );
+                return Err(self.obstacle(entry, title));
+            }
+            return self.fire(&event).map_err(failure);
+        }
         while self.now < entry.time {
             let delay = match program.timing {
                 Some(_) => TimeEvent::Delay((entry.time - self.now).cast_signed()).into(),

@@ -9,7 +9,7 @@ use fencepost_language::document::node::Value;
 use fencepost_trace::escape::printable;
 use fencepost_trace::{Trace, describe_event};
 
-use super::path::{TIME_PASSES, Walk};
+use super::path::{ROUND_REPEATS, TIME_PASSES, Walk};
 use crate::check::CheckPlan;
 
 /// The schedule of a trace of the plan's model. `model` is the value of the key of that name.
@@ -88,6 +88,7 @@ fn list(
                         .1,
                 )
             }
+            _ if step.event.as_repetition().is_some() => Some(ROUND_REPEATS.to_string()),
             _ => next
                 .is_none_or(|it| is_timed && it.event.duration() > 0)
                 .then(|| TIME_PASSES.to_string()),

@@ -225,6 +225,9 @@ fn parse_entry(text: &str) -> Option<(Property, Undecided)> {
     let all = [
         Undecided::Unconfirmed,
         Undecided::ClockRanges,
+        Undecided::NoTimes,
+        Undecided::UnlistedRates,
+        Undecided::Confirming,
         Undecided::NotRebuilt,
         Undecided::MergedNotices,
     ];
@@ -252,6 +255,8 @@ mod tests {
         });
         let reasons = [
             Undecided::Unconfirmed,
+            Undecided::NoTimes,
+            Undecided::UnlistedRates,
             Undecided::NotRebuilt,
             Undecided::MergedNotices,
         ];

@@ -215,14 +215,30 @@ fn a_failure_to_start_threads_is_a_readable_error() {
 
 /// Runs the program and returns its peak memory in MiB and its output.
 #[cfg(target_os = "linux")]
-fn peak(arguments: &[&str]) -> (usize, Output) {
-    let child = start(command(arguments));
-    let mut peak = 0;
-    while let Some(bytes) = fencepost_test_support::memory::peak_bytes(child.id()) {
-        peak = bytes >> 20;
-        std::thread::sleep(Duration::from_millis(5));
-    }
-    (peak, child.wait_with_output().unwrap())
+fn peak(arguments: &[&str]) -> (usize, String) {
+    let measured = fencepost_test_support::process::measure(&mut [command(arguments)]).unwrap();
+    let words: Vec<_> = measured.output.split_whitespace().collect();
+    (measured.bytes >> 20, words.join(" "))
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "exhaustive"]
+fn the_zone_engine_keeps_the_memory_limit() {
+    let check = [
+        "check",
+        "redlock",
+        "--variant",
+        "defaults",
+        "--clients",
+        "4",
+    ];
+    let (peak, printed) = peak(&[&check[..], &["--max-memory", "60"]].concat());
+    assert!(
+        printed.contains("CUT OFF by the limit of 60 MiB of memory"),
+        "{printed}"
+    );
+    assert!(peak <= 64, "{peak} MiB");
 }
 
 #[cfg(target_os = "linux")]
@@ -234,8 +250,7 @@ fn peak_memory_stays_near_the_limit() {
         let limit = max.to_string();
         let options = ["--property", "lost-update", "--no-reductions"];
         let check = ["check", large.name(), "--threads", threads];
-        let (peak, output) = peak(&[&check[..], &options, &["--max-memory", &limit]].concat());
-        let printed = readable_output(&output);
+        let (peak, printed) = peak(&[&check[..], &options, &["--max-memory", &limit]].concat());
         let expected = format!("CUT OFF by the limit of {max} MiB of memory");
         assert!(printed.contains(&expected), "{printed}");
         assert!(peak <= max + 32, "{threads} threads had {peak} MiB");

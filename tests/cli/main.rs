@@ -43,6 +43,7 @@ mod study_guide;
 mod sweep;
 mod text_report;
 mod timed;
+mod timed_search;
 mod trace_files;
 mod user_properties;
 mod watch;

@@ -122,6 +122,12 @@ fn events_of(
         }
         let event = checked.event(&node, *choice);
         let event = event.ok_or_else(|| format!("step {} does not exist", at + 1))?;
+        if event
+            .as_repetition()
+            .is_some_and(|it| !checked.ends_with_round(&events, it))
+        {
+            return Err(format!("step {} has no round to repeat", at + 1));
+        }
         node = checked.step(&node, &event).map_err(|error| error.message)?;
         events.push(event);
     }

@@ -124,11 +124,15 @@ pub(super) fn pass_through(payload: Box<dyn Any + Send>) -> Box<dyn Any + Send> 
 
 /// A checkpoint that also publishes progress and enforces the limit on states, and optionally that on memory.
 pub(super) fn report(progress: crate::Progress, checks_memory: bool) {
-    cancel_if(|it| {
-        it.limits
-            .exceeded(it.begin, progress)
-            .or_else(|| checks_memory.then(|| it.lacks(0))?)
-    });
+    cancel_if(|it| it.limits.exceeded(it.begin, progress));
+    if checks_memory {
+        reserve(0);
+    }
+}
+
+/// Cancels the current work unless there is room for `bytes` more.
+pub(super) fn reserve(bytes: usize) {
+    cancel_if(|it| it.lacks(bytes));
 }
 
 #[cold]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_language::program::Program;
@@ -11,6 +12,7 @@ use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
 use fencepost_semantics::vacuity;
 
 use crate::limits::Limit;
+use crate::zones::Sketch;
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
 #[derive(Clone, Debug, Default)]
@@ -19,11 +21,15 @@ pub struct Findings {
     pub asked: PropertySet,
     /// A counterexample for each violated property.
     pub violations: BTreeMap<Property, Counterexample>,
+    /// The outline of a timed counterexample to a built-in safety property.
+    pub sketch: Option<Arc<Sketch>>,
     /// Whether some counterexample may not have the fewest faults and steps.
     pub may_be_suboptimal: bool,
     /// The properties that a complete search found no violation of. Only these can be proved.
     pub unviolated: PropertySet,
-    /// The properties that are in neither set, where the cause is known.
+    /// The properties whose searches had all ended before a limit stopped the rest.
+    pub finished: PropertySet,
+    /// The properties that are neither violated nor unviolated, where the cause is known.
     pub undecided: BTreeMap<Property, Undecided>,
     /// The ways in which executions were left out, or not judged.
     pub cutoffs: BTreeSet<Cutoff>,
@@ -68,10 +74,16 @@ pub enum Undecided {
     Limit(Limit),
     /// The search met a cutoff that affects the property.
     Cutoff(Cutoff),
-    /// The zone engine can neither confirm nor exclude a violation.
+    /// The zone engine can neither confirm nor exclude a cycle.
     Unconfirmed,
     /// The extremes of the clocks' offsets and jumps are safe, but the values between them may not be.
     ClockRanges,
+    /// Likewise, a path to a violation of safety.
+    NoTimes,
+    /// Either of these, in a model whose clocks drift or jump.
+    UnlistedRates,
+    /// All zones were searched, but a limit came before the possible violations were decided.
+    Confirming,
     /// A violation was found, but a limit stopped the reconstruction of its path.
     NotRebuilt,
     /// Notices were merged, and no search has shown that to be exact.
@@ -90,7 +102,16 @@ impl Undecided {
             Undecided::Limit(_) => return None,
             Undecided::Cutoff(cutoff) => cutoff.reason(),
             Undecided::Unconfirmed => {
-                "the zone search found a possible violation, but no execution with fixed clock rates and exact times that confirms it; try without clock drift and jumps, or with durations further from the threshold"
+                "the zone search found a cycle that may violate this, but no delays with which it repeats; try fixed delays instead of ranges, or fewer clients"
+            }
+            Undecided::NoTimes => {
+                "the zone search found a possible violation, but could not fill its waits with rounds of polling; try a longer `time.step`, or `retry … every`"
+            }
+            Undecided::UnlistedRates => {
+                "the zone search found a possible violation, but no execution with the listed clock rates and whole jumps that confirms it; try without clock drift and jumps, or with durations further from the threshold"
+            }
+            Undecided::Confirming => {
+                "all zones were searched, but the limit came while a possible violation was examined; raise the limit, or try a longer `time.step`"
             }
             Undecided::ClockRanges => {
                 "no violation occurs at the extremes of the clocks' offsets and jumps, but one between them cannot be excluded; list the offsets to check, as in `offset = [0, \"1s\", \"2s\"]`, or try smaller jumps"
@@ -179,8 +200,10 @@ impl Findings {
         let Findings {
             asked,
             violations,
+            sketch,
             may_be_suboptimal,
             unviolated,
+            finished,
             undecided,
             cutoffs,
             bounds,
@@ -193,8 +216,10 @@ impl Findings {
         for (property, counterexample) in violations {
             self.violations.entry(property).or_insert(counterexample);
         }
+        self.sketch = self.sketch.take().or(sketch);
         self.may_be_suboptimal |= may_be_suboptimal;
         self.unviolated = self.unviolated.union(unviolated);
+        self.finished = self.finished.union(finished);
         self.undecided.extend(undecided);
         self.cutoffs.extend(cutoffs);
         self.bounds.retain(|it| !bounds.contains(it));

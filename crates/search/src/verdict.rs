@@ -64,7 +64,8 @@ impl Findings {
             };
         }
         let bounds = self.all_bounds(model_bounds);
-        match (self.obstacle(property), self.limit()) {
+        let limit = self.limit().filter(|_| !self.finished.contains(property));
+        match (self.obstacle(property), limit) {
             (Some(Undecided::NotRebuilt), _) => Verdict::Unknown(Undecided::NotRebuilt),
             (_, Some(limit)) => Verdict::Unknown(Undecided::Limit(limit)),
             (Some(obstacle), None) => Verdict::Unknown(obstacle),

@@ -4,7 +4,7 @@
 
 pub mod catalogue;
 pub mod effort;
-pub mod memory;
+pub mod process;
 pub mod random_clients;
 pub mod random_data;
 pub mod random_model;

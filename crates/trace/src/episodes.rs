@@ -96,7 +96,7 @@ impl Trace {
 
     /// The repeated steps worth naming, each as the last position and the size of its class. Ordinary deliveries are
     /// implied by the calls.
-    pub(crate) fn repeated(&self, episode: impl Iterator<Item = usize>) -> Vec<(usize, usize)> {
+    pub(crate) fn repeated(&self, episode: impl Iterator<Item = usize>) -> Vec<(usize, u64)> {
         let mut classes = self.similar(episode);
         let is_named = |class: &Vec<usize>| {
             let step = &self.steps[class[0]];
@@ -109,8 +109,22 @@ impl Trace {
         }
         classes
             .iter()
-            .map(|it| (it[it.len() - 1], it.len()))
+            .map(|it| (it[it.len() - 1], self.occurrences(it)))
             .collect()
+    }
+
+    /// How often the steps at these positions happen. One of a round that repeats counts for each repetition too.
+    pub(crate) fn occurrences(&self, positions: &[usize]) -> u64 {
+        let repetitions = self.steps.iter().enumerate().filter_map(|(end, step)| {
+            let time = step.event.as_repetition()?.unsigned_abs();
+            let period = |start: usize| step.tick - self.steps[start].tick;
+            let state = |position| &self.before(position).node.state;
+            let start = (0..end)
+                .rfind(|it| state(end).is_round_after(state(*it), period(*it).cast_signed()))?;
+            let repeated = positions.iter().filter(|it| (start..end).contains(it));
+            Some(repeated.count() as u64 * (time / period(start)))
+        });
+        positions.len() as u64 + repetitions.sum::<u64>()
     }
 
     /// One of the [`Trace::episodes`] in one line.

@@ -9,6 +9,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, Property
 use crate::check::plan::{CheckPlan, Criterion};
 use crate::check::plan_error::{PlanError, RequestError};
 use crate::check::request::Request;
+use crate::check::search::Method;
 use crate::check::search::Query;
 
 /// One search of a model configuration: for its built-in properties, or for one [selected](Job::selected) property.
@@ -114,6 +115,7 @@ impl Job {
         let ids = |set: PropertySet| set.iter().map(|it| self.id(it)).collect();
         CheckPlan {
             any_clients: None,
+            method: Method::Ordinary,
             name: self.name.clone(),
             summary: self.summary.clone(),
             origin: self.origin.clone(),

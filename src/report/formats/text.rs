@@ -333,6 +333,18 @@ pub(in crate::report) fn covered(check: &CheckResult) -> String {
     }
     let bounds = check.bounds();
     match check.cut_off() {
+        Some(limit)
+            if check
+                .searches
+                .iter()
+                .any(|it| !it.findings.finished.is_empty() && it.findings.limit().is_some()) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{}",
+                within.collect::<String>()
+            )
+        }
         Some(limit) => format!(
             "CUT OFF by {limit}: some states were not visited, so properties without a \
              counterexample are unknown"

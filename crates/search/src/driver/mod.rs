@@ -23,6 +23,7 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::Limits;
 use crate::reference::Reference;
+use crate::zones::{FIRST_PROBE, Sketch};
 use clock_ranges::ZonesWithClockRanges;
 
 /// The message for a defect of an engine.
@@ -59,9 +60,37 @@ pub fn check_until(
     until: Until,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
+    check_with(engine, task, until, None, limits)
+}
+
+/// Like [`check`], but a large search of a timed program ends at its first violation. It tries the sketch first.
+///
+/// # Errors
+/// As [`check`].
+pub fn refute(
+    engine: &dyn Engine,
+    task: &Task,
+    sketch: Option<&Arc<Sketch>>,
+    limits: &Limits,
+) -> Result<Checked, Failure> {
+    let until = match task.program.timing {
+        Some(_) => Until::AnyViolated,
+        None => Until::AllViolated,
+    };
+    check_with(engine, task, until, sketch, limits)
+}
+
+fn check_with(
+    engine: &dyn Engine,
+    task: &Task,
+    until: Until,
+    sketch: Option<&Arc<Sketch>>,
+    limits: &Limits,
+) -> Result<Checked, Failure> {
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
             until,
+            sketch: sketch.cloned(),
             ..Pass::new(task)
         };
         Driver::new(engine, pass, limits).run(Driver::confirm_merged_notices)
@@ -78,6 +107,9 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
     let findings = driver.qualify(findings);
     Ok(driver.finish(findings).findings)
 }
+
+/// What turns the findings of the passes into final ones.
+type Confirmation<'a> = fn(&Driver<'a>, Findings) -> Result<Findings, Abort>;
 
 struct Driver<'a> {
     engine: &'a dyn Engine,
@@ -116,19 +148,10 @@ impl<'a> Driver<'a> {
     }
 
     /// Runs all passes and then `confirm`, from the start after each restart.
-    fn run(
-        mut self,
-        confirm: fn(&Self, Findings) -> Result<Findings, Abort>,
-    ) -> Result<Checked, Failure> {
+    fn run(mut self, confirm: Confirmation<'a>) -> Result<Checked, Failure> {
         loop {
-            let findings = self.all_passes().map(|it| self.qualify(it));
             let keyed = self.task.program.keyed_classes().next();
-            let confirmed =
-                findings.and_then(|it| match it.cutoffs.contains(&Cutoff::ForgottenGrant) {
-                    true => Err(Restart::ForgottenGrant.into()),
-                    false => confirm(&self, it),
-                });
-            match confirmed {
+            match self.all_stages(confirm) {
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
@@ -148,29 +171,62 @@ impl<'a> Driver<'a> {
         }
     }
 
+    /// A timed program's safety is decided before its progress, which takes a larger search. Its verdicts stand if a
+    /// limit stops that search.
+    fn all_stages(&mut self, confirm: Confirmation<'a>) -> Result<Findings, Abort> {
+        let (safety, liveness) = (self.task.safety(), self.task.liveness());
+        if self.task.program.timing.is_none() || safety.is_empty() || liveness.is_empty() {
+            return self.stage(self.task.asked, confirm);
+        }
+        let mut all = self.stage(safety, confirm)?;
+        let is_answered = self.task.until == Until::AnyViolated
+            && !all.violations.is_empty()
+            && all.statistics.states >= FIRST_PROBE;
+        if all.limit().is_none() && !is_answered {
+            all.finished = safety;
+            let mut progress = self.stage(liveness, confirm)?;
+            // The search for safety may have covered a relaxation.
+            all.coverage = progress.coverage.take().or(all.coverage);
+            all.merge(progress);
+        }
+        Ok(all)
+    }
+
+    /// The confirmed findings about some of the properties.
+    fn stage(&mut self, asked: PropertySet, confirm: Confirmation<'a>) -> Result<Findings, Abort> {
+        let findings = self.all_passes(&self.task.asking(asked))?;
+        let findings = self.qualify(findings);
+        match findings.cutoffs.contains(&Cutoff::ForgottenGrant) {
+            true => Err(Restart::ForgottenGrant.into()),
+            false => confirm(self, findings),
+        }
+    }
+
     /// One pass with all monitors, then one for each liveness property that it leaves open.
     ///
     /// A lasso is built without other monitors. Their state would have to repeat too, which would make the lasso
     /// longer and dependent on what else is checked. Only the states of the first pass are counted.
-    fn all_passes(&mut self) -> Result<Findings, Abort> {
-        let (safety, liveness) = (self.task.safety(), self.task.liveness());
-        let is_timed = self.task.program.timing.is_some();
+    fn all_passes(&mut self, task: &Pass) -> Result<Findings, Abort> {
+        let (safety, liveness) = (task.safety(), task.liveness());
+        if task.program.timing.is_some() {
+            return self.search_or_split(task);
+        }
         let mut all: Option<Findings> = None;
-        if is_timed || !safety.is_empty() || liveness.is_empty() {
+        if !safety.is_empty() || liveness.is_empty() {
             let first = Pass {
-                builds_lassos: is_timed || liveness.is_empty(),
-                ..self.task.clone()
+                builds_lassos: liveness.is_empty(),
+                ..task.clone()
             };
             all = Some(self.search_or_split(&first)?);
         }
-        for property in liveness.iter().filter(|_| !is_timed) {
+        for property in liveness.iter() {
             if all
                 .as_ref()
                 .is_some_and(|it| it.unviolated.contains(property))
             {
                 continue;
             }
-            let pass = self.task.asking([property].into_iter().collect());
+            let pass = task.asking([property].into_iter().collect());
             let next = self.search_or_split(&pass)?;
             match &mut all {
                 Some(all) => all.merge(next.uncounted()),

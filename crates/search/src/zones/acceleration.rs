@@ -1,6 +1,8 @@
 //! The levels of loop acceleration, which `loops` applies.
 
-use fencepost_language::program::ThreadId;
+use std::collections::HashMap;
+
+use fencepost_language::program::{CodeId, Pc, ThreadId};
 use smallvec::SmallVec;
 
 /// Which loops are accelerated. Each level includes those before it.
@@ -14,3 +16,33 @@ pub(super) enum Loops {
 
 /// For one location, whether a thread is in a busy loop of a level.
 pub(super) type LoopCache = SmallVec<[(ThreadId, Loops, bool); 5]>;
+
+/// After this many searches in vain, a statement is taken to be in no busy loop.
+const MAX_FAILURES: usize = 64;
+
+/// One in this many searches is still made, for the case that only later locations have a loop.
+const SAMPLING: usize = 32;
+
+/// For each statement, how often a search for a busy loop was due there; `None` once one has succeeded.
+#[derive(Default)]
+pub(super) struct LoopHistory(HashMap<Statement, Option<usize>, foldhash::fast::FixedState>);
+
+pub(super) type Statement = (CodeId, Pc, Loops);
+
+impl LoopHistory {
+    /// Whether to search for a loop now. A search executes events that may be unreachable, so most are worth saving.
+    pub(super) fn is_promising(&mut self, statement: Statement) -> bool {
+        self.0
+            .entry(statement)
+            .or_insert(Some(0))
+            .as_mut()
+            .is_none_or(|count| {
+                *count += 1;
+                *count <= MAX_FAILURES || count.is_multiple_of(SAMPLING)
+            })
+    }
+
+    pub(super) fn note_loop(&mut self, statement: Statement) {
+        self.0.insert(statement, None);
+    }
+}

@@ -3,6 +3,8 @@
 //! A location is a state without the ages of its timers and the rates of its clocks. Its timers are its clocks.
 //! With symmetry reduction, each edge renames its target into a standard order.
 
+use std::cell::{OnceCell, RefCell};
+use std::collections::HashMap;
 use std::hash::Hash;
 use std::ops::{Deref, Range};
 use std::rc::Rc;
@@ -14,7 +16,10 @@ use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symm
 use fencepost_semantics::interpreter::{Event, ExecutedCode, Product, ProductState};
 use smallvec::SmallVec;
 
-use super::acceleration::LoopCache;
+use super::acceleration::{LoopCache, LoopHistory};
+use super::dbm::Window;
+use super::rates::Rates;
+use super::repetition::Repetition;
 use super::states::{States, Table};
 
 pub(super) type LocationId = usize;
@@ -22,8 +27,11 @@ pub(super) type EdgeId = usize;
 
 pub(super) const INITIAL: LocationId = 0;
 
-/// Zones between two checks of the memory limit.
-const MEMORY_INTERVAL: usize = 4096;
+/// Locations and zones between two checks of the memory limit.
+const MEMORY_INTERVAL: usize = 256;
+
+/// The tables that double when they are full take about this much for each location.
+const BYTES_PER_LOCATION: usize = 256;
 
 pub(super) struct Automaton {
     pub(super) product: Product,
@@ -31,24 +39,39 @@ pub(super) struct Automaton {
     pub(super) states: States,
     locations: Vec<Location>,
     pub(super) edges: Vec<Edge>,
-    action_lists: Table<Rc<Vec<Action>>>,
+    action_lists: RefCell<Table<Rc<Actions>>>,
     effects: Table<Rc<Effect>>,
     /// The location whose actions were last executed, with its state and highest counters.
     source: Option<(LocationId, ProductState, Vec<u16>)>,
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) inexact_ranks: Option<ClassId>,
-    /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, and skips empty waits.
+    /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, skips empty waits, and
+    /// delivers plain replies before anything else.
     pub(super) is_relaxed: bool,
-    polls: usize,
+    /// For each list of timers, their windows in true time at any rates.
+    windows: Vec<Rc<[Window]>>,
+    pub(super) loop_history: LoopHistory,
+    /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
+    pub(super) repetitions: HashMap<EdgeId, Repetition>,
+    /// The locations and zones that have been made.
+    growth: usize,
 }
 
 pub(super) struct Location {
-    pub(super) may_wait: bool,
-    pub(super) actions: Rc<Vec<Action>>,
+    /// Its entry of [`Automaton::windows`].
+    pub(super) windows: Rc<[Window]>,
+    /// Listed on demand, because no search may get here.
+    actions: OnceCell<Rc<Actions>>,
     /// One for each action, once any has been executed.
     results: Box<[Executed]>,
     loops: LoopCache,
+}
+
+#[derive(PartialEq, Eq, Hash)]
+struct Actions {
+    all: Vec<Action>,
+    may_wait: bool,
 }
 
 /// An event before its choices are made. It has one edge for each combination of them.
@@ -89,7 +112,7 @@ pub(super) struct Effect {
     /// The renaming that follows the event.
     pub(super) permutation: Permutation,
     /// For each timer of the target, its position in the source plus 1, or 0 if it starts.
-    origins: SmallVec<[u16; 16]>,
+    pub(super) origins: SmallVec<[u16; 16]>,
 }
 
 impl Deref for Edge {
@@ -123,21 +146,26 @@ impl Automaton {
             states: States::default(),
             locations: Vec::new(),
             edges: Vec::new(),
-            action_lists: Table::default(),
+            action_lists: RefCell::default(),
             effects: Table::default(),
             source: None,
             inexact_ranks: None,
             is_relaxed: false,
-            polls: 0,
+            windows: Vec::new(),
+            loop_history: LoopHistory::default(),
+            repetitions: HashMap::new(),
+            growth: 0,
         };
-        automaton.intern(automaton.product.initial());
+        automaton.intern(&mut automaton.product.initial(), None);
         automaton
     }
 
-    /// Publishes a search's progress, and cancels it at a limit.
-    pub(super) fn poll(&mut self, progress: crate::Progress) {
-        self.polls += 1;
-        crate::cancel::report(progress, self.polls.is_multiple_of(MEMORY_INTERVAL));
+    /// Counts a new location or zone, and cancels the search at the memory limit.
+    pub(super) fn note_growth(&mut self) {
+        self.growth += 1;
+        if self.growth.is_multiple_of(MEMORY_INTERVAL) {
+            crate::cancel::reserve(BYTES_PER_LOCATION * self.locations());
+        }
     }
 
     pub(super) fn locations(&self) -> usize {
@@ -150,6 +178,54 @@ impl Automaton {
 
     pub(super) fn location(&self, id: LocationId) -> &Location {
         &self.locations[id]
+    }
+
+    pub(super) fn actions(&self, id: LocationId) -> &[Action] {
+        &self.listed(id, None).all
+    }
+
+    /// Whether time may pass in a location.
+    pub(super) fn may_wait(&self, id: LocationId) -> bool {
+        self.listed(id, None).may_wait
+    }
+
+    /// A caller that has the location's state saves its reassembly.
+    fn listed(&self, id: LocationId, node: Option<ProductState>) -> &Rc<Actions> {
+        self.locations[id].actions.get_or_init(|| {
+            let node = node.unwrap_or_else(|| self.state(id));
+            let (events, may_wait) = match node.is_mistake {
+                true => (Vec::new(), false),
+                false => self.product.untimed_events(&node),
+            };
+            // Such a timer ends before all other events.
+            let is_due = node
+                .state
+                .timers
+                .iter()
+                .any(|it| it.site.is_half_open() && it.most <= 0);
+            let is_early = |it: &&Event| {
+                self.is_relaxed && !is_due && node.state.only_wakes_thread(self.program(), it)
+            };
+            if let Some(event) = events.iter().find(is_early).cloned() {
+                let all = vec![Action { event, guard: None }];
+                return share(
+                    &mut self.action_lists.borrow_mut(),
+                    Actions {
+                        all,
+                        may_wait: false,
+                    },
+                );
+            }
+            let actions = events.into_iter().map(|event| Action {
+                guard: node.state.awaited_timer(self.program(), &event),
+                event,
+            });
+            let all = actions.collect();
+            share(
+                &mut self.action_lists.borrow_mut(),
+                Actions { all, may_wait },
+            )
+        })
     }
 
     pub(super) fn loop_cache(&mut self, id: LocationId) -> &mut LoopCache {
@@ -179,48 +255,47 @@ impl Automaton {
         }
     }
 
-    pub(super) fn intern(&mut self, mut node: ProductState) -> LocationId {
+    /// The location of a state, which may resemble a known one.
+    pub(super) fn intern(
+        &mut self,
+        node: &mut ProductState,
+        similar: Option<LocationId>,
+    ) -> LocationId {
         // Events keep the age of a running timer, so these numbers show in a successor where each timer came from.
         for (number, timer) in (1..).zip(&mut node.state.timers) {
             timer.age = number;
         }
         node.state.clocks.all.iter_mut().for_each(|it| it.beat = 0);
-        let id = self.states.insert(node);
+        let id = self.states.insert(node, similar);
         if id == self.locations.len() {
-            let node = self.state(id);
-            let (events, may_wait) = match node.is_mistake {
-                true => (Vec::new(), false),
-                false => self.product.untimed_events(&node),
-            };
-            let actions = events.into_iter().map(|event| Action {
-                guard: node
-                    .state
-                    .awaited_timer(&self.product.world.program, &event),
-                event,
-            });
+            let timers = self.states.timer_list(id);
+            if timers == self.windows.len() {
+                let windows = Rates::Any.windows(self.program(), &node.state.timers);
+                self.windows.push(windows);
+            }
             self.locations.push(Location {
-                may_wait,
-                actions: share(&mut self.action_lists, actions.collect()),
+                windows: Rc::clone(&self.windows[timers]),
+                actions: OnceCell::new(),
                 results: Box::default(),
                 loops: LoopCache::default(),
             });
+            self.note_growth();
         }
         id
     }
 
     /// The edges of an action. One that is a model error leads to a location without actions.
     pub(super) fn edges_of(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
-        let Location {
-            actions, results, ..
-        } = &mut self.locations[from];
+        let actions = Rc::clone(self.listed(from, None));
+        let results = &mut self.locations[from].results;
         if results.is_empty() {
-            *results = actions.iter().map(|_| Executed::default()).collect();
+            *results = actions.all.iter().map(|_| Executed::default()).collect();
         }
         if let Some(edges) = &results[action].edges {
             return edges.clone();
         }
-        let (actions, first) = (Rc::clone(actions), self.edges.len());
-        let findings = Some(self.execute(from, &actions[action]));
+        let first = self.edges.len();
+        let findings = Some(self.execute(from, &actions.all[action]));
         let edges = Some(first..self.edges.len());
         self.locations[from].results[action] = Executed { edges, findings };
         first..self.edges.len()
@@ -230,8 +305,8 @@ impl Automaton {
     fn execute(&mut self, from: LocationId, action: &Action) -> Box<Findings> {
         let source = self.source.take().filter(|it| it.0 == from);
         let (_, source, highest) = source.unwrap_or_else(|| {
-            let node = self.state(from);
-            let highest = self.product.highest(&node);
+            let mut node = self.state(from);
+            let highest = self.product.highest_in_place(&mut node);
             (from, node, highest)
         });
         let mut findings = Box::<Findings>::default();
@@ -240,7 +315,7 @@ impl Automaton {
                 .outcomes(&source, &highest, &action.event, &findings.cutoffs)
         {
             crate::cancel::checkpoint();
-            let (node, faults, marks, permutation) = match result {
+            let (mut node, faults, marks, permutation) = match result {
                 Ok(mut step) => {
                     findings.executed.lines.extend(step.lines);
                     findings.executed.branches.extend(step.branches);
@@ -275,21 +350,31 @@ impl Automaton {
                     .map(|it| u16::try_from(it).expect("a position"))
                     .collect(),
             };
-            let (to, effect) = (self.intern(node), share(&mut self.effects, effect));
-            self.edges.push(Edge { from, to, effect });
+            let to = self.intern(&mut node, Some(from));
+            // A search follows faults last, if at all.
+            if faults == 0 {
+                self.listed(to, Some(node));
+            }
+            self.add_edge(from, to, effect);
         }
         self.source = Some((from, source, highest));
         findings
     }
 
+    pub(super) fn add_edge(&mut self, from: LocationId, to: LocationId, effect: Effect) -> EdgeId {
+        let effect = share(&mut self.effects, effect);
+        self.edges.push(Edge { from, to, effect });
+        self.edges.len() - 1
+    }
+
     /// As [`Automaton::edges_of`], and records the action's coverage and cutoffs.
     pub(super) fn take(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
         let edges = self.edges_of(from, action);
-        let location = &mut self.locations[from];
-        if let Some(findings) = location.results[action].findings.take() {
+        if let Some(findings) = self.locations[from].results[action].findings.take() {
+            let actions = Rc::clone(self.listed(from, None));
             self.product.cutoffs.merge(findings.cutoffs.bits());
             self.coverage.note(
-                &location.actions[action].event,
+                &actions.all[action].event,
                 &findings.executed.lines,
                 &findings.executed.branches,
             );

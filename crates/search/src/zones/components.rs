@@ -56,7 +56,7 @@ impl Acceptance<'_> {
     /// The requirements that entering a location with these marks does not meet, one bit each.
     pub(super) fn unmet(&self, automaton: &Automaton, at: LocationId, marks: u32) -> u128 {
         let marks = marks
-            | if automaton.location(at).may_wait {
+            | if automaton.may_wait(at) {
                 marks::TICK
             } else {
                 0

@@ -31,6 +31,17 @@ pub(super) struct Window {
     pub(super) max: Option<Nanos>,
 }
 
+impl Window {
+    /// For a clock that has to reach a value, and has no deadline.
+    pub(super) fn until(min: Nanos) -> Window {
+        Window {
+            min,
+            is_awaited: true,
+            max: None,
+        }
+    }
+}
+
 /// A non-empty zone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Zone {
@@ -68,6 +79,10 @@ impl Zone {
         time: Nanos,
     ) -> Option<Cow<'_, Zone>> {
         Zone::constrain(zone, 0, clock + 1, 1 - 2 * time)
+    }
+
+    pub(super) fn at_most(zone: Cow<'_, Zone>, clock: usize, time: Nanos) -> Option<Cow<'_, Zone>> {
+        Zone::constrain(zone, clock + 1, 0, 2 * time + 1)
     }
 
     pub(super) fn above(zone: Cow<'_, Zone>, clock: usize, time: Nanos) -> Option<Cow<'_, Zone>> {
@@ -124,6 +139,14 @@ impl Zone {
                 .zip(limits)
                 .filter_map(|(j, limit)| Some(add(self.at(i, j), 2 * (*limit)? + 1)));
             self.bounds[i * self.size] = each.min().unwrap_or(UNBOUNDED);
+        }
+    }
+
+    /// Lets exactly this much time pass.
+    pub(super) fn shift(&mut self, time: Nanos) {
+        for x in 1..self.size {
+            self.bounds[x * self.size] = add(self.at(x, 0), 2 * time + 1);
+            self.bounds[x] = add(self.at(0, x), 1 - 2 * time);
         }
     }
 

@@ -8,7 +8,7 @@ use super::automaton::{Automaton, LocationId};
 /// Whether a location follows a model error, or stops time.
 pub(super) fn is_error(automaton: &Automaton, at: LocationId) -> bool {
     automaton.states.remainder(at).is_mistake
-        || !automaton.location(at).may_wait && may_stop_time(automaton.program()) && {
+        || !automaton.may_wait(at) && may_stop_time(automaton.program()) && {
             let mut state = automaton.state(at);
             state.state.timers.iter_mut().for_each(|it| it.age = 0);
             automaton.product.is_trapped(&state, &Traps::default())

@@ -47,6 +47,10 @@ impl Distances {
                 .collect(),
         )
     }
+
+    pub(super) fn is_finite(&self, at: LocationId) -> bool {
+        self.0.get(at).is_some_and(Option::is_some)
+    }
 }
 
 /// Which paths come first.
@@ -141,11 +145,12 @@ impl<'a> Guided<'a> {
             else {
                 continue;
             };
-            automaton.poll(Progress {
+            let progress = Progress {
                 states: self.paths.len(),
                 depth: cost.1,
                 waiting: self.waiting.len(),
-            });
+            };
+            crate::cancel::report(progress, false);
             for (id, zone) in self
                 .abstraction
                 .successors(automaton, location, &zone, &|_, _| true)

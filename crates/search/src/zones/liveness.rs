@@ -1,19 +1,18 @@
 //! Decides a liveness property: proved if no candidate component is left, violated if one yields a concrete lasso.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::HashMap;
 
 use fencepost_semantics::property::Property;
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, LocationId};
 use super::components::{Acceptance, Component, Facts};
-use super::dbm::Zone;
-use super::guided::{Arrival, Distances, Guided, Order};
-use super::paths::Paths;
+use super::guided::{Distances, Guided, Order};
+use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
 use super::safety::BUDGET;
 use super::successor::Abstraction;
-use super::{Answer, witness};
+use super::{Answer, cycles};
 use crate::Counterexample;
 
 /// The attempts, each with more precise arguments for [`Acceptance::refine`] than the last.
@@ -26,12 +25,6 @@ const ATTEMPTS: [(Loops, Join, usize); 4] = [
 
 /// How many reachable zones are tried as the start of the cycle in one attempt.
 const MAX_ENTRIES: usize = 64;
-
-/// How many cycles are tried from each.
-const MAX_CYCLES: usize = 4;
-
-/// The search for cycles from one zone gives up after this many zones.
-const MAX_ZONES: usize = 20_000;
 
 /// `reachable` is a complete search.
 pub(super) fn decide(
@@ -52,11 +45,13 @@ pub(super) fn decide(
         );
     }
     // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
-    let only_proves = automaton.program().annotations().may_lack_marks;
+    // A cycle of renamed locations is no cycle of the program.
+    let only_proves =
+        automaton.program().annotations().may_lack_marks || automaton.symmetry.is_some();
     let attempts = ATTEMPTS
         .into_iter()
         .filter(|it| !only_proves || it.0 == Loops::WithoutFaults);
-    for (loops, join, rounds) in attempts {
+    for (number, (loops, join, rounds)) in attempts.enumerate() {
         for (acceptance, part) in std::mem::take(&mut candidates) {
             let parts = acceptance.refine(
                 automaton,
@@ -78,8 +73,36 @@ pub(super) fn decide(
             Answer::Undecided => {}
             answer => return answer,
         }
+        if number == 0 {
+            candidates = refine_by_clocks(automaton, candidates, reachable);
+        }
     }
     Answer::Undecided
+}
+
+/// Refines the candidates in the time of each drifting clock, in which that clock's timers agree on their rate.
+fn refine_by_clocks<'a>(
+    automaton: &mut Automaton,
+    mut candidates: Vec<(Acceptance<'a>, Component)>,
+    reachable: &Reach,
+) -> Vec<(Acceptance<'a>, Component)> {
+    for clock in rates::drifting(automaton.program()) {
+        let abstraction = Abstraction {
+            loops: Loops::All,
+            rates: Rates::RelativeTo(clock),
+        };
+        let reach = Reach::complete(automaton, abstraction, Join::Hull, &|id, _| {
+            reachable.has_taken(id)
+        });
+        for (acceptance, mut part) in std::mem::take(&mut candidates) {
+            part.locations.retain(|it| reach.has_reached(*it));
+            part.edges.retain(|it| reach.has_taken(*it));
+            let parts =
+                acceptance.refine(automaton, part, &reach, &reach.abstraction, Join::Hull, 2);
+            candidates.extend(parts.into_iter().map(|it| (acceptance, it)));
+        }
+    }
+    candidates
 }
 
 fn find_lasso(
@@ -107,10 +130,18 @@ fn find_lasso(
     } else {
         loops
     };
-    for (stem_loops, order, budget) in [
-        (loops, Order::Cheapest { min, max: u32::MAX }, BUDGET),
-        (widest, Order::Greedy, usize::MAX),
-    ] {
+    let cheapest = Order::Cheapest { min, max: u32::MAX };
+    let searches: [(_, _, _, cycles::Search); 3] = [
+        (loops, cheapest, BUDGET, cycles::shortest),
+        (
+            loops.min(Loops::WithoutWaits),
+            cheapest,
+            BUDGET,
+            cycles::on_long_run,
+        ),
+        (widest, Order::Greedy, usize::MAX, cycles::shortest),
+    ];
+    for (stem_loops, order, budget, close) in searches {
         let mut search = Guided::new(automaton, Abstraction::new(stem_loops), &distances, order);
         let (mut tried, mut fewest) = (0, None);
         while tried < MAX_ENTRIES
@@ -130,55 +161,4 @@ fn find_lasso(
         }
     }
     Answer::Undecided
-}
-
-/// Searches breadth first for a way back to the entry's location that meets the condition and ends all its timers.
-fn close(
-    automaton: &mut Automaton,
-    entry: &Arrival,
-    acceptance: Acceptance<'_>,
-    part: &Component,
-    loops: Loops,
-) -> Option<Counterexample> {
-    let abstraction = Abstraction::new(loops.min(Loops::WithoutFaults));
-    let mut paths = Paths::default();
-    let timers: Vec<usize> = (0..entry.zone.clocks()).collect();
-    let start = (
-        entry.location,
-        acceptance.unmet(automaton, entry.location, 0),
-        timers,
-    );
-    let mut waiting = VecDeque::from([(paths.add(None), start, entry.zone.clone())]);
-    let mut stored: HashMap<_, Vec<Zone>> = HashMap::new();
-    let mut tried = 0;
-    while tried < MAX_CYCLES && paths.len() < MAX_ZONES {
-        let (node, (at, unmet, timers), zone) = waiting.pop_front()?;
-        if at == entry.location && unmet == 0 && timers.is_empty() {
-            tried += 1;
-            let accepts = |automaton: &Automaton, cycle: &[_]| acceptance.accepts(automaton, cycle);
-            if let Some(lasso) =
-                witness::lasso(automaton, &entry.path, &paths.to(node), loops, &accepts)
-            {
-                return Some(lasso);
-            }
-        }
-        for (id, zone) in abstraction.successors(automaton, at, &zone, &|it, _| part.has_edge(it)) {
-            let edge = &automaton.edges[id];
-            let timers: Vec<usize> = timers.iter().filter_map(|it| edge.carry(*it)).collect();
-            let key = (
-                edge.to,
-                unmet & acceptance.unmet(automaton, edge.to, edge.marks),
-                timers,
-            );
-            let (known, windows) = (
-                stored.entry(key.clone()).or_default(),
-                abstraction.windows(automaton, edge.to),
-            );
-            if !known.iter().any(|it| it.subsumes(&zone, &windows)) {
-                known.push(zone.clone());
-                waiting.push_back((paths.add(Some((node, id))), key, zone));
-            }
-        }
-    }
-    None
 }

@@ -18,12 +18,12 @@ use super::automaton::{Automaton, EdgeId, LocationId};
 const MAX_VISITED: usize = 48;
 
 impl Automaton {
-    /// Whether a timer is a deadline that the search ignores.
+    /// Whether a timer is a deadline that the search ignores. Once it is, it stays so.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
         let timer = &self.timers(at)[timer];
         let thread = match timer.site {
             // No round of a loop lets time pass at a label that takes none.
-            Site::Step(thread) if timer.most > 0 => thread,
+            Site::Step(thread) if timer.most > 0 && loops != Loops::None => thread,
             Site::Handler(..) => return self.is_relaxed,
             _ => return false,
         };
@@ -31,7 +31,18 @@ impl Automaton {
         if let Some(it) = known.find(|it| (it.0, it.1) == (thread, loops)) {
             return it.2;
         }
+        let statement = (
+            self.program().threads[usize::from(thread)].code,
+            self.states.thread(at, thread.into()).pc,
+            loops,
+        );
+        if !self.loop_history.is_promising(statement) {
+            return false;
+        }
         let is_busy = self.busy_loop(at, thread, loops).is_some();
+        if is_busy {
+            self.loop_history.note_loop(statement);
+        }
         self.loop_cache(at).push((thread, loops, is_busy));
         is_busy
     }
@@ -94,7 +105,7 @@ impl Automaton {
             .timers(at)
             .iter()
             .any(|it| it.site == Site::Step(thread));
-        let actions = &self.location(at).actions;
+        let actions = self.actions(at);
         let ranked = actions.iter().enumerate().filter_map(|(number, action)| {
             let rank = match &action.event {
                 Event::Resume(of) if targets.contains(of) => 0,

@@ -7,16 +7,21 @@
 mod acceleration;
 mod automaton;
 mod components;
+mod cycles;
 mod dbm;
 mod error;
 mod guided;
 mod liveness;
 mod loops;
 mod paths;
+mod rates;
 mod reach;
 mod relaxed;
+mod repetition;
 mod round;
 mod safety;
+mod scout;
+mod sketch;
 mod states;
 mod successor;
 mod symmetry;
@@ -29,13 +34,16 @@ use std::time::Instant;
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::{MAX_DURATION, Nanos};
 use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::true_time;
 
+pub(crate) use self::round::FIRST_PROBE;
 use self::round::{Round, Strategy};
+pub use self::sketch::Sketch;
 use crate::cancel::Deadline;
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
-use crate::findings::{Findings, Stop};
+use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
 
 /// The result of looking for a counterexample.
@@ -78,24 +86,40 @@ impl Engine for Zones {
             asked: pass.asked,
             ..Findings::default()
         };
-        let mut strategy = Strategy::new(program);
+        let mut strategy = Strategy::new(pass);
         loop {
             let product = Product::new(program, findings.open());
             let mut round = Round::new(product, &mut strategy, &mut findings);
             let result = deadline.run(|| round.run());
             let Round {
-                automaton, reach, ..
+                automaton,
+                reach,
+                is_complete,
+                ..
             } = round;
             if let Some(class) = automaton.inexact_ranks {
                 return Err(Restart::InexactRanks(class).into());
             }
+            strategy.fills_links |= automaton
+                .product
+                .cutoffs
+                .met()
+                .into_iter()
+                .any(|it| it == Cutoff::InFlightBound);
             findings.statistics.states += reach.zones;
             findings.statistics.transitions += reach.taken().count();
             match result {
                 Ok(result) => result?,
-                Err(limit) => findings.stop = Stop::Limit(limit),
+                Err(limit) => {
+                    findings.stop = Stop::Limit(limit);
+                    let open = findings.open().iter().filter(|_| is_complete);
+                    findings
+                        .undecided
+                        .extend(open.map(|it| (it, Undecided::Confirming)));
+                }
             }
-            if findings.open().is_empty() || findings.limit().is_some() {
+            let is_answered = strategy.needs_one && !findings.violations.is_empty();
+            if findings.open().is_empty() || findings.limit().is_some() || is_answered {
                 findings.cutoffs.extend(automaton.product.cutoffs.met());
                 if !pass.builds_lassos {
                     findings.violations.retain(|it, _| !it.is_about_loops());

@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
+use fencepost_semantics::interpreter::timed::{Site, Timer};
 use smallvec::SmallVec;
 
-use super::automaton::{Automaton, Edge, EdgeId, LocationId};
+use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::dbm::Zone;
 use super::successor::Abstraction;
 use crate::Progress;
@@ -18,15 +19,24 @@ pub(super) enum Join {
     Union,
 }
 
+/// Which waiting locations come first. Breadth-first order reaches the fixed point in the fewest steps. The others find
+/// violations sooner, because most need little concurrency.
+#[derive(Clone, Copy)]
+pub(super) enum Priority {
+    BreadthFirst,
+    /// New locations with few timers.
+    FewTimers,
+    /// All locations with few messages in flight.
+    FewMessages,
+}
+
 /// The zones that have been reached so far.
 pub(super) struct Reach {
     pub(super) abstraction: Abstraction,
     join: Join,
     /// Each zone, and whether it waits to be explored.
     stored: HashMap<LocationId, SmallVec<[(Zone, bool); 1]>, foldhash::fast::FixedState>,
-    /// Whether new locations with few timers come first. That finds violations sooner, because most need little
-    /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
-    pub(super) prefers_few_timers: bool,
+    pub(super) priority: Priority,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
     taken: Vec<bool>,
@@ -39,11 +49,38 @@ impl Reach {
             abstraction,
             join,
             stored: HashMap::default(),
-            prefers_few_timers: false,
+            priority: Priority::BreadthFirst,
             waiting: BTreeMap::new(),
             taken: Vec::new(),
             zones: 0,
         }
+    }
+
+    pub(super) fn from_initial(
+        automaton: &mut Automaton,
+        abstraction: Abstraction,
+        join: Join,
+    ) -> Reach {
+        let initial = abstraction.initial(automaton, 0);
+        let mut reach = Reach::new(abstraction, join);
+        reach.add(automaton, INITIAL, initial);
+        reach
+    }
+
+    /// A complete search from the initial state, along the edges that `allows` accepts.
+    pub(super) fn complete(
+        automaton: &mut Automaton,
+        abstraction: Abstraction,
+        join: Join,
+        allows: &dyn Fn(EdgeId, &Edge) -> bool,
+    ) -> Reach {
+        let mut reach = Reach::from_initial(automaton, abstraction, join);
+        while reach.next(automaton, allows).is_some() {}
+        reach
+    }
+
+    pub(super) fn has_reached(&self, at: LocationId) -> bool {
+        self.stored.contains_key(&at)
     }
 
     pub(super) fn zones_at(&self, at: LocationId) -> impl Iterator<Item = &Zone> {
@@ -69,9 +106,11 @@ impl Reach {
             stored.iter().for_each(|it| zone.join(&it.0));
         }
         if stored.iter().all(|it| !it.1) {
-            let key = match self.prefers_few_timers && stored.is_empty() {
-                true => zone.clocks(),
-                false => usize::MAX,
+            let is_message = |it: &&Timer| matches!(it.site, Site::Message(_));
+            let key = match self.priority {
+                Priority::FewTimers if stored.is_empty() => zone.clocks(),
+                Priority::FewMessages => automaton.timers(at).iter().filter(is_message).count(),
+                _ => usize::MAX,
             };
             self.waiting.entry(key).or_default().push_back(at);
         }
@@ -89,11 +128,12 @@ impl Reach {
         zone: &Zone,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) {
-        automaton.poll(Progress {
+        let progress = Progress {
             states: self.zones,
             depth: 0,
             waiting: self.waiting.values().map(VecDeque::len).sum(),
-        });
+        };
+        crate::cancel::report(progress, false);
         let successors = self.abstraction.successors(automaton, at, zone, allows);
         self.taken.resize(automaton.edges.len(), false);
         for (edge, zone) in successors {

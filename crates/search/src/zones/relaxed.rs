@@ -4,16 +4,18 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::PropertySet;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, INITIAL};
+use super::automaton::Automaton;
 use super::error::is_error;
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 
-/// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing.
+/// A way to add behaviour to a program. In each, threads and handlers run at any pace instead of pausing, and replies that
+/// only let their thread continue arrive at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Relaxation {
     /// Tests of timers also have any result. See [`Program::without_timers`].
@@ -35,12 +37,14 @@ impl Relaxation {
         }
     }
 
-    /// A complete search that meets no violation, error or cutoff. Otherwise, the properties that it fails on.
+    /// A complete search that meets no violation, error or cutoff. Otherwise, the properties that it fails on. With
+    /// `fills_links`, the bound on messages in flight is known to apply anyway.
     pub(super) fn prove(
         self,
         program: &Arc<Program>,
         asked: PropertySet,
         symmetric: &Interchangeable,
+        fills_links: bool,
     ) -> Result<(Automaton, Reach), PropertySet> {
         // User properties can read timers, and beliefs in either polarity.
         if asked.is_empty() || program.properties.selected.is_some() {
@@ -51,16 +55,19 @@ impl Relaxation {
         product.world.program = Arc::new(self.apply(program).ok_or(asked)?);
         let mut automaton = Automaton::new(product, symmetric);
         automaton.is_relaxed = true;
-        let mut reach = Reach::new(Abstraction::new(Loops::None), Join::Hull);
-        let initial = reach.abstraction.initial(&mut automaton, 0);
-        reach.add(&automaton, INITIAL, initial);
+        let mut reach =
+            Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
+        let expected = Cutoffs::default();
+        if fills_links && self == Relaxation::Unpaced {
+            expected.note(Cutoff::InFlightBound);
+        }
         while let Some(at) = reach.next(&mut automaton, &|_, _| true) {
             let violated = automaton.states.remainder(at).violated;
             if !violated.is_empty() {
                 return Err(violated);
             }
-            let is_inexact =
-                automaton.inexact_ranks.is_some() || automaton.product.cutoffs.bits() != 0;
+            let is_inexact = automaton.inexact_ranks.is_some()
+                || automaton.product.cutoffs.bits() & !expected.bits() != 0;
             if is_inexact || is_error(&automaton, at) {
                 return Err(asked);
             }
@@ -91,6 +98,7 @@ mod tests {
                     &program,
                     [property].into_iter().collect(),
                     &interchangeable(&program),
+                    false,
                 )
                 .is_ok()
         };
@@ -105,7 +113,7 @@ mod tests {
         let is_proved = |property| {
             let asked = [property].into_iter().collect();
             Unpaced
-                .prove(&program, asked, &interchangeable(&program))
+                .prove(&program, asked, &interchangeable(&program), false)
                 .is_ok()
         };
         assert!(is_proved(Property::BeliefOverlap));
@@ -140,7 +148,8 @@ mod tests {
             let is_proved = |it: &&Property| {
                 let asked = [**it].into_iter().collect();
                 [Untimed, Unpaced].iter().any(|it| {
-                    deadline.run(|| it.prove(&program, asked, &symmetric).is_ok()) == Ok(true)
+                    deadline.run(|| it.prove(&program, asked, &symmetric, false).is_ok())
+                        == Ok(true)
                 })
             };
             match findings.violations.keys().find(is_proved) {

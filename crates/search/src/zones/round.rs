@@ -5,7 +5,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
 
-use fencepost_language::program::Program;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
@@ -17,12 +16,15 @@ use super::automaton::{Automaton, INITIAL, LocationId};
 use super::components::{Facts, Known};
 use super::error::is_error;
 use super::guided::Distances;
-use super::reach::{Join, Reach};
+use super::reach::{Join, Priority, Reach};
 use super::relaxed::Relaxation;
 use super::safety::Goal;
+use super::scout::Scout;
+use super::sketch::Sketch;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, symmetry};
+use super::{Answer, liveness, rates, symmetry};
+use crate::engine::{Pass, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Counterexample, Findings, Undecided};
 
@@ -31,7 +33,10 @@ const COUNTED_FAULTS: u32 = 6;
 
 /// Suspects are first probed at this many zones. Later probes follow soon after a property gets its first suspect,
 /// and whenever the number has doubled.
-const FIRST_PROBE: usize = 1_000;
+pub(crate) const FIRST_PROBE: usize = 1_000;
+
+/// From this many zones on, a round has a [`Scout`], and relaxations are worth a try in more cases.
+const LARGE: usize = 8_000;
 
 /// What a round takes over from the previous one.
 pub(super) struct Strategy {
@@ -39,12 +44,21 @@ pub(super) struct Strategy {
     symmetric: Interchangeable,
     /// The properties that each relaxation has failed on.
     failures: BTreeMap<Relaxation, PropertySet>,
+    /// Whether a round has left out executions with too many messages in flight.
+    pub(super) fills_links: bool,
+    /// Whether one violation is answer enough.
+    pub(super) needs_one: bool,
+    /// A counterexample to try at the first probe.
+    sketch: Option<Arc<Sketch>>,
 }
 
 impl Strategy {
-    pub(super) fn new(program: &Arc<Program>) -> Strategy {
+    pub(super) fn new(pass: &Pass) -> Strategy {
         Strategy {
-            symmetric: symmetry::interchangeable(program),
+            symmetric: symmetry::interchangeable(&pass.program),
+            fills_links: false,
+            needs_one: pass.until == Until::AnyViolated,
+            sketch: pass.sketch.clone(),
             failures: BTreeMap::new(),
         }
     }
@@ -54,7 +68,10 @@ pub(super) struct Round<'a> {
     pub(super) automaton: Automaton,
     /// The over-approximation.
     pub(super) reach: Reach,
+    /// Whether it is complete.
+    pub(super) is_complete: bool,
     facts: Facts,
+    scout: Option<Scout>,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
@@ -70,7 +87,9 @@ impl<'a> Round<'a> {
         Round {
             automaton: Automaton::new(product, &strategy.symmetric),
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
+            is_complete: false,
             facts: Facts::new(),
+            scout: None,
             suspects: BTreeMap::new(),
             strategy,
             findings,
@@ -84,6 +103,7 @@ impl<'a> Round<'a> {
         if self.approximate()?.is_break() {
             return Ok(());
         }
+        self.is_complete = true;
         if !self.decide()? {
             self.strategy.symmetric = Interchangeable::default();
             return Ok(());
@@ -114,6 +134,14 @@ impl<'a> Round<'a> {
     /// Tries to decide properties before the over-approximation is complete. That may end the round.
     fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
+        if let Some(sketch) = self.strategy.sketch.take()
+            && self.automaton.product.asked.contains(sketch.property)
+            && let Some(witness) = sketch.witness(&self.automaton.product.world.program)
+        {
+            let is_cheapest = witness.faults <= faults;
+            self.record(sketch.property, witness.into(), is_cheapest);
+            self.findings.sketch = Some(sketch);
+        }
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             self.decide_safety(property, &|goal, automaton| {
                 goal.probe(
@@ -126,9 +154,13 @@ impl<'a> Round<'a> {
                 )
             })?;
         }
+        if self.reach.zones >= LARGE && self.suspects.is_empty() && self.violated().is_empty() {
+            self.look_ahead(faults);
+        }
         let (asked, violated) = (self.automaton.product.asked, self.violated());
         // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
-        let ends_round = |it| it != Property::BeliefOverlap || violated == asked;
+        let ends_round =
+            |it| it != Property::BeliefOverlap || violated == asked || self.strategy.needs_one;
         if violated.iter().any(ends_round) {
             return Ok(Break(()));
         }
@@ -144,6 +176,30 @@ impl<'a> Round<'a> {
         Ok(Break(()))
     }
 
+    /// Gives the scout a share of the work. No violation has fewer faults than these.
+    fn look_ahead(&mut self, faults: u32) {
+        let automaton = &mut self.automaton;
+        let safety = Vec::from_iter(
+            automaton
+                .product
+                .asked
+                .iter()
+                .filter(|it| !it.is_about_loops()),
+        );
+        if safety.is_empty() {
+            return;
+        }
+        let mut scout = self.scout.take().unwrap_or_else(|| Scout::new(automaton));
+        scout.advance(automaton, self.reach.zones);
+        for property in safety {
+            if let Some(witness) = scout.refute(&mut self.automaton, property) {
+                let is_cheapest = witness.faults <= faults;
+                self.record_path(property, witness, is_cheapest);
+            }
+        }
+        self.scout = Some(scout);
+    }
+
     /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
     fn prove_relaxed(&mut self, safety: PropertySet, faults: u32) -> bool {
         let program = self.automaton.product.world.program.clone();
@@ -156,7 +212,8 @@ impl<'a> Round<'a> {
             // With message delays, the untimed automaton is usually larger than one whose timing works.
             (
                 Relaxation::Untimed,
-                program.network.is_instant() || has_failed && !is_pace_free,
+                program.network.is_instant()
+                    || has_failed && !is_pace_free && !self.strategy.fills_links,
             ),
             (Relaxation::Unpaced, is_pace_free && is_settled),
         ] {
@@ -168,7 +225,12 @@ impl<'a> Round<'a> {
             if !is_promising || failures.iter().any(|it| safety.contains(it)) {
                 continue;
             }
-            match relaxation.prove(&program, safety, &self.strategy.symmetric) {
+            match relaxation.prove(
+                &program,
+                safety,
+                &self.strategy.symmetric,
+                self.strategy.fills_links,
+            ) {
                 Ok(search) => {
                     self.findings.statistics.states += self.reach.zones;
                     self.findings.statistics.transitions += self.reach.taken().count();
@@ -193,7 +255,11 @@ impl<'a> Round<'a> {
                 Loops::WithoutFaults
             };
             self.reach.abstraction = Abstraction::new(loops);
-            self.reach.prefers_few_timers = faults > 0;
+            self.reach.priority = if faults > 0 {
+                Priority::FewTimers
+            } else {
+                Priority::BreadthFirst
+            };
             let mut changed = BTreeSet::new();
             while let Some(at) = self.reach.next(&mut self.automaton, &|_, edge| {
                 edge.faults == 0 || loops == Loops::All
@@ -238,22 +304,32 @@ impl<'a> Round<'a> {
                 let affected = asked
                     .iter()
                     .filter(|it| property.is_none_or(|own| own == *it));
-                let affected = affected.map(|it| (it, Undecided::Unconfirmed));
+                let cause = self.unconfirmed(Undecided::NoTimes);
+                let affected = affected.map(|it| (it, cause));
                 self.findings.undecided.extend(affected);
             }
         }
         for property in asked.iter().filter(|it| it.is_about_loops()) {
             match liveness::decide(&mut self.automaton, property, &self.reach, &self.facts) {
                 Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
+                Answer::Undecided if self.automaton.symmetry.is_some() => return Ok(false),
                 Answer::Undecided => {
-                    self.findings
-                        .undecided
-                        .insert(property, Undecided::Unconfirmed);
+                    let cause = self.unconfirmed(Undecided::Unconfirmed);
+                    self.findings.undecided.insert(property, cause);
                 }
                 Answer::Impossible => {}
             }
         }
         Ok(true)
+    }
+
+    /// Why a possible violation has no counterexample, given the cause with exact clocks.
+    fn unconfirmed(&self, otherwise: Undecided) -> Undecided {
+        let program = self.automaton.program();
+        match rates::drifting(program).is_empty() && program.adversary.clocks.jumps.is_empty() {
+            true => otherwise,
+            false => Undecided::UnlistedRates,
+        }
     }
 
     /// Records the facts and violations of a location, the first time that it is reached.
@@ -284,6 +360,9 @@ impl<'a> Round<'a> {
         property: Option<Property>,
         search: &dyn Fn(&Goal<'_>, &mut Automaton) -> Answer<Witness>,
     ) -> Result<bool, Failure> {
+        if self.strategy.needs_one && !self.is_complete && !self.violated().is_empty() {
+            return Ok(false);
+        }
         let suspects = &self.suspects[&property];
         let goal = Goal {
             contains: &|automaton, at| {
@@ -296,15 +375,8 @@ impl<'a> Round<'a> {
             faults: self.facts[&suspects[0]].faults,
         };
         match (search(&goal, &mut self.automaton), property) {
-            (Answer::Found(Witness { choices, .. }, is_cheapest), Some(property)) => {
-                self.record(
-                    property,
-                    Counterexample {
-                        choices,
-                        loop_from: None,
-                    },
-                    is_cheapest,
-                );
+            (Answer::Found(witness, is_cheapest), Some(property)) => {
+                self.record_path(property, witness, is_cheapest);
                 Ok(true)
             }
             (Answer::Found(Witness { choices, error, .. }, _), None) => {
@@ -317,6 +389,22 @@ impl<'a> Round<'a> {
             (Answer::Impossible, _) => Ok(true),
             (Answer::Undecided, _) => Ok(false),
         }
+    }
+
+    fn record_path(&mut self, property: Property, mut witness: Witness, is_cheapest: bool) {
+        let Product { asked, world, .. } = &self.automaton.product;
+        if let (Some((events, loops)), None) =
+            (witness.origin.take(), &world.program.properties.selected)
+        {
+            let sketch = Sketch {
+                property,
+                asked: *asked,
+                loops,
+                events,
+            };
+            self.findings.sketch.get_or_insert(Arc::new(sketch));
+        }
+        self.record(property, witness.into(), is_cheapest);
     }
 
     fn record(&mut self, property: Property, counterexample: Counterexample, is_cheapest: bool) {

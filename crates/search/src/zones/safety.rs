@@ -6,6 +6,8 @@ use super::Answer;
 use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
+use super::rates::{self, Rates};
+use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 use super::symmetry;
 use super::witness::{self, Witness};
@@ -82,7 +84,7 @@ impl Goal<'_> {
                 }
                 let fixed = Abstraction {
                     loops,
-                    rates: Some(clocks.rates.clone()),
+                    rates: Rates::Fixed(clocks.rates.clone()),
                 };
                 if let found @ Answer::Found(..) =
                     self.attempt(automaton, fixed, order, budget, &mut None)
@@ -90,8 +92,38 @@ impl Goal<'_> {
                     return found;
                 }
             }
+            if loops == Loops::All && self.is_excluded_by_clocks(automaton) {
+                return Answer::Impossible;
+            }
         }
         Answer::Undecided
+    }
+
+    /// Searches once in the time of each drifting clock. An execution takes only edges that all these searches take.
+    fn is_excluded_by_clocks(&self, automaton: &mut Automaton) -> bool {
+        // A renaming would move timers from one clock to another.
+        if automaton.symmetry.is_some() {
+            return false;
+        }
+        let mut last: Option<Reach> = None;
+        for join in [Join::Hull, Join::Union] {
+            for clock in rates::drifting(automaton.program()) {
+                let abstraction = Abstraction {
+                    loops: Loops::All,
+                    rates: Rates::RelativeTo(clock),
+                };
+                let reach = Reach::complete(automaton, abstraction, join, &|id, edge| {
+                    self.distances.is_finite(edge.to)
+                        && last.as_ref().is_none_or(|it| it.has_taken(id))
+                });
+                let mut reached = (0..automaton.locations()).filter(|it| reach.has_reached(*it));
+                if !reached.any(|it| (self.contains)(automaton, it)) {
+                    return true;
+                }
+                last = Some(reach);
+            }
+        }
+        false
     }
 
     fn witness(&self, automaton: &mut Automaton, path: &[EdgeId], loops: Loops) -> Option<Witness> {

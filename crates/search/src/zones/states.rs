@@ -12,6 +12,8 @@ use smallvec::SmallVec;
 /// Distinct values, numbered in order of insertion.
 pub(super) type Table<T> = indexmap::IndexSet<T, foldhash::fast::FixedState>;
 
+type Key = SmallVec<[u32; 64]>;
+
 #[derive(Default)]
 pub(super) struct States {
     /// For each state, the numbers of its parts in the tables below, in their order.
@@ -42,9 +44,12 @@ impl<T> Default for Parts<T> {
 }
 
 impl<T: Clone + Eq + Hash> Parts<T> {
-    fn insert(&mut self, list: &mut Vec<T>) -> impl Iterator<Item = u32> {
+    /// Appends the numbers of the parts to a key. `similar` is a key that probably has most of them.
+    fn insert(&mut self, list: &[T], key: &mut Key, similar: &[u32]) {
         self.length = list.len();
-        take(list).into_iter().map(|it| number(&mut self.table, it))
+        for part in list {
+            key.push(number(&mut self.table, part, similar.get(key.len())));
+        }
     }
 
     fn get(&self, key: &mut impl Iterator<Item = usize>) -> Vec<T> {
@@ -54,8 +59,14 @@ impl<T: Clone + Eq + Hash> Parts<T> {
     }
 }
 
-fn number<T: Eq + Hash>(table: &mut Table<T>, part: T) -> u32 {
-    u32::try_from(table.insert_full(part).0).expect("memory runs out first")
+/// Comparing with a likely number is faster than hashing.
+fn number<T: Clone + Eq + Hash>(table: &mut Table<T>, part: &T, likely: Option<&u32>) -> u32 {
+    if let Some(number) = likely.filter(|it| table[**it as usize] == *part) {
+        return *number;
+    }
+    let known = table.get_index_of(part);
+    let number = known.unwrap_or_else(|| table.insert_full(part.clone()).0);
+    u32::try_from(number).expect("memory runs out first")
 }
 
 impl States {
@@ -63,19 +74,26 @@ impl States {
         self.keys.len()
     }
 
-    /// Returns the state's number. New states get consecutive ones.
-    pub(super) fn insert(&mut self, mut node: ProductState) -> usize {
-        let mut key = SmallVec::<[u32; 64]>::new();
-        key.extend([
-            0,
-            number(&mut self.timers, take(&mut node.state.timers)),
-            number(&mut self.memories, take(&mut node.memory)),
-        ]);
-        key.extend(self.threads.insert(&mut node.state.threads));
-        key.extend(self.services.insert(&mut node.state.services));
-        key.extend(self.clients.insert(&mut node.state.clients));
-        key.extend(self.links.insert(&mut node.state.letters));
-        key[0] = number(&mut self.remainders, node);
+    /// Returns the state's number, and leaves it as it is. New states get consecutive numbers. It is fastest if the
+    /// state resembles the one with the number `similar`.
+    pub(super) fn insert(&mut self, node: &mut ProductState, similar: Option<usize>) -> usize {
+        let similar = similar.map_or(&[][..], |it| &self.keys[it]);
+        let state = &mut node.state;
+        let (timers, memory) = (take(&mut state.timers), take(&mut node.memory));
+        let (threads, services) = (take(&mut state.threads), take(&mut state.services));
+        let (clients, links) = (take(&mut state.clients), take(&mut state.letters));
+        let mut key = Key::new();
+        key.push(number(&mut self.remainders, node, similar.first()));
+        key.push(number(&mut self.timers, &timers, None));
+        key.push(number(&mut self.memories, &memory, similar.get(2)));
+        self.threads.insert(&threads, &mut key, similar);
+        self.services.insert(&services, &mut key, similar);
+        self.clients.insert(&clients, &mut key, similar);
+        self.links.insert(&links, &mut key, similar);
+        let state = &mut node.state;
+        (state.timers, node.memory) = (timers, memory);
+        (state.threads, state.services) = (threads, services);
+        (state.clients, state.letters) = (clients, links);
         let known = self.keys.get_index_of(&key[..]);
         known.unwrap_or_else(|| self.keys.insert_full(key[..].into()).0)
     }
@@ -98,7 +116,12 @@ impl States {
     }
 
     pub(super) fn timers(&self, id: usize) -> &[Timer] {
-        &self.timers[self.keys[id][1] as usize]
+        &self.timers[self.timer_list(id)]
+    }
+
+    /// The number of a state's list of timers. New lists get consecutive ones.
+    pub(super) fn timer_list(&self, id: usize) -> usize {
+        self.keys[id][1] as usize
     }
 
     pub(super) fn thread(&self, id: usize, thread: usize) -> &ThreadState {

@@ -1,65 +1,47 @@
 //! The successors of a zone, under a chosen over-approximation.
 
 use std::borrow::Cow;
+use std::rc::Rc;
 
-use fencepost_language::program::clocks::Rate;
-use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
+use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
+use super::rates::Rates;
 
 /// The behaviour that a search adds to the model's.
 #[derive(Clone, Debug)]
 pub(super) struct Abstraction {
     pub(super) loops: Loops,
-    /// The rate of each clock. With `None`, each timer runs at any rate in its clock's range.
-    pub(super) rates: Option<Vec<Rate>>,
+    pub(super) rates: Rates,
 }
 
 impl Abstraction {
     pub(super) fn new(loops: Loops) -> Abstraction {
-        Abstraction { loops, rates: None }
-    }
-
-    /// When a timer can end. A jump of its clock may have covered any part of its distance.
-    fn window(&self, automaton: &Automaton, timer: &Timer) -> Window {
-        let (min, max) = match (timer.clock.map(usize::from), &self.rates) {
-            (None, _) => (timer.least, timer.most),
-            (Some(clock), Some(rates)) => (
-                timer.bounds(rates).0,
-                true_time(timer.most + timer.back, rates[clock]).1,
-            ),
-            (Some(clock), None) => {
-                let phases = automaton.program().adversary.clocks.all[clock].beats.iter();
-                phases.fold((i64::MAX, 0), |(min, max), it| {
-                    (
-                        min.min(true_time(timer.least - timer.ahead, it.rate).0),
-                        max.max(true_time(timer.most + timer.back, it.rate).1),
-                    )
-                })
-            }
-        };
-        Window {
-            min,
-            is_awaited: min > 0 || timer.site.is_ghost(),
-            max: Some(max),
+        Abstraction {
+            loops,
+            rates: Rates::Any,
         }
     }
 
-    pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> SmallVec<[Window; 16]> {
-        automaton
-            .timers(at)
-            .iter()
-            .map(|it| self.window(automaton, it))
-            .collect()
+    pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> Rc<[Window]> {
+        match &self.rates {
+            Rates::Any => Rc::clone(&automaton.location(at).windows),
+            rates => rates.windows(automaton.program(), automaton.timers(at)),
+        }
     }
 
     /// The initial zone. It has `extra` clocks after the timers, which are never reset.
     pub(super) fn initial(&self, automaton: &mut Automaton, extra: usize) -> Zone {
-        let zone = Zone::zero(automaton.timers(INITIAL).len() + extra);
-        self.wait(automaton, INITIAL, zone)
+        self.starting(automaton, INITIAL, extra)
+    }
+
+    /// Likewise, the zone of a location whose timers all start now.
+    pub(super) fn starting(&self, automaton: &mut Automaton, at: LocationId, extra: usize) -> Zone {
+        let zone = Zone::zero(automaton.timers(at).len() + extra);
+        self.wait(automaton, at, zone)
     }
 
     /// The part of a zone in which an action is enabled.
@@ -70,13 +52,13 @@ impl Abstraction {
         guard: Option<usize>,
         zone: &'a Zone,
     ) -> Option<Cow<'a, Zone>> {
-        let timers = automaton.timers(at);
+        let (timers, windows) = (automaton.timers(at), self.windows(automaton, at));
         let mut zone = Cow::Borrowed(zone);
         if let Some(guard) = guard {
             if let Site::Response(_) = timers[guard].site {
-                zone = Zone::above(zone, guard, timers[guard].least)?;
+                zone = Zone::above(zone, guard, windows[guard].min)?;
             }
-            zone = Zone::at_least(zone, guard, self.window(automaton, &timers[guard]).min)?;
+            zone = Zone::at_least(zone, guard, windows[guard].min)?;
             if timers[guard].site.is_half_open() {
                 return Some(zone);
             }
@@ -85,8 +67,8 @@ impl Abstraction {
             .iter()
             .enumerate()
             .filter(|it| it.1.site.is_half_open());
-        leases.try_fold(zone, |zone, (clock, timer)| {
-            Zone::below(zone, clock, self.window(automaton, timer).max?)
+        leases.try_fold(zone, |zone, (clock, _)| {
+            Zone::below(zone, clock, windows[clock].max?)
         })
     }
 
@@ -102,11 +84,11 @@ impl Abstraction {
     }
 
     fn wait(&self, automaton: &mut Automaton, at: LocationId, mut zone: Zone) -> Zone {
-        if !automaton.location(at).may_wait {
+        if !automaton.may_wait(at) {
             return zone;
         }
         let mut limits = SmallVec::<[_; 16]>::new();
-        for (clock, window) in self.windows(automaton, at).into_iter().enumerate() {
+        for (clock, window) in self.windows(automaton, at).iter().enumerate() {
             limits.push(
                 window
                     .max
@@ -130,10 +112,11 @@ impl Abstraction {
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) -> Vec<(EdgeId, Zone)> {
         crate::cancel::checkpoint();
+        automaton.note_growth();
         // Following an edge may execute actions of other locations, so all of this one's come first.
         let mut enabled = SmallVec::<[_; 16]>::new();
-        for action in 0..automaton.location(at).actions.len() {
-            let guard = automaton.location(at).actions[action].guard;
+        for action in 0..automaton.actions(at).len() {
+            let guard = automaton.actions(at)[action].guard;
             if let Some(zone) = self.enable(automaton, at, guard, zone) {
                 enabled.push((automaton.take(at, action), zone));
             }

@@ -50,9 +50,9 @@ pub(super) fn lift(
         let next: Vec<usize> = positions.collect::<Option<_>>()?;
         let origins: Vec<_> = edge.origins().collect();
         let in_reduced = |timer: Option<usize>| timer.map(|it| timers[it]);
-        let to = full.intern(target);
-        let found = (0..full.location(at).actions.len()).find_map(|action| {
-            if in_reduced(full.location(at).actions[action].guard) != edge.guard {
+        let to = full.intern(&mut target, Some(at));
+        let found = (0..full.actions(at).len()).find_map(|action| {
+            if in_reduced(full.actions(at)[action].guard) != edge.guard {
                 return None;
             }
             full.edges_of(at, action).find(|it| {
@@ -77,7 +77,7 @@ mod tests {
     use fencepost_loader::{ModelFile, Override};
     use fencepost_semantics::interpreter::cutoff::Cutoffs;
     use fencepost_semantics::interpreter::timed::Symmetry;
-    use fencepost_semantics::interpreter::{Product, ProductState};
+    use fencepost_semantics::interpreter::{ObservedStep, Product, ProductState};
     use fencepost_semantics::property::Property;
     use fencepost_test_support::effort::scale;
     use fencepost_test_support::rng::{Rng, each_seed, seeds};
@@ -85,8 +85,11 @@ mod tests {
 
     use super::*;
 
-    /// The age of the awaited timer, the faults and the target. `None` stands for a model error.
-    type Step = (Option<i64>, Option<(u32, ProductState)>);
+    /// The age of the awaited timer, the label and the target. `None` stands for a model error.
+    type Step = (Option<i64>, Option<(Label, ProductState)>);
+
+    /// The faults, and for liveness the marks and the facts of the target.
+    type Label = (u32, Option<(u32, u64)>);
 
     fn steps(product: &Product, node: &ProductState) -> (Vec<Step>, bool) {
         let (events, may_wait) = product.untimed_events(node);
@@ -94,17 +97,32 @@ mod tests {
             let guard = node.state.awaited_timer(&product.world.program, event);
             let age = guard.map(|it| node.state.timers[it].age);
             let all = product.outcomes(node, &product.highest(node), event, &Cutoffs::default());
+            let has_liveness = product.asked.iter().any(Property::is_about_loops);
+            let label = move |it: &ObservedStep| {
+                (
+                    it.faults,
+                    has_liveness.then(|| (it.marks, product.facts(&it.node))),
+                )
+            };
             all.into_iter()
-                .map(move |it| (age, it.1.ok().map(|it| (it.faults, it.node))))
+                .map(move |it| (age, it.1.ok().map(|it| (label(&it), it.node))))
         });
         (steps.collect(), may_wait)
     }
 
     /// Checks on a random walk that renaming commutes with every event. Returns whether there is any symmetry.
     fn commutes(model: &fencepost_loader::Model, seed: u64) -> Result<bool, String> {
+        Ok(commutes_for(model, seed, false)? | commutes_for(model, seed, true)?)
+    }
+
+    fn commutes_for(
+        model: &fencepost_loader::Model,
+        seed: u64,
+        liveness: bool,
+    ) -> Result<bool, String> {
         let asked = Property::ALL
             .into_iter()
-            .filter(|it| !it.is_about_loops() && model.not_asked(*it).is_none());
+            .filter(|it| it.is_about_loops() == liveness && model.not_asked(*it).is_none());
         let product = Product::new(&model.program, asked.collect());
         let Some(symmetry) = Symmetry::new(&product, &interchangeable(&model.program)) else {
             return Ok(false);

@@ -18,6 +18,8 @@ const MAX_PASSES: usize = 300;
 pub(super) struct Constraints {
     times: usize,
     all: Vec<Constraint>,
+    /// The time at which each timer of the last location has started.
+    pub(super) starts: Vec<usize>,
 }
 
 /// `time[later] ≥ time[earlier] + distance`. The distance may be negative.
@@ -38,7 +40,7 @@ pub(super) struct Clocks {
 }
 
 impl Constraints {
-    /// The constraints of a path from the initial state, without the deadlines that `loops` lifts.
+    /// The constraints of a path at whose start all timers are new, without the deadlines that `loops` lifts.
     pub(super) fn of(
         automaton: &mut Automaton,
         path: &[EdgeId],
@@ -48,13 +50,17 @@ impl Constraints {
         let mut constraints = Constraints {
             times: path.len() + 1,
             all: Vec::new(),
+            starts: Vec::new(),
         };
-        let mut starts = vec![0; automaton.timers(INITIAL).len()];
+        let first = path.first().map_or(INITIAL, |it| automaton.edges[*it].from);
+        let mut starts = vec![0; automaton.timers(first).len()];
         for (now, id) in (1..).zip(path) {
             let (at, guard) = (automaton.edges[*id].from, automaton.edges[*id].guard);
-            let mut may_wait = automaton.location(at).may_wait;
+            let mut may_wait = automaton.may_wait(at);
             let ends_lease = guard.is_some_and(|it| automaton.timers(at)[it].site.is_half_open());
-            constraints.at_least(now - 1, now, 0);
+            // The time of a repetition is that of its end.
+            let repetition = automaton.edges[*id].event.as_repetition();
+            constraints.at_least(now - 1, now, repetition.unwrap_or(0));
             for (number, start) in starts.iter_mut().enumerate() {
                 if automaton.is_lifted(at, number, loops) {
                     *start = now;
@@ -62,6 +68,10 @@ impl Constraints {
                 }
                 let timer = &automaton.timers(at)[number];
                 let (min, max) = timer.bounds(&clocks.rates);
+                if let Some(length) = repetition.filter(|_| timer.site.is_step()) {
+                    constraints.at_least(now, *start, -length);
+                    continue;
+                }
                 if let Site::Response(_) = timer.site {
                     // The response is late exactly if its timer expires.
                     match guard == Some(number) {
@@ -84,7 +94,8 @@ impl Constraints {
                 {
                     may_wait = false;
                 } else {
-                    let is_strict = timer.site.is_half_open() && !ends_lease;
+                    let is_strict =
+                        timer.site.is_half_open() && !ends_lease || repetition.is_some();
                     constraints.all.push(Constraint {
                         earlier: now,
                         later: *start,
@@ -101,6 +112,7 @@ impl Constraints {
                 .map(|it| it.map_or(now, |old| starts[old]))
                 .collect();
         }
+        constraints.starts = starts;
         constraints
     }
 

@@ -14,6 +14,8 @@ use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
 use super::paths::Paths;
+use super::rates::Rates;
+use super::repetition;
 use super::successor::Abstraction;
 use super::times::{Clocks, Constraints};
 
@@ -28,7 +30,7 @@ const RECENT: usize = 8;
 
 /// Identifies an edge independently of what other threads are doing.
 #[derive(Clone, PartialEq)]
-struct Label {
+pub(super) struct Label {
     /// The event, or the timer that expires.
     what: Result<Event, Site>,
     /// The thread, and its program counter before and after.
@@ -36,7 +38,7 @@ struct Label {
 }
 
 impl Label {
-    fn of(automaton: &Automaton, edge: EdgeId) -> Label {
+    pub(super) fn of(automaton: &Automaton, edge: EdgeId) -> Label {
         let edge = &automaton.edges[edge];
         let what = match (edge.event.as_time(), edge.guard) {
             (Some(_), Some(timer)) => Err(automaton.timers(edge.from)[timer].site),
@@ -76,17 +78,43 @@ impl Accelerated<'_> {
             return Some((self.path.to_vec(), self.anchors.to_vec()));
         }
         let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
+        for aligns in [false, true] {
+            let repetitions =
+                repetition::for_long_waits(automaton, self.path, &earliest, clocks, aligns);
+            if repetitions.is_empty() {
+                break;
+            }
+            let mut path = self.path.to_vec();
+            repetitions
+                .iter()
+                .rev()
+                .for_each(|it| path.insert(it.0, it.1));
+            let moved = |anchor: &usize| anchor + repetitions.partition_point(|it| it.0 < *anchor);
+            let shortened = Accelerated {
+                path: &path,
+                anchors: &Vec::from_iter(self.anchors.iter().map(moved)),
+                ..*self
+            };
+            if let Some(found) = shortened.insert_rounds(automaton, clocks) {
+                return Some(found);
+            }
+        }
+        self.insert_rounds(automaton, clocks)
+    }
+
+    fn insert_rounds(
+        &self,
+        automaton: &mut Automaton,
+        clocks: &Clocks,
+    ) -> Option<(Vec<EdgeId>, Vec<usize>)> {
+        let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
         let insertable = self.insertable(automaton);
         let exact = Abstraction {
             loops: Loops::None,
-            rates: Some(clocks.rates.clone()),
+            rates: Rates::Fixed(clocks.rates.clone()),
         };
         // The extra clock is absolute time.
-        let absolute = Window {
-            min: earliest[self.path.len()],
-            is_awaited: true,
-            max: None,
-        };
+        let absolute = Window::until(earliest[self.path.len()]);
         let (mut paths, mut positions) = (Paths::default(), vec![0]);
         let mut waiting = BTreeMap::from([(
             (0, 0, Reverse(paths.add(None))),
@@ -118,7 +146,21 @@ impl Accelerated<'_> {
                 return None;
             }
             let mut successors = Vec::new();
-            if let Some(&next) = self.path.get(position)
+            let next = self.path.get(position).copied();
+            let repeats =
+                next.and_then(|it| Some((it, automaton.edges[it].event.as_repetition()?)));
+            if let Some((next, length)) = repeats {
+                if automaton.edges[next].from == at {
+                    let Some(end) = repetition::end(automaton, &exact, at, &zone, length) else {
+                        // It is too late for the repetition, and further rounds would not help.
+                        continue;
+                    };
+                    let end = repetition::with_new_steps(automaton, at, end, length);
+                    successors.extend(
+                        end.map(|it| (position + 1, (next, exact.follow(automaton, next, &it)))),
+                    );
+                }
+            } else if let Some(next) = next
                 && (automaton.edges[next].from == at || !self.anchors.contains(&position))
                 && let Some(zone) = Zone::at_least(
                     Cow::Borrowed(&zone),
@@ -144,7 +186,7 @@ impl Accelerated<'_> {
             );
             for (position, (edge, zone)) in successors {
                 let to = automaton.edges[edge].to;
-                let mut windows = exact.windows(automaton, to);
+                let mut windows = exact.windows(automaton, to).to_vec();
                 windows.push(absolute);
                 let recent = stored.entry((position, to)).or_default();
                 if !recent.iter().any(|it| it.subsumes(&zone, &windows)) {

@@ -8,6 +8,7 @@ use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::repetition::{Repetition, SHOWN_ROUNDS};
 use super::times::{Clocks, Constraints};
 use super::unroll::Accelerated;
 use crate::Counterexample;
@@ -23,8 +24,19 @@ pub(super) struct Witness {
     pub(super) choices: Vec<usize>,
     pub(super) faults: u32,
     end: ProductState,
+    /// The events of the accelerated path that it was made from, and the level of that acceleration.
+    pub(super) origin: Option<(Vec<Event>, Loops)>,
     /// The model error that its last event raises.
     pub(super) error: Option<ModelError>,
+}
+
+impl From<Witness> for Counterexample {
+    fn from(witness: Witness) -> Counterexample {
+        Counterexample {
+            choices: witness.choices,
+            loop_from: None,
+        }
+    }
 }
 
 impl Witness {
@@ -32,6 +44,7 @@ impl Witness {
         Witness {
             choices: Vec::new(),
             end: automaton.product.initial(),
+            origin: None,
             faults: 0,
             error: None,
         }
@@ -48,11 +61,29 @@ impl Witness {
         Some(())
     }
 
+    /// Executes the first and the last rounds, and one event for all others.
+    fn repeat(&mut self, automaton: &Automaton, repetition: &Repetition) -> Option<()> {
+        let Repetition { round, times, .. } = repetition;
+        (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))?;
+        let others = repetition.length() - 2 * SHOWN_ROUNDS * repetition.period();
+        self.push(automaton, &TimeEvent::Repeat(others).into())?;
+        (0..SHOWN_ROUNDS).try_for_each(|_| self.extend(automaton, round, times))
+    }
+
     /// Executes edges. `times` has the current time, then that of each edge.
     fn extend(&mut self, automaton: &Automaton, path: &[EdgeId], times: &[Nanos]) -> Option<()> {
         let mut now = times[0];
         for (number, edge) in (1..).zip(path) {
             crate::cancel::checkpoint();
+            if let Some(repetition) = automaton.repetitions.get(edge) {
+                let start = times[number] - repetition.length();
+                if start > now {
+                    self.push(automaton, &TimeEvent::Delay(start - now).into())?;
+                }
+                self.repeat(automaton, repetition)?;
+                now = times[number];
+                continue;
+            }
             let edge = &automaton.edges[*edge];
             let is_ghost = edge
                 .guard
@@ -126,6 +157,8 @@ pub(super) fn finite(
     clock_choices(automaton, path)
         .into_iter()
         .find_map(|(path, clocks)| {
+            let events = path.iter().map(|it| automaton.edges[*it].event.clone());
+            let origin = Some((events.collect(), loops));
             let (path, _) = Accelerated {
                 path: &path,
                 loops,
@@ -135,7 +168,8 @@ pub(super) fn finite(
             .unroll(automaton, &clocks)?;
             let times = Constraints::of(automaton, &path, &clocks, Loops::None).solve()?;
             let mut witness = Witness::new(automaton);
-            witness.extend(automaton, &path, &times).map(|()| witness)
+            witness.extend(automaton, &path, &times)?;
+            Some(Witness { origin, ..witness })
         })
 }
 

@@ -14,7 +14,7 @@ use super::event::{Choices, Event};
 use super::instance::{Instance, actions, faults};
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::{Activity, Signal};
-use super::state::{BlockedOperation, Reply, State};
+use super::state::{BlockedOperation, Message, Reply, State};
 use super::{Interpreter, Observation, Successor};
 use crate::cancel;
 
@@ -70,14 +70,22 @@ impl State {
     }
 
     fn can_act(&self, program: &Program, id: ThreadId) -> bool {
+        self.can_act_if(program, id, |condition| self.holds(program, id, condition))
+    }
+
+    /// `holds` evaluates the condition that the thread waits for.
+    fn can_act_if(
+        &self,
+        program: &Program,
+        id: ThreadId,
+        holds: impl FnOnce(&Expr) -> bool,
+    ) -> bool {
         let thread = &self.threads[usize::from(id)];
         if !self.is_awake(program, id) {
             return false;
         }
         match self.line(program, id) {
-            Some(Instruction::WaitUntil(condition)) => {
-                thread.left == 0 && self.holds(program, id, condition)
-            }
+            Some(Instruction::WaitUntil(condition)) => thread.left == 0 && holds(condition),
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
                 let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
@@ -506,6 +514,11 @@ impl Run<'_> {
     }
 }
 
+/// The ids of the messages on a link.
+fn in_flight((link, messages): (&Link, &Vec<Message>)) -> impl Iterator<Item = ThreadId> + use<> {
+    (link.first..=ThreadId::MAX).take(messages.len())
+}
+
 /// The first matching pause rule with budget left.
 fn pause_rule(program: &Program, state: &State, of: PauseTarget) -> Option<usize> {
     let rules = program.adversary.pauses.iter().zip(&state.pauses_left);
@@ -621,6 +634,15 @@ impl<'a> EventList<'a> {
         check(&mut run).unwrap_or(true)
     }
 
+    fn can_act(&self, id: ThreadId) -> bool {
+        let (program, state) = (self.program(), self.state);
+        state.can_act_if(program, id, |condition| {
+            let mut scratch = self.scratch.borrow_mut();
+            let scratch = scratch.get_or_insert_with(|| state.clone());
+            evaluated(program, scratch, state.frame(program, id), condition)
+        })
+    }
+
     /// The urgent internal actions.
     fn due_actions(&self) -> Vec<Instance> {
         let all = self.instances(|program, service| actions(program, service).collect());
@@ -655,7 +677,7 @@ impl<'a> EventList<'a> {
                 }
             }
             for thread in threads.clone() {
-                if self.state.can_act(self.program(), thread) {
+                if self.can_act(thread) {
                     self.with_choices(&Event::Act {
                         thread,
                         choices: Choices::new(),
@@ -700,7 +722,7 @@ impl<'a> EventList<'a> {
         let is_endless = program.adversary.pauses[rule].length.is_none();
         let delays_thread = |id: ThreadId| {
             let thread = &state.threads[usize::from(id)];
-            state.can_act(program, id) && !state.is_free(program, id)
+            self.can_act(id) && !state.is_free(program, id)
                 || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
         };
         let delays_handler = |client: ClientId| {
@@ -752,9 +774,9 @@ impl<'a> EventList<'a> {
     fn deliveries(&mut self, client: ClientId) {
         let program = self.program();
         let own = program.clients[usize::from(client)].threads.clone();
-        let links = program.network.links.iter();
-        let links = links.filter(|link| own.contains(&link.from.thread));
-        let ids: Vec<ThreadId> = links.flat_map(Link::letters).collect();
+        let links = program.network.links.iter().zip(&self.state.letters);
+        let links = links.filter(|it| !it.1.is_empty() && own.contains(&it.0.from.thread));
+        let ids: Vec<ThreadId> = links.flat_map(in_flight).collect();
         for id in ids {
             if self.state.can_deliver(self.program(), id).is_some()
                 || self.state.can_ignore(self.program(), id)
@@ -874,31 +896,35 @@ impl<'a> EventList<'a> {
     fn can_tick(&self) -> bool {
         let program = self.program();
         let threads = (0..).take(program.threads.len());
-        let nobody_is_due = threads
-            .clone()
-            .all(|thread| !self.state.is_due(program, thread));
+        let nobody_is_due = || {
+            threads
+                .clone()
+                .all(|thread| !self.state.is_due(program, thread))
+        };
         let nothing_proceeds = threads.clone().all(|thread: ThreadId| {
             let call = self.state.threads[usize::from(thread)].call.as_ref();
             let servers = call.map_or(0, |call| call.replies.len());
             (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
         });
-        let no_handler_is_ready = (0..).zip(&program.clients).all(|(client, it)| {
-            let handlers = &program.kinds[usize::from(it.kind)].handlers;
-            handlers
-                .iter()
-                .all(|handler| !self.state.can_handle(program, client, handler.notice))
-        });
+        let no_handler_is_ready = || {
+            (0..).zip(&program.clients).all(|(client, it)| {
+                let handlers = &program.kinds[usize::from(it.kind)].handlers;
+                handlers
+                    .iter()
+                    .all(|handler| !self.state.can_handle(program, client, handler.notice))
+            })
+        };
         let mut notices = self.state.clients.iter().flat_map(|it| &it.notices);
         let nothing_has_to_arrive = notices.all(|pending| {
             let late = pending.as_ref().and_then(|pending| pending.late);
             late != Some(0)
         });
-        let links = program.network.links.iter();
-        let mut messages = links.flat_map(Link::letters);
+        let links = program.network.links.iter().zip(&self.state.letters);
+        let mut messages = links.flat_map(in_flight);
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
         // In continuous time, threads and handlers have deadlines instead.
-        (program.timing.is_some() || nobody_is_due && no_handler_is_ready)
+        (program.timing.is_some() || nobody_is_due() && no_handler_is_ready())
             && nothing_proceeds
             && nothing_has_to_arrive
             && no_delivery_is_due

@@ -109,12 +109,19 @@ impl State {
                     note_maximum(program, &mut highest, 0, *number);
                 }
             }),
-            _ => self.clone().for_each(program, &mut |ty, value| {
-                if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
-                    note_maximum(program, &mut highest, *class, *number);
-                }
-            }),
+            _ => return self.clone().highest_in_place(program),
         }
+        highest
+    }
+
+    /// As [`State::highest`], without a copy of the state, which stays as it is.
+    pub(super) fn highest_in_place(&mut self, program: &Program) -> Vec<u16> {
+        let mut highest = vec![0; program.classes.len()];
+        self.for_each(program, &mut |ty, value| {
+            if let (Type::Counter(class), Value::Counter(number)) = (ty, value) {
+                note_maximum(program, &mut highest, *class, *number);
+            }
+        });
         highest
     }
 

@@ -418,8 +418,17 @@ impl Product {
 
     /// The highest number of each class and key, monitors included.
     pub fn highest(&self, node: &ProductState) -> Vec<u16> {
-        let mut highest = node.state.highest(&self.world.program);
-        for (slot, meaning) in node.memory.iter().zip(self.meanings.iter()) {
+        self.with_remembered(node.state.highest(&self.world.program), &node.memory)
+    }
+
+    /// As [`Product::highest`], but faster. The node stays as it is.
+    pub fn highest_in_place(&self, node: &mut ProductState) -> Vec<u16> {
+        let highest = node.state.highest_in_place(&self.world.program);
+        self.with_remembered(highest, &node.memory)
+    }
+
+    fn with_remembered(&self, mut highest: Vec<u16>, memory: &[u16]) -> Vec<u16> {
+        for (slot, meaning) in memory.iter().zip(self.meanings.iter()) {
             if let SlotType::Rank(class, offset) = meaning {
                 let number = (slot + 1).saturating_sub(*offset);
                 note_maximum(&self.world.program, &mut highest, *class, number);

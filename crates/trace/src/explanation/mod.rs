@@ -155,7 +155,10 @@ fn without_repeats(trace: &Trace, slice: &Slice) -> BTreeMap<usize, String> {
             let until = time::instant(trace.program(), trace.steps[class[count - 1]].seen_at());
             described.insert(
                 class[0],
-                format!(" (the first of {count} times, until {until})"),
+                format!(
+                    " (the first of {} times, until {until})",
+                    trace.occurrences(&class[..count])
+                ),
             );
             class.drain(..count);
         }

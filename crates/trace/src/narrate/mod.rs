@@ -161,6 +161,10 @@ impl Narrator<'_> {
             Event::Jump { .. } => match step.event.as_time() {
                 None => self.clocks(out),
                 Some(TimeEvent::Expiry(timer)) => self.expiry(out, timer),
+                Some(TimeEvent::Repeat(time)) => out.summary.push(format!(
+                    "the last round repeats for {}",
+                    fencepost_language::document::duration::format(time)
+                )),
                 Some(_) => out
                     .summary
                     .push(time::passes(program, step.event.duration())),

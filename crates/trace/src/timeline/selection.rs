@@ -123,19 +123,19 @@ impl<'a> Selection<'a> {
         let hidden = (0..trace.steps.len()).filter(|it| !self.shows(*it));
         let gists = trace.similar(hidden).into_iter().filter_map(|class| {
             let narration = Narration::of(trace, class[0]);
-            (!narration.row.is_empty()).then(|| (narration.gist(), class.len()))
+            (!narration.row.is_empty()).then(|| (narration.gist(), trace.occurrences(&class)))
         });
-        let mut kinds: Vec<(String, usize)> = grouped(gists)
+        let mut kinds: Vec<(String, u64)> = grouped(gists)
             .into_iter()
             .map(|(gist, counts)| (gist, counts.iter().sum()))
             .collect();
         kinds.sort_by_key(|it| Reverse(it.1));
-        let text = |(gist, count): &(String, usize)| match count {
+        let text = |(gist, count): &(String, u64)| match count {
             1 => gist.clone(),
             _ => format!("{gist}{NBSP}×{count}"),
         };
         let mut texts: Vec<_> = kinds.iter().take(MAX_KINDS).map(text).collect();
-        let others: usize = kinds.iter().skip(MAX_KINDS).map(|it| it.1).sum();
+        let others: u64 = kinds.iter().skip(MAX_KINDS).map(|it| it.1).sum();
         texts.extend((others > 0).then(|| format!("{others} more")));
         (!texts.is_empty()).then(|| format!("Folded (--verbose shows all): {}.", texts.join("; ")))
     }

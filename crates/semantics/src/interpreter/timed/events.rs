@@ -20,6 +20,8 @@ pub enum TimeEvent {
     Delay(Nanos),
     /// The timer at this position of [`State::timers`] ends.
     Expiry(usize),
+    /// The round of busy loops that has just ended [repeats](super::repetition) for this long.
+    Repeat(Nanos),
 }
 
 const RESERVED: u8 = u8::MAX;
@@ -27,10 +29,14 @@ const RESERVED: u8 = u8::MAX;
 /// In a path, this choice plus `d` stands for a delay of `d` nanoseconds.
 const FIRST_DELAY: usize = 1_000_000;
 
+/// Likewise for a repetition.
+const FIRST_REPEAT: usize = 1 << (usize::BITS - 2);
+
 impl From<TimeEvent> for Event {
     fn from(event: TimeEvent) -> Event {
         let (clock, choices) = match event {
             TimeEvent::Delay(time) => (0, time.to_le_bytes()[..].into()),
+            TimeEvent::Repeat(time) => (2, time.to_le_bytes()[..].into()),
             TimeEvent::Expiry(timer) => (1, handle(timer).to_le_bytes()[..].into()),
         };
         Event::Jump {
@@ -54,6 +60,7 @@ impl Event {
         };
         Some(match clock {
             0 => TimeEvent::Delay(Nanos::from_le_bytes(choices[..].try_into().ok()?)),
+            2 => TimeEvent::Repeat(Nanos::from_le_bytes(choices[..].try_into().ok()?)),
             _ => TimeEvent::Expiry(timer_of(u16::from_le_bytes(choices[..].try_into().ok()?))?),
         })
     }
@@ -61,7 +68,7 @@ impl Event {
     /// The time that the event takes: ticks, or nanoseconds in a timed program.
     pub fn duration(&self) -> u64 {
         match self.as_time() {
-            Some(TimeEvent::Delay(time)) => time.unsigned_abs(),
+            Some(TimeEvent::Delay(time) | TimeEvent::Repeat(time)) => time.unsigned_abs(),
             _ => u64::from(*self == Event::Tick),
         }
     }
@@ -159,6 +166,9 @@ impl State {
                     && time > 0
                     && self.remaining(program).iter().all(|it| time <= it.1)
             }
+            Some(TimeEvent::Repeat(time)) => {
+                listed.iter().any(|it| it.duration() > 0) && self.has_time_to_repeat(program, time)
+            }
             _ => listed.contains(event),
         }
     }
@@ -169,7 +179,10 @@ impl Product {
     pub fn event(&self, node: &ProductState, choice: usize) -> Option<Event> {
         let events = self.events(node);
         events.get(choice).cloned().or_else(|| {
-            let delay = TimeEvent::Delay(choice.checked_sub(FIRST_DELAY)?.try_into().ok()?).into();
+            let delay = Event::from(match choice.checked_sub(FIRST_REPEAT) {
+                Some(time) => TimeEvent::Repeat(time.try_into().ok()?),
+                None => TimeEvent::Delay(choice.checked_sub(FIRST_DELAY)?.try_into().ok()?),
+            });
             node.state
                 .allows(&self.world.program, &events, &delay)
                 .then_some(delay)
@@ -180,7 +193,11 @@ impl Product {
     pub fn choice(&self, node: &ProductState, event: &Event) -> Option<usize> {
         let events = self.events(node);
         events.iter().position(|it| it == event).or_else(|| {
-            let choice = FIRST_DELAY.checked_add(event.duration().try_into().ok()?)?;
+            let first = match event.as_time() {
+                Some(TimeEvent::Repeat(_)) => FIRST_REPEAT,
+                _ => FIRST_DELAY,
+            };
+            let choice = first.checked_add(event.duration().try_into().ok()?)?;
             node.state
                 .allows(&self.world.program, &events, event)
                 .then_some(choice)
@@ -198,6 +215,11 @@ impl Product {
 impl Run<'_> {
     pub(in crate::interpreter) fn pass_time(&mut self, event: TimeEvent) {
         match event {
+            TimeEvent::Repeat(time) => {
+                let steps = self.state.timers.iter_mut().filter(|it| it.site.is_step());
+                steps.for_each(|it| it.age -= time);
+                self.pass_time(TimeEvent::Delay(time));
+            }
             TimeEvent::Delay(time) => {
                 self.state.timers.iter_mut().for_each(|it| it.age += time);
                 self.state

@@ -15,6 +15,7 @@ mod instants;
 mod pause_gaps;
 mod promises;
 mod remainders;
+mod repetition;
 mod responses;
 mod settle;
 mod signature;
@@ -148,6 +149,11 @@ impl Site {
     /// Whether only the monitors see the timer. It expires during a delay, so that paths do not depend on them.
     pub fn is_ghost(self) -> bool {
         matches!(self, Site::Promise | Site::Response(_))
+    }
+
+    /// Whether it is the deadline of a thread's next step.
+    pub fn is_step(self) -> bool {
+        matches!(self, Site::Step(_))
     }
 
     /// The thread that waits for the timer.

@@ -11,7 +11,7 @@ impl State {
     pub(in crate::interpreter) fn misses_deadline(&self, event: &Event) -> bool {
         let is_deadline = |it: &Timer| matches!(it.site, Site::Response(_));
         match event.as_time() {
-            Some(TimeEvent::Delay(time)) => self
+            Some(TimeEvent::Delay(time) | TimeEvent::Repeat(time)) => self
                 .timers
                 .iter()
                 .any(|it| is_deadline(it) && it.age + time > it.least),

@@ -45,14 +45,14 @@ impl Symmetry {
     /// `None` if nothing can be renamed.
     pub fn new(product: &Product, alike: &Interchangeable) -> Option<Symmetry> {
         let program = &*product.world.program;
-        // Liveness conditions, user properties and the sides of a partition have no renaming.
-        if product.asked.iter().any(Property::is_about_loops)
-            || program.properties.selected.is_some()
-            || program.adversary.partitions().is_some()
-        {
+        // User properties and the sides of a partition have no renaming.
+        if program.properties.selected.is_some() || program.adversary.partitions().is_some() {
             return None;
         }
-        let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
+        // Liveness conditions name clients, but no server.
+        let names_clients = product.asked.iter().any(Property::is_about_loops);
+        let clients = alike.clients.iter().filter(|_| !names_clients);
+        let clients = clients.map(|it| (Domain::Client, it.clone()));
         let servers = alike.services.iter().map(|it| {
             let servers = program.services[usize::from(*it)].servers;
             (Domain::Server(*it), (0..servers).collect())

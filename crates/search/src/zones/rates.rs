@@ -1,0 +1,88 @@
+//! What a search assumes about the rates of the clocks, and the window in which each timer then ends.
+
+use std::rc::Rc;
+
+use fencepost_language::program::Program;
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::timed::{Timer, true_time};
+
+use super::dbm::Window;
+
+#[derive(Clone, Debug)]
+pub(super) enum Rates {
+    /// Each timer runs at any rate in its clock's range.
+    Any,
+    /// Each clock runs at this rate. That leaves out executions, so it proves nothing.
+    Fixed(Vec<Rate>),
+    /// Time is measured on this clock, so that its timers keep their lengths. Each other timer runs at any rate that
+    /// it can have relative to that clock.
+    RelativeTo(u8),
+}
+
+impl Rates {
+    pub(super) fn windows(&self, program: &Program, timers: &[Timer]) -> Rc<[Window]> {
+        let window = |timer: &Timer| {
+            let (min, max) = self.bounds(program, timer);
+            Window {
+                min,
+                is_awaited: min > 0 || timer.site.is_ghost(),
+                max: Some(max),
+            }
+        };
+        timers.iter().map(window).collect()
+    }
+
+    /// When a timer can end. A jump of its clock may have covered any part of its distance.
+    fn bounds(&self, program: &Program, timer: &Timer) -> (Nanos, Nanos) {
+        let own = ((timer.least - timer.ahead).max(0), timer.most + timer.back);
+        match (self, timer.clock) {
+            (Rates::RelativeTo(reference), clock) if clock == Some(*reference) => {
+                // Executions round the end of a timer up to a nanosecond of true time.
+                let rounding = scaled((1, 1), range(program, *reference).map(inverse)).1;
+                (own.0, own.1 + rounding)
+            }
+            (Rates::RelativeTo(reference), _) => scaled(
+                Rates::Any.bounds(program, timer),
+                range(program, *reference).map(inverse),
+            ),
+            (_, None) => (timer.least, timer.most),
+            (Rates::Any, Some(clock)) => scaled(own, range(program, clock)),
+            (Rates::Fixed(rates), Some(clock)) => (
+                timer.bounds(rates).0,
+                true_time(own.1, rates[usize::from(clock)]).1,
+            ),
+        }
+    }
+}
+
+/// The clocks that have a choice of rates.
+pub(super) fn drifting(program: &Program) -> Vec<u8> {
+    let clocks = (0..=u8::MAX).zip(&program.adversary.clocks.all);
+    let drifting = clocks.filter(|it| {
+        it.1.beats
+            .iter()
+            .any(|beat| beat.rate != it.1.beats[0].rate)
+    });
+    drifting.map(|it| it.0).collect()
+}
+
+fn range(program: &Program, clock: u8) -> impl Iterator<Item = Rate> {
+    let phases = &program.adversary.clocks.all[usize::from(clock)].beats;
+    phases.iter().map(|it| it.rate)
+}
+
+fn inverse(mut rate: Rate) -> Rate {
+    (rate.own, rate.of) = (rate.of, rate.own);
+    rate
+}
+
+/// The times that an interval takes at any of some rates, rounded outwards.
+fn scaled((min, max): (Nanos, Nanos), rates: impl Iterator<Item = Rate>) -> (Nanos, Nanos) {
+    rates.fold((Nanos::MAX, 0), |all, rate| {
+        (
+            all.0.min(true_time(min, rate).0),
+            all.1.max(true_time(max, rate).1),
+        )
+    })
+}

@@ -1,0 +1,58 @@
+//! Looks ahead for violations while the over-approximation is still busy with the executions that have fewer faults.
+//!
+//! It follows all faults at once, and prefers few messages in flight. It only finds counterexamples.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_semantics::property::Property;
+
+use super::Answer;
+use super::acceleration::Loops;
+use super::automaton::{Automaton, LocationId};
+use super::guided::Distances;
+use super::reach::{Join, Priority, Reach};
+use super::safety::Goal;
+use super::successor::Abstraction;
+use super::witness::Witness;
+
+pub(super) struct Scout {
+    reach: Reach,
+    suspects: BTreeMap<Property, BTreeSet<LocationId>>,
+}
+
+impl Scout {
+    pub(super) fn new(automaton: &mut Automaton) -> Scout {
+        let mut reach = Reach::from_initial(automaton, Abstraction::new(Loops::All), Join::Hull);
+        reach.priority = Priority::FewMessages;
+        Scout {
+            reach,
+            suspects: BTreeMap::new(),
+        }
+    }
+
+    /// Explores this many more locations, or explores them again.
+    pub(super) fn advance(&mut self, automaton: &mut Automaton, steps: usize) {
+        for _ in 0..steps {
+            let Some(at) = self.reach.next(automaton, &|_, _| true) else {
+                return;
+            };
+            for property in automaton.states.remainder(at).violated.iter() {
+                self.suspects.entry(property).or_default().insert(at);
+            }
+        }
+    }
+
+    /// An execution that violates a property, among what has been explored.
+    pub(super) fn refute(&self, automaton: &mut Automaton, property: Property) -> Option<Witness> {
+        let suspects = Vec::from_iter(self.suspects.get(&property)?.iter().copied());
+        let goal = Goal {
+            contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
+            distances: Distances::to(automaton, &self.reach, &suspects),
+            faults: 0,
+        };
+        match goal.probe(automaton, Loops::All) {
+            Answer::Found(witness, _) => Some(witness),
+            Answer::Impossible | Answer::Undecided => None,
+        }
+    }
+}

@@ -1,0 +1,70 @@
+//! Carries a counterexample over to the same model with other durations.
+
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::timed::Interchangeable;
+use fencepost_semantics::interpreter::{Event, Product};
+use fencepost_semantics::property::{Property, PropertySet};
+
+use super::acceleration::Loops;
+use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::times::Constraints;
+use super::witness::{self, Witness};
+
+/// The events of a timed counterexample, without its times and the rounds of its busy loops.
+#[derive(Debug)]
+pub struct Sketch {
+    pub(super) property: Property,
+    /// Some events end a timer of their monitors.
+    pub(super) asked: PropertySet,
+    pub(super) loops: Loops,
+    pub(super) events: Vec<Event>,
+}
+
+impl Sketch {
+    /// Whether the events seem to violate the property in a program. This is quick, and no verdict.
+    #[must_use]
+    pub fn fits(&self, program: &Arc<Program>) -> bool {
+        self.follow(program).is_some_and(|(mut automaton, path)| {
+            let mut choices = witness::clock_choices(&mut automaton, &path).into_iter();
+            choices.any(|(path, clocks)| {
+                let constraints = Constraints::of(&mut automaton, &path, &clocks, self.loops);
+                constraints.solve_with(1).is_some()
+            })
+        })
+    }
+
+    /// An execution of a program with these events that violates the property.
+    pub(super) fn witness(&self, program: &Arc<Program>) -> Option<Witness> {
+        let (mut automaton, path) = self.follow(program)?;
+        let witness = witness::finite(&mut automaton, &path, self.loops, &|automaton, at| {
+            self.is_goal(automaton, at)
+        });
+        witness.filter(|_| automaton.inexact_ranks.is_none())
+    }
+
+    fn is_goal(&self, automaton: &Automaton, at: LocationId) -> bool {
+        automaton
+            .states
+            .remainder(at)
+            .violated
+            .contains(self.property)
+    }
+
+    fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {
+        let product = Product::new(program, self.asked);
+        let mut automaton = Automaton::new(product, &Interchangeable::default());
+        let (mut at, mut path) = (INITIAL, Vec::new());
+        for event in &self.events {
+            let edge = (0..automaton.actions(at).len()).find_map(|action| {
+                automaton
+                    .take(at, action)
+                    .find(|it| automaton.edges[*it].event == *event)
+            })?;
+            path.push(edge);
+            at = automaton.edges[edge].to;
+        }
+        self.is_goal(&automaton, at).then_some((automaton, path))
+    }
+}

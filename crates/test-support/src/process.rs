@@ -1,0 +1,48 @@
+//! Measures child processes from outside, on Linux.
+
+use std::io::{self, Read, Seek};
+use std::process::{Command, ExitStatus};
+use std::time::{Duration, Instant};
+
+/// The cost and the result of some commands.
+pub struct Measured {
+    /// Elapsed time.
+    pub seconds: f64,
+    /// Peak resident memory, summed over the processes.
+    pub bytes: usize,
+    pub statuses: Vec<ExitStatus>,
+    /// The standard output of all.
+    pub output: String,
+}
+
+/// Runs commands side by side until all have ended, and samples their memory.
+pub fn measure(commands: &mut [Command]) -> io::Result<Measured> {
+    let (mut file, begin) = (tempfile::tempfile()?, Instant::now());
+    let mut children = Vec::new();
+    for command in commands {
+        children.push((command.stdout(file.try_clone()?).spawn()?, 0, None));
+    }
+    while children.iter().any(|it| it.2.is_none()) {
+        std::thread::sleep(Duration::from_millis(5));
+        for (child, peak, status) in children.iter_mut().filter(|it| it.2.is_none()) {
+            *peak = peak_bytes(child.id()).unwrap_or(*peak);
+            *status = child.try_wait()?;
+        }
+    }
+    let (seconds, mut output) = (begin.elapsed().as_secs_f64(), String::new());
+    file.rewind()?;
+    file.read_to_string(&mut output)?;
+    Ok(Measured {
+        seconds,
+        bytes: children.iter().map(|it| it.1).sum(),
+        statuses: children.iter().filter_map(|it| it.2).collect(),
+        output,
+    })
+}
+
+/// The peak resident size of a process so far. `None` once it has ended.
+fn peak_bytes(process: u32) -> Option<usize> {
+    let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
+    let line = status.lines().find_map(|it| it.strip_prefix("VmHWM:"))?;
+    Some(1024 * line.trim_end_matches("kB").trim().parse::<usize>().ok()?)
+}

@@ -1,0 +1,96 @@
+//! The order of a timed check, its counterexamples with repetitions, and the margins of large timed models.
+
+use serde_json::Value;
+
+use crate::process::{fencepost, stderr, stdout};
+
+const POLLING: &str =
+    "check tests/soundness/polling-for-a-long-lease.toml --property belief-overlap";
+
+fn run(line: &str) -> (Option<i32>, String) {
+    let output = fencepost(&line.split_whitespace().collect::<Vec<_>>());
+    (output.status.code(), stdout(&output) + &stderr(&output))
+}
+
+fn json(line: &str) -> Value {
+    let output = fencepost(&Vec::from_iter(
+        line.split_whitespace().chain(["--format", "json"]),
+    ));
+    serde_json::from_str(&stdout(&output)).unwrap()
+}
+
+fn verdict<'a>(report: &'a Value, property: &str) -> &'a Value {
+    let mut all = report["runs"][0]["properties"].as_array().unwrap().iter();
+    &all.find(|it| it["name"] == property).unwrap()["verdict"]
+}
+
+#[test]
+fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
+    let check = "check tests/timed/single.toml --property grant-overlap";
+    let zones = json(check)["runs"][0]["states"].as_u64().unwrap();
+    let report = json(&format!(
+        "{check} --property stuck-lock --max-states {}",
+        zones + 1
+    ));
+    assert_eq!(verdict(&report, "grant-overlap"), "proved");
+    assert_eq!(verdict(&report, "stuck-lock"), "unknown");
+}
+
+#[test]
+fn a_counterexample_does_not_grow_with_the_lease() {
+    let lines = |ttl: &str, rounds: &str| {
+        let (code, text) = run(&format!("{POLLING} --set ttl={ttl}"));
+        assert_eq!(code, Some(1), "{text}");
+        assert!(text.contains(&format!("×{rounds}")), "{text}");
+        let trace = run(&format!("{POLLING} --set ttl={ttl} --trace-format json")).1;
+        trace.lines().count()
+    };
+    // One round takes 10 ms, and the first and the last have rows of their own.
+    assert_eq!(lines("10m", "5999"), lines("12h", "431999"));
+}
+
+#[test]
+fn a_saved_repetition_runs_only_after_its_round() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("saved.toml");
+    let name = path.to_str().unwrap();
+    assert_eq!(run(&format!("{POLLING} --trace-out {name}")).0, Some(1));
+    let (code, text) = run(&format!("run {name}"));
+    assert!(code == Some(1) && text.contains("belief-overlap"), "{text}");
+
+    // No whole number of rounds ends at this time.
+    let saved = std::fs::read_to_string(&path).unwrap();
+    let entry = saved
+        .lines()
+        .find(|it| it.contains("the last round has repeated"))
+        .unwrap();
+    let early = r#"  "1h1ms the last round has repeated","#;
+    std::fs::write(&path, saved.replace(entry, early)).unwrap();
+    let (code, text) = run(&format!("run {name}"));
+    assert!(
+        code == Some(2) && text.contains("no round that can repeat"),
+        "{text}"
+    );
+}
+
+#[test]
+fn timers_of_one_clock_drift_together_up_to_the_threshold() {
+    // The step after the wait takes up to 10.1 ms of a fast clock.
+    let check = "check tests/soundness/drift-on-one-clock.toml --property assertions --set client.worker.copies=2";
+    assert_eq!(run(&format!("{check} --set work=9989ms")).0, Some(0));
+    assert_eq!(run(&format!("{check} --set work=9990ms")).0, Some(1));
+}
+
+#[test]
+fn a_margin_follows_its_counterexample_to_the_edge() {
+    let report = json("margin redis-single pause --variant defaults --property lost-update");
+    let points = report["points"].as_array().unwrap();
+    let edge = points
+        .windows(2)
+        .find(|it| it[0]["verdict"] != it[1]["verdict"])
+        .unwrap();
+    let value = |point: &Value| point["value"].as_i64().unwrap();
+    assert_eq!(value(&edge[1]) - value(&edge[0]), 1_000_000);
+    // Halving alone takes 13 checks after the 4 that enclose the edge.
+    assert!(points.len() <= 12, "{points:?}");
+}
