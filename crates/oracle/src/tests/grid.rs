@@ -87,6 +87,9 @@ pub(super) fn agrees_with_grid(
         states: Some(states),
         ..Limits::default()
     };
+    // The zone search has had as much room on its links as it needed.
+    let larger = std::iter::successors(Some(Program::clone(program)), Program::with_larger_links);
+    let program = &Arc::new(larger.last().unwrap());
     for parts in [1, 2, 4, 12] {
         let space = Grid {
             product: Product::new(program, zones.asked),

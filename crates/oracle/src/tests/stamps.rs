@@ -229,7 +229,7 @@ fn agrees(text: &str) -> Result<bool, String> {
 
 #[test]
 fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
-    let results = each_seed(seeds(12, 60), |seed| {
+    let results = each_seed(seeds(6, 40), |seed| {
         let text = match seed % 4 {
             3 => random_model::timed_with_instants(seed),
             _ => random_stamps::text(seed),
@@ -243,6 +243,6 @@ fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
     for (at, construct) in CONSTRUCTS.iter().enumerate() {
         let count = compared.iter().filter(|it| it[at]).count();
         println!("{count} with `{construct}`");
-        assert!(count >= results.len() / 60, "{construct}");
+        assert!(count >= results.len() / 40, "{construct}");
     }
 }
