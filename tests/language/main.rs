@@ -10,5 +10,6 @@ mod process;
 mod fmt;
 mod manual;
 mod model_files;
+mod newcomers;
 mod schema;
 mod size_limits;

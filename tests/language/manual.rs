@@ -161,6 +161,26 @@ fn failover_takes_one_lease() {
     );
 }
 
+/// Each command on the page ends in a comment: `passes`, or `violates` and the only violated property.
+#[test]
+fn recipes_pass_and_fail_as_stated() {
+    let page = fs::read_to_string(Path::new(ROOT).join("docs/recipes.md")).unwrap();
+    let commands = page.lines().filter_map(|it| it.strip_prefix("fencepost "));
+    let mut codes = Vec::new();
+    for (arguments, claim) in commands.map(|it| it.split_once("# ").unwrap()) {
+        let model = arguments.split([' ', '.']).nth(1).unwrap();
+        let (code, printed) = run(&sample(model), arguments);
+        if let Some(property) = claim.strip_prefix("violates ") {
+            let headline = format!("FAILED (violated: {property})");
+            assert!(printed.contains(&headline), "{printed}");
+        }
+        assert!(!printed.contains("vacuous"), "{printed}");
+        assert_eq!(code, i32::from(claim != "passes"), "{printed}");
+        codes.push(code);
+    }
+    assert_eq!(codes, [0, 1, 0, 1, 0, 1]);
+}
+
 /// A model whose clients call each operation of this service in turn.
 fn with_callers(service: &str) -> String {
     let operations = service

@@ -123,6 +123,7 @@ pub(crate) fn inputs(trace: &Trace, position: usize) -> Vec<(String, String)> {
             let whole = &before.node.state.of(owner)[usize::from(location.variable)];
             let value = location.path.iter().fold(whole, |value, at| match value {
                 Value::Table(parts) | Value::Record(parts) => &parts[*at],
+                Value::List(members) => members.first().unwrap_or(&Value::None),
                 none => none,
             });
             let (name, ty) = part(program, declaration(program, &location), &location.path);
@@ -158,6 +159,7 @@ fn part<'a>(program: &Program, variable: &'a Variable, path: &[usize]) -> (Strin
             (format!("{name}[{index}]"), &**of)
         }
         Type::Record(fields) => (format!("{name}.{}", plain(&fields[at].0)), &fields[at].1),
+        Type::Queue(member, _) => (format!("(first of {name})"), &**member),
         _ => (name, ty),
     })
 }

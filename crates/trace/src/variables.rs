@@ -50,13 +50,27 @@ pub(super) fn is_stopped(now: &Frame, thread: ThreadId) -> bool {
 pub(super) fn is_idle(program: &Program, now: &Frame, thread: ThreadId) -> bool {
     let is_first = || {
         let code = &program.codes[usize::from(program.threads[usize::from(thread)].code)];
-        code.rests.first().map(|point| point.pc) == pc(now, thread)
+        let first = code.first_wait().map(|it| it.pc);
+        first.or(code.rests.first().map(|point| point.pc)) == pc(now, thread)
     };
     match line(program, now, thread) {
         Some(Instruction::WaitAny) => true,
         Some(Instruction::Wait { .. }) => is_first(),
         _ => false,
     }
+}
+
+/// Whether a step only chooses the length of the wait at the start of its thread.
+pub(super) fn begins_first_wait(
+    program: &Program,
+    before: &Frame,
+    after: &Frame,
+    thread: ThreadId,
+) -> bool {
+    pc(before, thread) == Some(0)
+        && program.thread_code(thread).spans[0].is_empty()
+        && pc(after, thread) == Some(1)
+        && matches!(line(program, after, thread), Some(Instruction::Wait { .. }))
 }
 
 /// Whether the thread has stepped in this tick.

@@ -156,6 +156,10 @@ impl Builder<'_> {
                         let slots = &self.layout.threads[usize::from(thread)];
                         self.reset(slots.wait.into_iter().chain([slots.location]));
                         self.set(slots.stepped, skips_tick);
+                        if skips_tick {
+                            let runs = self.is_stopped(thread).not();
+                            self.when(runs, |b| b.choose_first_wait(thread));
+                        }
                     }
                     if let Some(code) = self.kind_of(client).on_restart {
                         self.run_handler(client, code, None);

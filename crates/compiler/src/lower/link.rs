@@ -3,7 +3,7 @@
 //! A link is a bounded array of messages, oldest first and without gaps. A request turns into its reply in
 //! place. Unused entries hold their initial values, and at most one message on a link is awaited.
 
-use fencepost_language::program::{Call, Delay, Link, ReplyMode, Sender, ServerId, ThreadId};
+use fencepost_language::program::{Call, Delay, Link, Sender, ServerId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, Values};
 
@@ -209,15 +209,14 @@ impl<'a> Builder<'a> {
         let possible =
             self.count_awaited(thread, call)
                 .minus(self.count_replies(thread, call, stage::NO));
-        match call.answer {
-            ReplyMode::Count | ReplyMode::Each => {
-                positive.lt(call.enough).not().or(possible.is(positive))
-            }
-            _ => positive.lt(call.enough).not().or(possible.lt(call.enough)),
+        match call.waits_for_all() {
+            true => positive.lt(call.enough).not().or(possible.is(positive)),
+            false => positive.lt(call.enough).not().or(possible.lt(call.enough)),
         }
     }
 
-    /// Takes the replies that have arrived, and stops waiting for the others.
+    /// Takes the replies that have arrived, and stops waiting for the others. Only a caller that tests why it failed
+    /// gets a status for those that are not positive.
     pub(super) fn collect_replies(&mut self, thread: ThreadId, call: &Call) -> Vec<Reply> {
         let timed_out = self.save(&self.is_decided(thread, call).not());
         let links = self.call_messages(thread, call);
@@ -231,8 +230,12 @@ impl<'a> Builder<'a> {
                     None => others,
                 }
             });
-            let (values, outcome) = (self.save_value(&values), self.variable(status::SILENCE));
+            let (values, outcome) = (self.save_value(&values), self.variable(status::NONE));
             self.with_awaited(messages, |b, message| {
+                if call.failure().is_some() {
+                    let is_refused = b.get(message.stage).is(stage::NO);
+                    b.assign(outcome, is_refused.if_else(status::NO, status::SILENCE));
+                }
                 b.when(b.get(message.stage).is(stage::YES), |b| {
                     b.assign(outcome, status::YES);
                     b.observe(Observation::Heard {

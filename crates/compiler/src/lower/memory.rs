@@ -119,6 +119,11 @@ impl<'a> Builder<'a> {
                 address.record = Some(address.clone().into());
             }
             address.shape = match (step, &*address.shape) {
+                // The cells of an absent member are 0, as are those of a record that is `none`.
+                (PathStep::Field(_), Shape::Queue(member, _)) => {
+                    address.offset += 1;
+                    member.clone()
+                }
                 (PathStep::Field(field), shape) => {
                     let (offset, field) = shape.field((*field).into())?;
                     address.offset += offset;

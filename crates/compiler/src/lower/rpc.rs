@@ -3,6 +3,7 @@
 //! Everything is unrolled over the servers in order, with one [`Reply`] for each. If an operation waits,
 //! all replies of its call are kept in the caller's slots until the caller resumes.
 
+use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{
     Call, CallTarget, Expr as Source, Instruction, LossKind, Machine, Pc, ReplyMode, ServerId,
     ThreadId, Type,
@@ -256,7 +257,7 @@ impl<'a> Builder<'a> {
             );
         }
         let has_values = !self.program.callee(call).answers.is_empty();
-        for (index, place) in call.into.iter().enumerate() {
+        for (index, place) in call.results().iter().enumerate() {
             let values: Vec<_> = positive
                 .iter()
                 .zip(replies.iter().map(|it| it.values.item(index).1))
@@ -281,6 +282,10 @@ impl<'a> Builder<'a> {
             };
             let address = self.address(scope, place);
             self.store(&address, &result);
+        }
+        if let Some(place) = call.failure() {
+            let address = self.address(scope, place);
+            self.store(&address, &failure(call, replies));
         }
     }
 
@@ -377,6 +382,20 @@ impl<'a> Builder<'a> {
             }
         }
     }
+}
+
+/// As [`Call::failure_of`].
+fn failure(call: &Call, replies: &[Reply]) -> Value {
+    let count = |status: u16| sum(replies.iter().map(|it| it.status.is(status)));
+    let (positive, silent) = (count(status::YES), count(status::SILENCE));
+    let timed_out = match call.waits_for_all() {
+        true => silent.gt(0),
+        false => positive.plus(silent).lt(call.enough).not(),
+    };
+    let has_reason = timed_out.or(count(status::NO).gt(0));
+    let [refusal, timeout] = [Failure::Refused, Failure::TimedOut].map(|it| Value::int(it as u8));
+    Value::select(&timed_out, &[&refusal, &timeout])
+        .only_if(&positive.lt(call.enough).and(has_reason))
 }
 
 fn callee(caller: Actor, call: &Call, server: ServerId, line: Option<Pc>) -> Actor {

@@ -249,12 +249,7 @@ impl<'a> Builder<'a> {
                     most: max,
                 } => {
                     let ticks = b.wait_length(scope, min, max.as_ref());
-                    // `wait 1` means the next tick, however the node's clock runs.
-                    let clocks = &b.program.adversary.clocks;
-                    let drifts = clocks
-                        .of(ClockOwner::Node(b.program.node_of(thread)))
-                        .is_some_and(|it| !clocks.keeps_time(it));
-                    b.yield_at(thread, point.pc, ticks.is(1).and(drifts).if_else(0, &ticks));
+                    b.yield_at(thread, point.pc, b.countdown(thread, &ticks));
                 }
                 Instruction::Await { within, .. } if !point.resumed => {
                     b.yield_with_timeout(scope, point.pc, within.as_ref());
@@ -295,6 +290,15 @@ impl<'a> Builder<'a> {
                 _ => b.statement(scope, point, line),
             },
         );
+    }
+
+    /// The countdown of a wait. `wait 1` means the next tick, however the node's clock runs.
+    fn countdown(&self, thread: ThreadId, ticks: &Expr) -> Expr {
+        let clocks = &self.program.adversary.clocks;
+        let drifts = clocks
+            .of(ClockOwner::Node(self.program.node_of(thread)))
+            .is_some_and(|it| !clocks.keeps_time(it));
+        ticks.is(1).and(drifts).if_else(0, ticks)
     }
 
     fn blocking_call(&mut self, scope: &Scope, point: Point, call: &Call) {
@@ -393,6 +397,19 @@ impl<'a> Builder<'a> {
         self.set(slots.stepped, 1);
         self.set(slots.wait, self.program.thread_code(thread).waits_first());
         self.observe(Observation::Started(thread));
+        self.choose_first_wait(thread);
+    }
+
+    /// Begins the `wait a..b` at which a thread starts, in a tick in which the thread can take no step to do so.
+    pub(super) fn choose_first_wait(&mut self, thread: ThreadId) {
+        let (code, slots) = (self.program.thread_code(thread), self.slots_of(thread));
+        if let Some(wait) = code.first_wait()
+            && let Some(location) = location_at(code, wait.pc)
+        {
+            let ticks = self.choose(wait.most - wait.least + 1).plus(wait.least);
+            self.set(slots.wait, self.countdown(thread, &ticks));
+            self.set(slots.location, location);
+        }
     }
 
     pub(super) fn stop_thread(&mut self, thread: ThreadId) {

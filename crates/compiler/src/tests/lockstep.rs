@@ -15,6 +15,19 @@ fn compiled_random_programs_match_the_interpreter() {
 }
 
 #[test]
+fn failed_calls_first_members_and_first_waits_match_the_interpreter() {
+    for text in [
+        include_str!("../../../../tests/soundness/refusal-or-timeout.toml"),
+        include_str!("../../../../tests/soundness/refusal-or-silence.toml"),
+        include_str!("../../../../tests/soundness/field-of-first.toml"),
+        include_str!("../../../../tests/soundness/first-wait-range.toml"),
+    ] {
+        let states = lockstep(&load(text).unwrap(), all(), whole(), 1_000);
+        assert!(states.unwrap_or_else(|it| panic!("{it}")) > 10, "{text}");
+    }
+}
+
+#[test]
 fn pauses_after_a_test_and_on_a_shared_node_match_the_interpreter() {
     for text in [
         include_str!("../../../../tests/soundness/check-then-write.toml"),

@@ -256,6 +256,7 @@ fn max_sent(
     let pcs: Vec<Pc> = code.rests.iter().map(|point| point.pc).collect();
     let step_from = |pc: &Pc| (*pc, step(code, &pcs, *pc, weights));
     let steps: BTreeMap<Pc, BTreeMap<Pc, u8>> = pcs.iter().map(step_from).collect();
+    let start = code.first_wait().map_or(code.rests_first(), |it| it.pc);
     // `sent[t][pc]`: the maximum sent from yield point `pc` within `t` ticks.
     let mut sent: Vec<BTreeMap<Pc, u8>> = vec![BTreeMap::new()];
     for left in 1..=usize::from(ticks) {
@@ -265,7 +266,7 @@ fn max_sent(
             known.copied().unwrap_or(0)
         };
         let after_restart = match restarts {
-            true => later(code.rests_first(), 1),
+            true => later(start, 1),
             false => 0,
         };
         let now = steps.iter().map(|(pc, ends)| {

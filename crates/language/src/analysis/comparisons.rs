@@ -135,7 +135,7 @@ impl Program {
         let writes_during_call = self.instant_broadcasts().any(|call| {
             let operation = self.callee(call);
             (passes_snapshot(call)
-                || !call.into.is_empty() && operation.answers.iter().any(has_snapshot))
+                || !call.results().is_empty() && operation.answers.iter().any(has_snapshot))
                 && operation
                     .can_write
                     .iter()

@@ -69,7 +69,7 @@ impl Program {
     pub fn uses_surplus_replies(&self, call: &Call) -> bool {
         self.services[usize::from(call.service)].servers > 1
             && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
-            && (call.answer != ReplyMode::YesNo && !call.into.is_empty()
+            && (call.answer != ReplyMode::YesNo && !call.results().is_empty()
                 || !self.callee(call).can_read.is_empty()
                 || self.returns_stored_snapshot(self.callee(call)))
     }

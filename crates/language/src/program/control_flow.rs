@@ -1,6 +1,18 @@
 //! The control-flow graph of a routine.
 
-use crate::program::{Code, Expr, Instruction, Literal, Pc};
+use crate::program::{Code, Expr, Instruction, Literal, Pc, Ticks};
+
+/// A `wait a..b` with constant bounds at which a thread starts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FirstWait {
+    /// Its instruction.
+    pub pc: Pc,
+    /// The lower bound.
+    pub least: Ticks,
+    /// The upper bound.
+    pub most: Ticks,
+}
 
 impl Code {
     /// The duration of the wait at a thread's entry point, or 0. That wait has not started yet.
@@ -15,10 +27,32 @@ impl Code {
         }
     }
 
+    /// The wait of variable length at which a thread starts. In a timed program it is the entry point. Otherwise it
+    /// follows a generated step that chooses the length, which a thread skips if it starts too late in a tick.
+    #[must_use]
+    pub fn first_wait(&self) -> Option<FirstWait> {
+        let is_generated = *self.lines.first()? == Instruction::Step && self.spans[0].is_empty();
+        let pc = self.after_jumps(is_generated.into());
+        match self.lines.get(usize::from(pc))? {
+            Instruction::Wait {
+                least: Expr::Value(Literal::Number(least)),
+                most: Some(Expr::Value(Literal::Number(most))),
+            } if least < most => Some(FirstWait {
+                pc,
+                least: Ticks::try_from(*least).ok()?,
+                most: Ticks::try_from(*most).ok()?,
+            }),
+            _ => None,
+        }
+    }
+
     /// A thread's initial yield point.
     #[must_use]
     pub fn rests_first(&self) -> Pc {
-        let mut at = 0;
+        self.after_jumps(0)
+    }
+
+    fn after_jumps(&self, mut at: Pc) -> Pc {
         for _ in 0..self.lines.len() {
             match self.lines.get(usize::from(at)) {
                 Some(Instruction::Jump(to)) => at = *to,

@@ -5,6 +5,7 @@
 //! the next; that is one step.
 
 pub mod annotations;
+pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
 pub(crate) mod index_words;
@@ -766,7 +767,7 @@ pub struct Call {
     pub enough: u8,
     /// How the replies are combined into a result.
     pub answer: ReplyMode,
-    /// The result's destinations; empty if it is ignored.
+    /// The destinations of its [results](Call::results), and then that of its [failure](Call::failure).
     pub into: Vec<Place>,
     /// The timeout, in ticks of the local clock.
     pub within: Option<Expr>,
@@ -833,7 +834,8 @@ pub struct Place {
 pub enum PathStep {
     /// The index of a table.
     Index(Expr, Domain),
-    /// A field of a record.
+    /// A field of a record. Field 0 of a queue is its first member, which is only read. If the queue is empty, the
+    /// parts of that member have their initial values.
     Field(u8),
 }
 

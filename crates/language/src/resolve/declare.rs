@@ -118,6 +118,9 @@ pub(super) fn declare<'p>(
     for node in &decl.nodes {
         node_state(&mut env, node, report);
     }
+    for service in 0..env.services.len() {
+        super::returned_words::declare(&mut env, service, report);
+    }
     env.crashes = super::adversary::crashes(decl, &env, report);
     env.partition = super::adversary::partition(decl, &env, report);
     env
@@ -678,6 +681,7 @@ fn operations(env: &mut Env<'_>, service: usize, report: &mut Diagnostics) {
                     name,
                     params,
                     body,
+                    words: Vec::new(),
                     answers: None,
                     unreachable_values: Vec::new(),
                     has_no_reachable_return: false,

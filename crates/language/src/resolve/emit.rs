@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use crate::program::control_flow::falls_through;
-use crate::program::{Expr, Instruction, Pc};
+use crate::program::{Call, Expr, Instruction, Pc};
 use crate::syntax::ast::Span;
 use crate::syntax::limits;
 
@@ -88,6 +88,14 @@ impl Emitter {
         self.lines[from..].iter().map(|it| (&it.line, &it.span))
     }
 
+    /// The calls that wait for an answer, including unreachable ones.
+    pub(super) fn calls(&mut self) -> impl Iterator<Item = &mut Call> {
+        self.lines.iter_mut().filter_map(|it| match &mut it.line {
+            Instruction::Call(call) => Some(call),
+            _ => None,
+        })
+    }
+
     fn add(&mut self, line: Instruction, span: &Span, kind: JumpKind) {
         if self.lines.len() >= limits::INSTRUCTIONS.max {
             self.too_long = true;
@@ -102,8 +110,9 @@ impl Emitter {
     }
 
     /// A thread suspended at a call, a timed await or a wait of variable length has already started
-    /// it. One that begins with any of these therefore needs a yield point in front.
-    pub(super) fn yield_at_entry(&mut self) {
+    /// it. One that begins with any of these therefore needs a yield point in front. In a timed model, constant
+    /// bounds need no step to choose between them.
+    pub(super) fn yield_at_entry(&mut self, is_timed: bool) {
         let next = |at: &usize| match self.lines.get(*at)?.line {
             Instruction::Jump(mark) => *self.marks.get(usize::from(mark))?,
             _ => None,
@@ -117,6 +126,10 @@ impl Emitter {
         let has_to_ask = match &first.line {
             Instruction::Call(_) => true,
             Instruction::Await { within, .. } => within.is_some(),
+            Instruction::Wait {
+                least: Expr::Value(_),
+                most: Some(Expr::Value(_)),
+            } if is_timed => false,
             Instruction::Wait {
                 least: min,
                 most: max,

@@ -111,6 +111,8 @@ pub(super) struct OperationEnv<'p> {
     pub name: &'p ast::Name,
     pub params: Vec<VariableEnv>,
     pub body: &'p ast::Block,
+    /// For each of its values, the choice that a returned word belongs to, if it returns words.
+    pub words: Vec<Option<Type>>,
     /// The reply types; `None` until inferred.
     pub answers: Option<Vec<Type>>,
     /// One entry per value of an unreachable `return`: its optional type if it is a number or a client. Code that

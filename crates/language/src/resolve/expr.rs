@@ -1,5 +1,6 @@
 //! Type-checks and lowers expressions, folding constants and hoisting calls.
 
+use super::counters::NO_NUMERIC_VALUE;
 use super::durations::Usage;
 use super::lower::{Binding, Context, Lower, ResolvedPlace, Symbol, Typed, with_stack};
 use super::number::to_id;
@@ -20,7 +21,7 @@ impl Lower<'_, '_> {
         if typed.ty == Ty::Unknown {
             self.omit(&expr.span);
         }
-        typed
+        self.as_server_if_expected(expr, typed, expected)
     }
 
     pub(super) fn expr_node(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
@@ -40,7 +41,10 @@ impl Lower<'_, '_> {
             ast::Expr::Caller => self.caller(expr),
             ast::Expr::Now => Typed::new(Expr::Now, Type::Instant { past: 0, ahead: 0 }),
             ast::Expr::Name(name) => self.name(name, expr, expected),
-            ast::Expr::Index(..) => self.loaded(expr),
+            ast::Expr::Index(base, index) => match self.as_service(base) {
+                Some(service) => self.numbered_server(service, index),
+                None => self.loaded(expr),
+            },
             ast::Expr::Field(..) => match self.as_call(expr) {
                 Some(call) => self.call_in_expression(&call, expr, expected),
                 None => self.loaded(expr),
@@ -66,7 +70,10 @@ impl Lower<'_, '_> {
                 None => Typed::unknown(),
             },
             ast::Expr::FreshId => Typed::new(Expr::FreshId, Type::Id),
-            ast::Expr::Pick(pick) => self.pick(pick, expr),
+            ast::Expr::Pick(pick) => match self.as_field_of_first(expr) {
+                Some(field) => self.loaded(&field),
+                None => self.pick(pick, expr),
+            },
             ast::Expr::Call(call) => self.call_in_expression(call, expr, expected),
             ast::Expr::Record(name, fields) => self.record(name, fields, expected),
             ast::Expr::Choose(yes, condition, no) => self.choose(yes, condition, no, expected),
@@ -123,7 +130,18 @@ impl Lower<'_, '_> {
                         format!("this is {is}, but not of the expected type"),
                     );
                 } else {
-                    self.wrong_type(expr, &is, &wanted);
+                    let help = match (ty, expected) {
+                        (Type::Number { .. }, Type::Counter(_)) => Some(NO_NUMERIC_VALUE.into()),
+                        (_, Type::Server(service)) => Some(self.how_to_name_a_server(*service)),
+                        _ => None,
+                    };
+                    let error = self
+                        .report
+                        .error(&expr.span, format!("this is {is}, not {wanted}"))
+                        .label(format!("{wanted} is expected here"));
+                    if let Some(help) = help {
+                        error.help(help);
+                    }
                 }
                 false
             }
@@ -156,6 +174,10 @@ impl Lower<'_, '_> {
 
     pub(super) fn number(&mut self, expr: &SpannedExpr) -> Option<(Expr, i32, i32)> {
         let typed = self.expr(expr, None);
+        self.as_number(expr, typed)
+    }
+
+    fn as_number(&mut self, expr: &SpannedExpr, typed: Typed) -> Option<(Expr, i32, i32)> {
         match typed.ty {
             Ty::Is(Type::Number { low, high, .. }) => Some((typed.expr, low, high)),
             Ty::Unknown => None,
@@ -242,7 +264,7 @@ impl Lower<'_, '_> {
     }
 
     fn loaded(&mut self, expr: &SpannedExpr) -> Typed {
-        match self.place(expr) {
+        match self.place_to_read(expr) {
             Some(found) => self.load(expr, found),
             None => Typed::unknown(),
         }
@@ -285,7 +307,10 @@ impl Lower<'_, '_> {
                 match constant::number(expr, &parameters, &mut self.env.used) {
                     Ok(value) => self.constant_number(value, &expr.span),
                     Err(error) => {
-                        error.report(self.report);
+                        match [left, right].into_iter().find(|it| self.is_counter(it)) {
+                            Some(counter) => self.reject_counter_arithmetic(counter, false),
+                            None => error.report(self.report),
+                        }
                         Typed::unknown()
                     }
                 }
@@ -340,7 +365,10 @@ impl Lower<'_, '_> {
             return (one, Typed::unknown()); // It may be a word of the choice that failed to resolve.
         }
         let other = self.expr(right, one.ty.known());
-        (one, other)
+        (
+            self.as_server_if_expected(left, one, other.ty.known()),
+            other,
+        )
     }
 
     /// Whether it is a choice parameter with an invalid word list, which suppresses further errors.
@@ -381,12 +409,7 @@ impl Lower<'_, '_> {
             }
             (Ty::Is(ty), Ty::Is(given)) => {
                 if !is_assignable(ty, given) && !is_assignable(given, ty) {
-                    let span = left.span.start..right.span.end;
-                    let (ty, given) = (type_name(ty), type_name(given));
-                    self.report
-                        .error(&span, "cannot compare values of different types")
-                        .label(format!("{ty} and {given}"));
-                    return Typed::unknown();
+                    return self.incomparable(&(left.span.start..right.span.end), ty, given);
                 }
                 if let Type::Copy(_) | Type::Timer(_) | Type::Table(..) = ty {
                     let words = type_name(ty);
@@ -408,6 +431,19 @@ impl Lower<'_, '_> {
             return Typed::yes_no(Expr::Value(Literal::YesNo(one == other)));
         }
         Typed::yes_no(Expr::Is(Box::new(one.expr), Box::new(other.expr)))
+    }
+
+    fn incomparable(&mut self, span: &ast::Span, one: &Type, other: &Type) -> Typed {
+        let error = self
+            .report
+            .error(span, "cannot compare values of different types")
+            .label(format!("{} and {}", type_name(one), type_name(other)));
+        if let (Type::Counter(_), Type::Number { .. }) | (Type::Number { .. }, Type::Counter(_)) =
+            (one, other)
+        {
+            error.help(NO_NUMERIC_VALUE);
+        }
+        Typed::unknown()
     }
 
     fn less(&mut self, left: &SpannedExpr, right: &SpannedExpr, swapped: bool) -> Typed {
@@ -440,11 +476,7 @@ impl Lower<'_, '_> {
             return Typed::unknown();
         };
         if !is_assignable(&ty, &given) {
-            let span = left.span.start..right.span.end;
-            self.report
-                .error(&span, "cannot compare values of different types")
-                .label(format!("{} and {}", type_name(&ty), type_name(&given)));
-            return Typed::unknown();
+            return self.incomparable(&(left.span.start..right.span.end), &ty, &given);
         }
 
         self.unify_counters(&ty, &given);
@@ -476,7 +508,16 @@ impl Lower<'_, '_> {
         if self.is_timed() && matches!(ty, Type::Instant { .. }) {
             return self.instant_sum(one, right, plus);
         }
-        let Some((other, low, high)) = self.number(right) else {
+        if let Type::Counter(_) = ty {
+            self.reject_counter_arithmetic(left, plus);
+            return Typed::unknown();
+        }
+        let other = self.expr(right, None);
+        if let Ty::Is(Type::Counter(_)) = other.ty {
+            self.reject_counter_arithmetic(right, plus);
+            return Typed::unknown();
+        }
+        let Some((other, low, high)) = self.as_number(right, other) else {
             return Typed::unknown();
         };
         match ty {
@@ -512,12 +553,6 @@ impl Lower<'_, '_> {
                     number(within(min), within(max)),
                 )
             }
-            Type::Counter(_) => {
-                self.report
-                    .error(span, "counters do not support arithmetic")
-                    .help("use `raise` to get a new highest value");
-                Typed::unknown()
-            }
             ty => {
                 let words = type_name(ty);
                 self.wrong_type(left, &words, "a number")
@@ -525,38 +560,20 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// `phase is running`, where that is a word of a choice.
-    fn is_word(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Option<Typed> {
-        let is_variable = match &of.node {
-            ast::Expr::Name(name) => self.lookup(name).is_some(),
-            ast::Expr::Index(..) | ast::Expr::Field(..) => self.as_call(of).is_none(),
-            _ => false,
-        };
-        if !is_variable {
-            return None;
+    /// Whether `running` in `phase is running` is a word of a choice. The result of a call has no state.
+    fn is_word(&mut self, of: &SpannedExpr, word: &str) -> bool {
+        if self.as_call(of).is_some() {
+            return true;
         }
-        let was_quiet = std::mem::replace(&mut self.report.quiet, true);
-        let typed = self.expr(of, None);
-        self.report.quiet = was_quiet;
-        let Ty::Is(Type::Choice { words, .. }) = &typed.ty else {
-            return None;
-        };
-        let position = words
-            .iter()
-            .position(|one| one == spelled_word(word.node))?;
-        let value = Expr::Value(Literal::Choice(to_id(position)));
-        Some(match typed.expr {
-            Expr::Value(known) => {
-                let is = Expr::Value(known) == value;
-                Typed::yes_no(Expr::Value(Literal::YesNo(is)))
-            }
-            expr => Typed::yes_no(Expr::Is(Box::new(expr), Box::new(value))),
-        })
+        let ty = self.tentatively(|it| it.expr(of, None).ty);
+        matches!(ty, Ty::Is(Type::Choice { words, .. }) if words.iter().any(|it| it == word))
     }
 
     fn is_state(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
-        if let Some(typed) = self.is_word(of, word) {
-            return typed;
+        let spelled = spelled_word(word.node);
+        if self.is_word(of, spelled) {
+            let choice = self.expr(of, None);
+            return self.is_choice(choice, spelled, &word.span);
         }
         if let StateWord::Up | StateWord::Down = word.node {
             return match (self.context, word.node) {
@@ -580,10 +597,12 @@ impl Lower<'_, '_> {
                 None => Typed::unknown(),
             },
             StateWord::Running | StateWord::Over => {
-                let Some(place) = self.timer(of) else {
+                let found = self.place_to_read(of);
+                let Some(found) = self.as_timer(found, of) else {
                     return Typed::unknown();
                 };
-                let running = Typed::yes_no(Expr::IsRunning(place));
+                self.reads(&found);
+                let running = Typed::yes_no(Expr::IsRunning(found.place));
                 match word.node {
                     StateWord::Running => running,
                     _ => negated(running),
@@ -604,6 +623,25 @@ impl Lower<'_, '_> {
                 Typed::unknown()
             }
         }
+    }
+
+    fn is_choice(&mut self, choice: Typed, word: &str, span: &ast::Span) -> Typed {
+        let position = match choice.ty.known() {
+            Some(Type::Choice { words, .. }) => words.iter().position(|it| it == word),
+            _ => None,
+        };
+        let Some(position) = position else {
+            if let Ty::Is(ty) = &choice.ty {
+                let title = format!("the answer is {}, and never `{word}`", type_name(ty));
+                self.report.error(span, title);
+            }
+            return Typed::unknown();
+        };
+        let value = Expr::Value(Literal::Choice(to_id(position)));
+        Typed::yes_no(match choice.expr {
+            known @ Expr::Value(_) => Expr::Value(Literal::YesNo(known == value)),
+            expr => Expr::Is(Box::new(expr), Box::new(value)),
+        })
     }
 
     /// `primary is up`: servers of one service have perfect failure detection.
@@ -649,7 +687,16 @@ impl Lower<'_, '_> {
 
     /// Resolves a timer without marking it as read.
     pub(super) fn timer_to_set(&mut self, of: &SpannedExpr) -> Option<ResolvedPlace> {
-        let found = self.place(of)?;
+        let found = self.place(of);
+        self.as_timer(found, of)
+    }
+
+    fn as_timer(
+        &mut self,
+        found: Option<ResolvedPlace>,
+        of: &SpannedExpr,
+    ) -> Option<ResolvedPlace> {
+        let found = found?;
         match found.ty {
             Ty::Is(Type::Timer(_)) => Some(found),
             Ty::Is(ty) => {
@@ -662,7 +709,7 @@ impl Lower<'_, '_> {
 
     /// Resolves a collection to its place, element type and capacity.
     pub(super) fn collection(&mut self, of: &SpannedExpr) -> Option<(Place, Type, u8)> {
-        let found = self.place(of)?;
+        let found = self.place_to_read(of)?;
         self.reads(&found);
         match found.ty {
             Ty::Is(Type::Queue(member, max) | Type::Set(member, max)) => {
@@ -697,7 +744,7 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn left_of(&mut self, of: &SpannedExpr) -> Typed {
-        let Some(found) = self.place(of) else {
+        let Some(found) = self.place_to_read(of) else {
             return Typed::unknown();
         };
         self.reads(&found);
@@ -827,7 +874,7 @@ impl Lower<'_, '_> {
             .iter()
             .map(|field| field.name.node.as_str())
             .collect();
-        let types = match expected {
+        let mut types = match expected {
             Some(Type::Record(types))
                 if types
                     .iter()
@@ -853,7 +900,7 @@ impl Lower<'_, '_> {
             }
         }
         let mut values = Vec::new();
-        for (field, ty) in &types {
+        for (field, ty) in &mut types {
             let Some((_, value)) = given.iter().find(|(name, _)| name.node == *field) else {
                 self.report.error(
                     &name.span,
@@ -864,6 +911,9 @@ impl Lower<'_, '_> {
             if let Some(typed) = self.expected(value, ty) {
                 if let Ty::Is(given) = &typed.ty {
                     self.unify_counters(ty, &given.clone());
+                    if let (Type::Timer(max), Type::Timer(given)) = (ty, given) {
+                        *max = (*max).max(*given);
+                    }
                 }
                 values.push(typed.expr);
             }
@@ -910,7 +960,11 @@ impl Lower<'_, '_> {
         self.dead = was_dead || condition.constant() == Some(false);
         let one = self.expr(yes, expected);
         self.dead = was_dead || condition.constant() == Some(true);
-        let other = self.expr(no, expected.or(one.ty.known()));
+        let words = one
+            .ty
+            .known()
+            .filter(|it| matches!(it, Type::Choice { .. }));
+        let other = self.expr(no, words.or(expected).or(one.ty.known()));
         self.dead = was_dead;
         self.no_calls = saved;
         match condition.constant() {

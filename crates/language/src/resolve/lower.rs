@@ -121,6 +121,8 @@ pub(super) struct Lower<'a, 'p> {
     /// Assignments deferred until a `retry` succeeds.
     pub moved: Vec<(Place, Expr)>,
     pub returns: bool,
+    /// The local that tells why the last call has failed, and its first test.
+    pub call_failure: Option<(Place, Span)>,
     /// The number of inlined calls and unrolled iterations.
     pub copies: usize,
     /// The number of enclosing blocks, including those of inlined procedures.
@@ -158,6 +160,8 @@ pub(super) struct ResolvedPlace {
     pub ty: Ty,
     pub variable: Option<Variable>,
     pub parts: Vec<Part>,
+    /// Whether it is in a member of a collection, which is a copy and can only be read.
+    pub is_copy: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -226,6 +230,7 @@ impl<'a, 'p> Lower<'a, 'p> {
             those: None,
             moved: Vec::new(),
             returns: false,
+            call_failure: None,
             copies: 0,
             depth: 0,
             label_count: 0,
@@ -349,6 +354,28 @@ impl<'a, 'p> Lower<'a, 'p> {
     /// Whether reachable code uses a local to which nothing but `none` is assigned.
     pub(super) fn is_always_none(&self, base: Base) -> bool {
         self.env.untyped_is_none && !self.dead && self.type_of(base).is_none()
+    }
+
+    /// Lowers an expression only to learn its type: its errors and instructions are discarded.
+    pub(super) fn tentatively(&mut self, lower: impl FnOnce(&mut Self) -> Ty) -> Ty {
+        // Nesting doubles the work at each level. The enclosing statement reports the limit.
+        self.env.code_size += 1;
+        if self.env.code_size > limits::CODE_SIZE.max {
+            return Ty::Unknown;
+        }
+        let emit = std::mem::take(&mut self.emit);
+        let report = std::mem::take(self.report);
+        let ty = lower(self);
+        (self.emit, *self.report) = (emit, report);
+        ty
+    }
+
+    /// The source text of a span.
+    pub(super) fn written(&self, span: &Span) -> &'p str {
+        let source = self.env.decl.sources.get(usize::from(self.text().source));
+        source
+            .and_then(|it| it.text.get(span.clone()))
+            .unwrap_or("…")
     }
 
     /// Records that code is not lowered, which matters only if it is reachable.
@@ -500,6 +527,7 @@ impl<'a, 'p> Lower<'a, 'p> {
         ending: program::Instruction,
     ) -> (Finished, Vec<program::Variable>) {
         self.resolve_gotos();
+        self.record_call_failures();
         if self.emit.too_long {
             self.report.exceed(limits::INSTRUCTIONS, &(0..0));
         }

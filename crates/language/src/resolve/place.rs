@@ -1,8 +1,11 @@
 //! Resolves places (lvalues): variables, table entries and record fields.
 
+use super::counters::COUNTER_IS_A_TYPE;
+use super::diagnostics::DiagnosticBuilder;
 use super::env::{Part, Variable, innermost, member_at};
 use super::lower::{Lower, ResolvedPlace, Symbol, Typed};
 use super::number::to_id;
+use super::returned_words::choice_with;
 use super::types::{Ty, is_duration, number, type_name};
 use crate::document::wording::{listed, quoted};
 use crate::program::{self, Base, DataPlace, Domain, Literal, PathStep, Place, Type};
@@ -10,8 +13,23 @@ use crate::syntax::ast::{self, Expr, SpannedExpr};
 use crate::syntax::hints;
 
 impl Lower<'_, '_> {
-    /// `None` after a reported error.
+    /// A variable or a part of one. `None` after a reported error.
     pub(super) fn place(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
+        let found = self.place_to_read(expr)?;
+        if found.is_copy {
+            self.report
+                .error(&expr.span, "this is part of a copy of the member, and can only be read")
+                .help("assign the member to a variable; to change it, `remove` it and `push` the changed copy");
+            return None;
+        }
+        Some(found)
+    }
+
+    /// As [`Lower::place`], or a field of a member of a collection.
+    pub(super) fn place_to_read(&mut self, expr: &SpannedExpr) -> Option<ResolvedPlace> {
+        if let Some(field) = self.as_field_of_first(expr) {
+            return self.place_to_read(&field);
+        }
         match &expr.node {
             Expr::Name(name) => self.named_place(name, expr),
             Expr::Index(base, index) => self.indexed(base, index),
@@ -118,6 +136,7 @@ impl Lower<'_, '_> {
             ty: ty.map_or(Ty::Unknown, Ty::Is),
             variable: self.variable(base),
             parts: Vec::new(),
+            is_copy: false,
         }
     }
 
@@ -169,7 +188,12 @@ impl Lower<'_, '_> {
         found
     }
 
-    pub(super) fn unknown_name(&mut self, name: &str, expr: &SpannedExpr, expected: Option<&Type>) {
+    pub(super) fn unknown_name(
+        &mut self,
+        name: &str,
+        expr: &SpannedExpr,
+        expected: Option<&Type>,
+    ) -> DiagnosticBuilder<'_> {
         let mut names = self.visible();
         let words = match expected {
             Some(ty @ Type::Choice { words, .. }) if !is_duration(ty) => words.clone(),
@@ -184,20 +208,34 @@ impl Lower<'_, '_> {
         };
         names.extend(words.iter().cloned());
         let suggestion = hints::minus(name, |part| names.iter().any(|known| known == part))
-            .or_else(|| hints::instead_of(name).map(str::to_string));
+            .or_else(|| hints::instead_of(name).map(str::to_string))
+            .or_else(|| (name == "counter").then(|| COUNTER_IS_A_TYPE.to_string()));
+        let is_word = expected.is_none() && choice_with(self.env, &[name]).is_some();
         let error = self.report.error(&expr.span, title);
         let error = match suggestion {
             Some(suggestion) => error.help(suggestion),
             None => error.nearest(name, &names),
         };
         if !words.is_empty() {
-            error.note(format!("it can be {}", listed(&words, "or")));
+            error.note(format!("it can be {}", listed(&words, "or")))
+        } else if is_word {
+            error.note("it is a word of a choice, and needs a declared variable of that type here")
+        } else {
+            error
         }
     }
 
     fn indexed(&mut self, base: &SpannedExpr, index: &SpannedExpr) -> Option<ResolvedPlace> {
+        if self.as_service(base).is_some() {
+            let server = base.span.start..index.span.end + 1;
+            let name = self.written(&server);
+            self.report
+                .error(&server, "this is a server, not a variable")
+                .help(format!("to call it, write `at {name}` after the call"));
+            return None;
+        }
         let saved = self.those.take();
-        let found = self.place(base);
+        let found = self.place_to_read(base);
         self.those = saved;
         let mut found = found?;
         if found.ty == Ty::Unknown {
@@ -258,14 +296,14 @@ impl Lower<'_, '_> {
     }
 
     fn field(&mut self, base: &SpannedExpr, field: &ast::Name) -> Option<ResolvedPlace> {
-        if let Expr::Name(service) = &base.node
-            && self.lookup(service).is_none()
-            && let Some(number) = self.env.service(service)
-        {
-            self.remote(base, field, usize::from(number));
+        if let Some(service) = self.as_service(base) {
+            self.remote(base, field, usize::from(service));
             return None;
         }
-        let mut found = self.place(base)?;
+        let mut found = match &base.node {
+            Expr::Pick(pick) => self.member(pick, base)?,
+            _ => self.place_to_read(base)?,
+        };
         if found.ty == Ty::Unknown {
             return None;
         }

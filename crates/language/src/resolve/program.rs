@@ -441,7 +441,7 @@ impl ProgramBuilder<'_, '_, '_> {
             let context = Context::Thread(kind, thread);
             let code = self.code(context, full, Instruction::Stop, |lower| {
                 lower.block(body);
-                lower.emit.yield_at_entry();
+                lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
             threads.push(ThreadKind {

@@ -226,6 +226,9 @@ impl Lower<'_, '_> {
             self.expr(value, None);
             return;
         };
+        if self.rejects_increment(target, value) {
+            return;
+        }
         match found.ty.known() {
             Some(Type::Grant(lock)) => {
                 let lock = *lock;
@@ -285,11 +288,14 @@ impl Lower<'_, '_> {
         match &found.ty {
             Ty::Is(Type::Counter(_)) => self.emit.line(Instruction::Raise(found.place), span),
             Ty::Is(ty) => {
-                let words = type_name(ty);
-                self.report.error(
+                let (words, name) = (type_name(ty), self.written(&target.span));
+                let error = self.report.error(
                     &target.span,
                     format!("this is {words}, and only a counter can be raised"),
                 );
+                if let Type::Number { .. } = ty {
+                    error.help(format!("write `{name} = {name} + 1`"));
+                }
             }
             Ty::Unknown | Ty::None => {}
         }

@@ -5,6 +5,7 @@ use super::constant::{self, NotConstant, Parameters, Value};
 use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
+use super::servers::server_literal;
 use super::size;
 use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
 use crate::document::duration::checked;
@@ -373,6 +374,15 @@ pub(super) fn initial_value(
                 return None;
             }
             Some(Literal::Number(value))
+        }
+        (_, Type::Server(service)) => {
+            let name = Expr::Name(env.services[usize::from(*service)].name.to_string());
+            let number = match &expr.node {
+                Expr::Index(base, number) if base.node == name => number,
+                _ => expr,
+            };
+            let number = constant_number(env, owner, number, report)?;
+            server_literal(env, *service, number, &expr.span, report)
         }
         (_, Type::Counter(_)) => match constant_number(env, owner, expr, report)? {
             0 => Some(initial(ty)),

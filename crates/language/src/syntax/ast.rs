@@ -543,13 +543,13 @@ pub enum Expr {
     Record(Name, Vec<(Name, SpannedExpr)>),
     /// `a if C else b`.
     Choose(Box<SpannedExpr>, Box<SpannedExpr>, Box<SpannedExpr>),
-    /// An operator that only properties and assertions have.
+    /// An operator of properties and assertions, or another [`Formula`].
     Formula(Box<Formula>),
     /// A placeholder for a reported syntax error.
     Error,
 }
 
-/// The operators of properties and assertions, and the mark `indefinitely`.
+/// The operators of properties and assertions, the tests of a failed call, and the mark `indefinitely`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Formula {
@@ -564,6 +564,10 @@ pub enum Formula {
     /// `indefinitely`, as the operand of a [`Stmt::Do`] in front of the statement that it marks. The span of that
     /// `Do` is the marked line.
     Indefinitely,
+    /// `call was refused`.
+    CallWasRefused,
+    /// `call timed out`.
+    CallTimedOut,
 }
 
 /// A quantifier.

@@ -14,6 +14,9 @@ pub(crate) fn operator(text: &str) -> Option<(&'static str, &'static [&'static s
         .find(|(sign, _)| text.starts_with(sign))
 }
 
+pub(crate) const FAILED_CALL: &str =
+    "after a call, test `call was refused` or `call timed out` to tell why it failed";
+
 pub(crate) fn instead_of(word: &str) -> Option<&'static str> {
     Some(match word {
         "true" => "write `yes`",
@@ -27,6 +30,7 @@ pub(crate) fn instead_of(word: &str) -> Option<&'static str> {
         "then" | "do" | "begin" | "end" => "leave it out: blocks are marked by indentation",
         "sleep" => "write `wait`",
         "exit" => "write `stop`",
+        "refused" | "refusal" | "timeout" | "timed-out" | "timed_out" | "timedout" => FAILED_CALL,
         "let" | "var" | "const" => "leave it out: assignment declares a variable",
         "def" | "func" | "function" | "fn" | "method" => {
             "a service has an `operation`; code that is used twice is a `procedure`"

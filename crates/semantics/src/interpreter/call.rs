@@ -269,7 +269,7 @@ impl Run<'_> {
             .collect();
         let is_enough = positive.len() >= usize::from(call.enough);
         self.signal_all(self.agent(frame).map(|it| Signal::Answered(it, is_enough)));
-        for (at, place) in call.into.iter().enumerate() {
+        for (at, place) in call.results().iter().enumerate() {
             let all = positive
                 .iter()
                 .map(|values| values.get(at).cloned().unwrap_or(Value::None));
@@ -292,6 +292,16 @@ impl Run<'_> {
                 },
             };
             self.store(frame, place, result)?;
+        }
+        if let Some(place) = call.failure() {
+            let negative = outcomes.iter().filter(|it| it.1 == Outcome::No).count();
+            let silent = outcomes.len() - positive.len() - negative;
+            let failure = call.failure_of(positive.len(), negative, silent);
+            self.store(
+                frame,
+                place,
+                failure.map_or(Value::None, |it| Value::Choice(it as u8)),
+            )?;
         }
         Ok(())
     }

@@ -232,6 +232,9 @@ impl<'a> Run<'a> {
                 acted,
                 ..ThreadState::initial(self.program(), known)
             };
+            if acted && self.state.threads[usize::from(thread)].running {
+                self.choose_first_wait(thread)?;
+            }
         }
         let first: ThreadId = it.threads.start;
         if let Some(code) = self.program().kinds[usize::from(it.kind)].on_restart {

@@ -270,6 +270,7 @@ impl<'a> Run<'a> {
         for step in &path {
             stored = match stored {
                 Value::Table(parts) | Value::Record(parts) => &parts[*step],
+                Value::List(members) if !members.is_empty() => &members[0],
                 _ => return Ok(unset(self.program(), &place.ty)),
             };
         }

@@ -8,8 +8,7 @@
 //! [`fencepost_language::program::network`]). Each link keeps its messages in sending order, without gaps.
 
 use fencepost_language::program::{
-    Call, Instruction, Link, LossKind, Machine, Program, ReplyMode, Sender, ServerId, ThreadId,
-    Ticks,
+    Call, Instruction, Link, LossKind, Machine, Program, Sender, ServerId, ThreadId, Ticks,
 };
 
 use super::operation::Outcome;
@@ -97,9 +96,9 @@ impl State {
             awaited().filter(|message| message.is_open()).count(),
         );
         let enough = usize::from(call.enough);
-        match call.answer {
-            ReplyMode::Count | ReplyMode::Each => positive >= enough || open == 0,
-            _ => positive >= enough || positive + open < enough,
+        match call.waits_for_all() {
+            true => positive >= enough || open == 0,
+            false => positive >= enough || positive + open < enough,
         }
     }
 

@@ -87,6 +87,10 @@ impl Run<'_> {
                     name += &format!(".{}", field.0);
                     ty = &field.1;
                 }
+                (PathStep::Field(_), Type::Queue(member, _)) => {
+                    name = format!("(first of {name})");
+                    ty = member;
+                }
                 (PathStep::Index(index, domain), Type::Table(_, entry)) => {
                     let index_type = match (index, domain) {
                         (_, Domain::Server(service)) => &Type::Server(*service),

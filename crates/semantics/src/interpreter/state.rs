@@ -5,7 +5,7 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
-    Bound, ClientId, CodeId, DataId, Instruction, Literal, Machine, PauseTarget, Pc, Program,
+    Bound, ClientId, Code, CodeId, DataId, Instruction, Literal, Machine, PauseTarget, Pc, Program,
     ServerId, ServiceId, Ticks, Type, Variable,
 };
 
@@ -372,7 +372,11 @@ impl ThreadState {
                     Some(Instruction::End) | None
                 ),
             pc: if stopped { 0 } else { pc },
-            left: if stopped { 0 } else { code.waits_first() },
+            left: if stopped {
+                0
+            } else {
+                first_countdown(program, code)
+            },
             acted: false,
             locals: initials(program, &code.locals),
             call: None,
@@ -397,6 +401,14 @@ pub(super) fn initials(program: &Program, variables: &[Variable]) -> Vec<Value> 
         .iter()
         .map(|variable| initial(program, variable))
         .collect()
+}
+
+/// The countdown of a thread at its entry point.
+pub(super) fn first_countdown(program: &Program, code: &Code) -> Ticks {
+    match code.first_wait() {
+        Some(wait) if program.timing.is_some() => super::timed::interval(wait.least, wait.most),
+        _ => code.waits_first(),
+    }
 }
 
 /// The initial value of a variable; a placeholder if it is chosen nondeterministically.

@@ -434,7 +434,8 @@ impl Run<'_> {
         let Some(id) = self.sibling(executor, number) else {
             return Ok(());
         };
-        let code = &self.program().codes[usize::from(self.program().threads[usize::from(id)].code)];
+        let program = self.program();
+        let code = program.thread_code(id);
         let thread = &mut self.state.threads[usize::from(id)];
         if thread.running {
             return Err(self.error("a thread is started that runs"));
@@ -442,8 +443,20 @@ impl Run<'_> {
         thread.running = true;
         thread.acted = true;
         thread.pc = super::state::follow_jumps(&code.lines, 0);
-        thread.left = code.waits_first();
+        thread.left = super::state::first_countdown(program, code);
         self.emit(Observation::Started(id));
+        self.choose_first_wait(id)
+    }
+
+    /// Begins the `wait a..b` at which a thread starts, in a tick in which the thread can take no step to do so.
+    pub(super) fn choose_first_wait(&mut self, id: ThreadId) -> Fallible<()> {
+        let wait = self.program().thread_code(id).first_wait();
+        if let Some(wait) = wait.filter(|_| self.program().timing.is_none()) {
+            let extra = self.choose(usize::from(wait.most - wait.least) + 1)?;
+            let left = self.pace(id, wait.least + u16::try_from(extra).unwrap_or(0));
+            let thread = &mut self.state.threads[usize::from(id)];
+            (thread.pc, thread.left) = (wait.pc, left);
+        }
         Ok(())
     }
 

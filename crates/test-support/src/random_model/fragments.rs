@@ -145,8 +145,13 @@ pub(super) const SERVICE: &[Fragment] = &[
             "if length of book < 2\n  push entry(who: caller, kind: 1) to book",
             "e = first p in book where p.kind is 1\nremove e from book",
             "e = any p in book\nremove e from book",
+            "if (any p in book).kind is 1\n  remove first of book from book",
         ],
-        conditions: &["book is empty"],
+        conditions: &[
+            "(first of book).who is caller",
+            "first of book.kind is 0",
+            "book is empty",
+        ],
         ..EMPTY
     },
     Fragment {
@@ -460,6 +465,7 @@ pub(super) const CLIENT: &[Fragment] = &[
         statements: &[
             "home = any server of lock\n@lock.second at home",
             "if home is not none\n  send lock.second to home",
+            "home = lock[1]\n@lock.second at 1",
         ],
         conditions: &["home is none"],
         ..EMPTY
@@ -479,6 +485,32 @@ pub(super) const CLIENT: &[Fragment] = &[
                 refuse unless written is version of value",
         statements: &["@saved = store.save-slowly", "saved = no"],
         conditions: &["saved"],
+        ..EMPTY
+    },
+    Fragment {
+        variable: "unsure: yes/no",
+        lock: "operation probe\n  refuse if owner is caller\n  no answer unless owner is nobody",
+        statements: &[
+            "@lock.probe from majority within 3\nunsure = call timed out\nif call was refused\n  effect pay",
+            "@tally = count of lock.probe within 2\nunsure = tally is 0 and call was refused",
+            "@lock.second at any server\nunsure = call was refused",
+            "unsure = no",
+        ],
+        conditions: &["unsure"],
+        ..EMPTY
+    },
+    Fragment {
+        variable: "told: yes/no",
+        lock: "operation status\n  if owner is nobody\n    return vacant\n  return yours if owner is caller else theirs",
+        statements: &["@told = lock.status at any server is yours", "told = no"],
+        conditions: &["told"],
+        ..EMPTY
+    },
+    Fragment {
+        variable: "rung: yes/no",
+        items: "thread alarm, stopped\n  wait 1..3\n  rung = yes\nthread early\n  wait 1..2\n  rung = no",
+        statements: &["if alarm is stopped\n  start alarm", "stop alarm"],
+        conditions: &["rung"],
         ..EMPTY
     },
 ];

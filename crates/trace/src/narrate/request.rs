@@ -1,5 +1,6 @@
 //! Narrates the calls and sends in a client's step, by what they did at the servers.
 
+use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
 
@@ -19,6 +20,11 @@ struct Request<'a> {
     servers: Vec<ServerId>,
     /// The observations since the previous request.
     seen: &'a [Observation],
+}
+
+/// Whether the caller tests `call timed out`, and finds it true although some servers may have answered.
+pub(super) fn finds_timeout(call: &program::Call, yes: usize, no: usize, silent: usize) -> bool {
+    call.failure().is_some() && call.failure_of(yes, no, silent) == Some(Failure::TimedOut)
 }
 
 impl Narrator<'_> {
@@ -238,16 +244,15 @@ impl Request<'_> {
                 .count()
         };
         let (_, line) = self.narrator.call_site(self.calls[0])?;
-        let needs_quorum = !line.into.is_empty()
-            && !matches!(
-                line.answer,
-                program::ReplyMode::Count | program::ReplyMode::Each
-            );
-        match count(Response::Yes) {
-            yes @ 1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
+        let needs_quorum = !line.into.is_empty() && !line.waits_for_all();
+        let (yes, no) = (count(Response::Yes), count(Response::No));
+        let silent = self.servers.len().saturating_sub(yes + no);
+        match yes {
+            1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
             _ if count(Response::Later) > 0 => Some("waits"),
+            _ if finds_timeout(line, yes, no, silent) => Some("no answer"),
             1.. => Some("too few"),
-            0 if count(Response::No) > 0 => Some("refused"),
+            0 if no > 0 => Some("refused"),
             0 => Some("no answer"),
         }
     }

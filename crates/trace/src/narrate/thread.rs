@@ -4,6 +4,7 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue};
 
+use super::request::finds_timeout;
 use super::{Narration, Narrator};
 use crate::phrase::{self, plain, prefixed};
 use crate::timeline::cell::{TextStyle, assignment};
@@ -294,11 +295,13 @@ impl Narrator<'_> {
             .iter()
             .filter(|it| matches!(it, DeliveryStage::Answered(Some(_))))
             .count();
+        let is_refusal = |it: &&&DeliveryStage| ***it == DeliveryStage::Answered(None);
+        let negative = awaited.iter().filter(is_refusal).count();
+        let silent = awaited.len() - positive - negative;
         let (result, verb) = match positive {
             _ if awaited.is_empty() || positive >= usize::from(call.enough) => return None,
-            0 if awaited.contains(&&DeliveryStage::Answered(None)) => {
-                ("refused", "gets a refusal of")
-            }
+            _ if finds_timeout(call, positive, negative, silent) => ("no answer", "times out on"),
+            0 if negative > 0 => ("refused", "gets a refusal of"),
             0 => ("no answer", "times out on"),
             _ => ("too few", "gets too few positive answers to"),
         };
@@ -325,6 +328,10 @@ impl Narrator<'_> {
     fn fallback(&self, thread: ThreadId) -> Action {
         if let Some(Instruction::NextTick) = variables::line(self.program, self.before, thread) {
             return Action::new("ends its round");
+        }
+        if variables::begins_first_wait(self.program, self.before, &self.step.after, thread) {
+            let status = variables::thread_status(self.program, &self.step.after, thread);
+            return Action::new("goes on").shown(status.clone()).summary(status);
         }
         let first = variables::label(self.program, self.before, thread);
         let action = Action::new(

@@ -309,7 +309,7 @@ impl Flow<'_> {
 
     /// If the next instruction branches on the call's success, the condition's value on success.
     fn tested(&self, at: usize, call: &Call) -> Option<bool> {
-        let place = call.into.first()?;
+        let place = call.results().first()?;
         let Some(Instruction::Branch(condition, _)) = self.code.lines.get(at + 1) else {
             return None;
         };

@@ -4,6 +4,7 @@
 //! every operand, so even its run-time errors do not depend on the order of clients or servers.
 
 use crate::document::wording::{listed, quoted};
+use crate::program::call_failure::Failure;
 use crate::program::{Domain, Expr, Literal, Type};
 use crate::resolve::env::member_at;
 use crate::resolve::expr::negated;
@@ -35,6 +36,8 @@ impl Lower<'_, '_> {
                     Box::new(self.yes_no(conclusion).expr),
                 )))
             }
+            Formula::CallWasRefused => Some(self.has_call_failed(Failure::Refused, span)),
+            Formula::CallTimedOut => Some(self.has_call_failed(Failure::TimedOut, span)),
             _ if self.context != Context::Property => {
                 self.report
                     .error(span, "an `assert` cannot use `holds` or `at`")

@@ -28,7 +28,7 @@ enum Subject {
 }
 
 impl<'a> Lower<'a, '_> {
-    pub(super) fn global(&mut self) -> &mut GlobalScope<'a> {
+    pub(in crate::resolve) fn global(&mut self) -> &mut GlobalScope<'a> {
         self.global
             .as_mut()
             .expect("only properties access the global state")

@@ -30,7 +30,7 @@ impl Lower<'_, '_> {
         }
         self.returns = true;
         if let [value] = values {
-            let typed = self.expr(value, None);
+            let typed = self.returned_value(0, value);
             if typed.ty == Ty::Is(Type::YesNo) {
                 let no = self.emit.mark();
                 match typed.constant() {
@@ -48,7 +48,10 @@ impl Lower<'_, '_> {
             self.emit.line(Instruction::Return(vec![typed.expr]), span);
             return;
         }
-        let typed: Vec<_> = values.iter().map(|value| self.expr(value, None)).collect();
+        let typed: Vec<_> = (0..)
+            .zip(values)
+            .map(|(position, value)| self.returned_value(position, value))
+            .collect();
         for (value, typed) in values.iter().zip(&typed) {
             if typed.ty == Ty::Is(Type::YesNo) {
                 self.report
@@ -121,7 +124,10 @@ impl Lower<'_, '_> {
                                 type_name(given),
                                 type_name(known)
                             );
-                            self.report.error(span, title);
+                            let error = self.report.error(span, title);
+                            if [known, given].iter().any(|it| matches!(it, Type::Choice { .. })) {
+                                error.help("`refuse` instead of returning a word, or return two values everywhere, as in `return busy, none`");
+                            }
                             known.clone()
                         }
                         Ty::None => optional(known),

@@ -1,6 +1,6 @@
 //! Lowers `wait`, `wait until` and `wait any`.
 
-use crate::program::{Expr, Instruction, Literal};
+use crate::program::{Domain, Expr, Instruction, Literal};
 use crate::resolve::lower::{Context, Lower};
 use crate::syntax::ast::{MaxWait, Span, SpannedExpr};
 
@@ -23,17 +23,18 @@ impl Lower<'_, '_> {
         let Some((value, high)) = shortest else {
             return;
         };
-        if in_thread && high < 1 && !self.dead && !self.is_timed() {
-            self.report
+        let is_first = in_thread && self.emit.len() == 0;
+        let can_be_zero = in_thread && high < 1 && !self.dead && !self.is_timed();
+        if can_be_zero && !(is_first && self.depth == 1 && max.is_some()) {
+            let error = self
+                .report
                 .error(&min.span, "a thread waits for at least 1 tick")
                 .note("`wait 1` is the ordinary next tick");
-            return;
-        }
-        let is_fixed = max.is_none() && matches!(value, Expr::Value(Literal::Number(_)));
-        if in_thread && self.emit.len() == 0 && !is_fixed {
-            self.report
-                .error(span, "a thread cannot begin with a wait of variable length")
-                .help("begin with `wait any`, or with a wait of a fixed length such as `wait 1`");
+            if max.is_some() {
+                error.help(
+                    "begin the range at 1; only the first line of a thread can begin it at 0",
+                );
+            }
             return;
         }
         let max = match max {
@@ -54,11 +55,34 @@ impl Lower<'_, '_> {
                 Some(ticks)
             }
         };
+        let is_constant = |it: &Expr| matches!(it, Expr::Value(_));
+        if is_first && !(is_constant(&value) && max.as_ref().is_none_or(is_constant)) {
+            self.report
+                .error(span, "the wait at the start of a thread needs constant bounds")
+                .help("use parameters, or put a label before it: it then begins in the thread's first step");
+            return;
+        }
+        if can_be_zero {
+            return self.optional_wait(max, span);
+        }
         let line = Instruction::Wait {
             least: value,
             most: max,
         };
         self.emit.line(line, span);
+    }
+
+    /// `wait 0..most` in the first line: the first step goes on at once, or waits for `1..most`.
+    fn optional_wait(&mut self, most: Option<Expr>, span: &Span) {
+        if most == Some(Expr::Value(Literal::Number(0))) {
+            return self.emit.placeholder(span);
+        }
+        // Unlike `either`, a test does not use up the step before the next label.
+        let (waits, end) = (Expr::AnyOf(Domain::YesNo, None), self.emit.mark());
+        self.emit.line(Instruction::Branch(waits, end), &(0..0));
+        let least = Expr::Value(Literal::Number(1));
+        self.emit.line(Instruction::Wait { least, most }, span);
+        self.emit.place(end);
     }
 
     pub(super) fn wait_until(&mut self, condition: &SpannedExpr, span: &Span) {

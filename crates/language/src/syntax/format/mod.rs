@@ -15,7 +15,7 @@
 mod blocks;
 mod comments;
 mod rows;
-mod spacing;
+pub(super) mod spacing;
 #[cfg(test)]
 mod tests;
 

@@ -1,7 +1,7 @@
 //! The formatter's rules for spacing between tokens.
 
 use crate::syntax::parse::formula::is_assertion;
-use crate::syntax::parse::token::{Lexeme, Token};
+use crate::syntax::parse::token::{Lexeme, Token, is_group_with_field};
 
 pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {
     let mut text = String::new();
@@ -16,12 +16,14 @@ pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {
 }
 
 /// Whether a space precedes token `at`, which must not be the first.
-fn has_space(lexemes: &[Lexeme], at: usize) -> bool {
+pub(in crate::syntax) fn has_space(lexemes: &[Lexeme], at: usize) -> bool {
     match (&lexemes[at - 1].token, &lexemes[at].token) {
         (Token::Symbol("(" | "[" | "." | ".."), _)
         | (_, Token::Symbol(")" | "]" | "[" | "," | ":" | "." | "..")) => false,
         (Token::Symbol("-"), _) => !is_unary_minus(lexemes, at - 1),
-        (_, Token::Symbol("(")) => !is_called(lexemes, at - 1),
+        (_, Token::Symbol("(")) => {
+            !is_called(lexemes, at - 1) || is_group_with_field(&lexemes[at..])
+        }
         (_, Token::Symbol("/")) => !is_yes_no(lexemes, at - 1),
         (Token::Symbol("/"), _) => at < 2 || !is_yes_no(lexemes, at - 2),
         _ => true,

@@ -171,10 +171,7 @@ impl<'a> Cursor<'a> {
 
     pub(super) fn unexpected(&self, expected: &str) -> Diagnostic {
         let found = match self.ahead(0) {
-            Some(Token::Word(word)) => format!("`{word}`"),
-            Some(Token::Duration(text) | Token::Fraction(text)) => format!("`{text}`"),
-            Some(Token::Number(number)) => format!("`{number}`"),
-            Some(Token::Symbol(symbol)) => format!("`{symbol}`"),
+            Some(token) => format!("`{token}`"),
             None => "the end of the line".to_string(),
         };
         let title = format!("expected {expected}, found {found}");
@@ -187,6 +184,9 @@ impl<'a> Cursor<'a> {
             Token::Symbol("=") if self.at > 0 => "`=` assigns; to compare, write `is`",
             Token::Symbol(":") if self.ahead(1).is_none() => {
                 "leave out the colon: blocks are marked by indentation"
+            }
+            Token::Word(word) if ["out", "was", "timed"].contains(&word.as_str()) => {
+                hints::FAILED_CALL
             }
             Token::Word(word) => hints::instead_of(word)?,
             _ => return None,

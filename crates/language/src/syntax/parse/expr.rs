@@ -3,8 +3,8 @@
 use super::cursor::{Cursor, ParseResult};
 use super::token::Token;
 use crate::syntax::ast::{
-    Aggregate, BinaryOp, Call, CallTarget, Domain, Expr, Name, Pick, Quorum, Span, Spanned,
-    SpannedExpr, StateWord, TypeExpr,
+    Aggregate, BinaryOp, Call, CallTarget, Domain, Expr, Formula, Name, Pick, Quorum, Span,
+    Spanned, SpannedExpr, StateWord, TypeExpr,
 };
 use crate::syntax::diagnostic::Diagnostic;
 
@@ -155,7 +155,10 @@ impl Cursor<'_> {
         let begins_suffix = ["at", "to", "from", "within"]
             .iter()
             .any(|word| self.is_at(&[word]));
-        let can_be_call = matches!(value.node, Expr::Call(_) | Expr::Field(..));
+        let can_be_call = match &value.node {
+            Expr::Field(base, _) => matches!(base.node, Expr::Name(_) | Expr::Index(..)),
+            node => matches!(node, Expr::Call(_)),
+        };
         if !begins_suffix || !can_be_call || self.in_formula {
             return Ok(value);
         }
@@ -300,6 +303,14 @@ impl Cursor<'_> {
         }
         if self.take(&["fresh", "id"]) {
             return Ok(at(Expr::FreshId, self.since(start)));
+        }
+        for (words, failure) in [
+            (["call", "was", "refused"], Formula::CallWasRefused),
+            (["call", "timed", "out"], Formula::CallTimedOut),
+        ] {
+            if self.take(&words) {
+                return Ok(at(Expr::Formula(Box::new(failure)), self.since(start)));
+            }
         }
         if let Some(found) = self.of_word(start)? {
             return Ok(found);
@@ -467,6 +478,7 @@ impl Cursor<'_> {
         if self.take(&["any", "server"]) {
             return Ok(CallTarget::AnyOne);
         }
+        self.take(&["server"]);
         Ok(CallTarget::At(Box::new(self.sum()?)))
     }
 
@@ -480,6 +492,7 @@ impl Cursor<'_> {
         } else if self.take(&["any", "server"]) {
             Ok(CallTarget::AnyOne)
         } else {
+            self.take(&["server"]);
             Ok(CallTarget::To(Box::new(self.place()?)))
         }
     }
@@ -547,6 +560,7 @@ fn not_a_call(span: Span) -> Diagnostic {
         "only service operations can be called",
         "expected `service.operation`",
     )
+    .note("a server is named after the call, as in `lock.get(key) at lock[1]`")
 }
 
 pub(super) fn at<T>(node: T, span: Span) -> Spanned<T> {

@@ -8,6 +8,7 @@ mod chain;
 mod cursor;
 mod expr;
 pub(crate) mod formula;
+mod increment;
 pub(super) mod indent;
 mod reserved;
 mod stmt;

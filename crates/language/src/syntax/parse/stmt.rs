@@ -3,7 +3,7 @@
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
-use super::token::{Lexeme, Line, Token};
+use super::token::{Lexeme, Line, Token, is_group_with_field};
 use crate::syntax::ast::{
     Basis, Binder, Block, DOUBLING, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
 };
@@ -324,6 +324,7 @@ fn token(lexemes: &[Lexeme], at: usize) -> Option<&Token> {
 
 impl Cursor<'_> {
     fn simple(&mut self) -> ParseResult<Stmt> {
+        super::increment::reject(self.rest())?;
         if let Some(assertion) = self.assertion()? {
             return Ok(assertion);
         }
@@ -338,7 +339,8 @@ impl Cursor<'_> {
         if matches!(
             self.ahead(1),
             Some(Token::Symbol("=" | "," | "." | "[" | "("))
-        ) {
+        ) && !is_group_with_field(&self.rest()[1..])
+        {
             return Ok(None);
         }
         let statement = match self.peek_word() {
@@ -643,10 +645,15 @@ impl Cursor<'_> {
             return match value {
                 Ok(value) if is_call(&value) && self.ends_after(0) => Ok(Stmt::Do(value)),
                 Ok(value) if self.is_at_end() => Err(Diagnostic::new(
-                    value.span,
+                    value.span.clone(),
                     "this does nothing",
                     "expected a statement",
-                )),
+                )
+                .help(super::increment::instead_of_sum(&value))),
+                Ok(Spanned {
+                    node: Expr::Call(_) | Expr::Field(..),
+                    ..
+                }) => Err(self.unexpected("the end of the line")),
                 Ok(_) | Err(_) => Err(self.not_a_statement(begin, first_word.as_deref())),
             };
         }

@@ -1,6 +1,7 @@
 //! The lexer: splits code into non-empty lines of tokens with their indentation, dropping comments.
 
 use std::collections::HashSet;
+use std::fmt;
 
 use winnow::ascii::digit1;
 use winnow::combinator::{alt, repeat};
@@ -28,6 +29,16 @@ pub(crate) enum Token {
     Symbol(&'static str),
 }
 
+impl fmt::Display for Token {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Token::Word(text) | Token::Duration(text) | Token::Fraction(text) => text.fmt(out),
+            Token::Number(number) => number.fmt(out),
+            Token::Symbol(symbol) => symbol.fmt(out),
+        }
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Lexeme {
     pub(crate) token: Token,
@@ -44,6 +55,21 @@ pub(crate) struct Line {
     pub(crate) has_tabs: bool,
     /// Never empty.
     pub(crate) lexemes: Vec<Lexeme>,
+}
+
+/// Whether these begin like `(first of q).owner`, so that the parentheses hold no arguments of a call.
+pub(crate) fn is_group_with_field(lexemes: &[Lexeme]) -> bool {
+    let mut depth = 0;
+    let mut tokens = lexemes.iter().map(|it| &it.token);
+    let close = tokens.find(|token| {
+        match token {
+            Token::Symbol("(") => depth += 1,
+            Token::Symbol(")") => depth -= 1,
+            _ => {}
+        }
+        depth <= 0
+    });
+    close == Some(&Token::Symbol(")")) && tokens.next() == Some(&Token::Symbol("."))
 }
 
 /// Ordered for longest match.

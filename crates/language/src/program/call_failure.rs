@@ -1,0 +1,61 @@
+//! Why a call has failed. Code that tests this has a local for it, which each of its calls assigns.
+
+use crate::program::{Call, Place, ReplyMode, Type};
+
+/// Why a call has too few positive answers. The discriminants are the positions of the words in [`Failure::ty`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Failure {
+    /// The call has its answers, and some are negative.
+    Refused,
+    /// The call still lacks answers that it waits for.
+    TimedOut,
+}
+
+/// No model can declare the second word.
+const WORDS: [&str; 2] = ["refused", "timed out"];
+
+impl Failure {
+    /// The type of the local. Its value is `none` unless the last call has failed.
+    pub(crate) fn ty() -> Type {
+        Type::Choice {
+            words: WORDS.map(String::from).into(),
+            optional: true,
+        }
+    }
+}
+
+impl Call {
+    /// The destinations of the returned values; empty if they are ignored.
+    #[must_use]
+    pub fn results(&self) -> &[Place] {
+        &self.into[..self.into.len() - usize::from(self.failure().is_some())]
+    }
+
+    /// The local that receives the [`Failure`], if the caller tests it.
+    #[must_use]
+    pub fn failure(&self) -> Option<&Place> {
+        let is_failure =
+            |it: &&Place| matches!(&it.ty, Type::Choice { words, .. } if *words == WORDS);
+        self.into.last().filter(is_failure)
+    }
+
+    /// Whether it waits for further answers even if they cannot be enough.
+    #[must_use]
+    pub fn waits_for_all(&self) -> bool {
+        matches!(self.answer, ReplyMode::Count | ReplyMode::Each)
+    }
+
+    /// The failure, given how many of the called servers have answered yes, no, and not at all.
+    #[must_use]
+    pub fn failure_of(&self, positive: usize, negative: usize, silent: usize) -> Option<Failure> {
+        let enough = usize::from(self.enough);
+        if positive >= enough {
+            None
+        } else if positive + silent >= enough || self.waits_for_all() && silent > 0 {
+            Some(Failure::TimedOut)
+        } else {
+            (negative > 0).then_some(Failure::Refused)
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! Lowers `call was refused` and `call timed out` to tests of a local, which every call of the routine assigns.
+
+use super::lower::{Lower, Typed};
+use crate::program::call_failure::Failure;
+use crate::program::{Expr, Literal};
+use crate::syntax::ast::Span;
+
+impl Lower<'_, '_> {
+    pub(super) fn has_call_failed(&mut self, failure: Failure, span: &Span) -> Typed {
+        if self.context.kind().is_none() {
+            self.report
+                .error(span, "only the code of a client can test why a call failed")
+                .note("nothing else waits for answers");
+            return Typed::unknown();
+        }
+        let place = match &self.call_failure {
+            Some((place, _)) => place.clone(),
+            None => {
+                let local = self.temporary("call.failure", Some(Failure::ty()));
+                let place = self.local_place(local, Failure::ty());
+                self.call_failure = Some((place.clone(), span.clone()));
+                place
+            }
+        };
+        let value = Expr::Value(Literal::Choice(failure as u8));
+        Typed::yes_no(Expr::Is(Box::new(Expr::Load(place)), Box::new(value)))
+    }
+
+    /// Makes all calls of a finished routine assign the local, if it has one.
+    pub(super) fn record_call_failures(&mut self) {
+        let Some((place, first_test)) = &self.call_failure else {
+            return;
+        };
+        let mut has_call = false;
+        for call in self.emit.calls() {
+            call.into.push(place.clone());
+            has_call = true;
+        }
+        // A type that is not inferred yet, or another error, may have left the call out.
+        if !(has_call || self.report.quiet || self.report.has_failed) {
+            self.report
+                .error(first_test, "there is no call to test")
+                .note("this refers to the last call of the same thread or handler")
+                .note("`send` and `await` do not count");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! The errors for code that takes a counter for a number.
+
+use super::lower::{Context, Lower};
+use super::types::Ty;
+use crate::program::Type;
+use crate::syntax::ast::{BinaryOp, Expr, SpannedExpr};
+
+const TITLE: &str = "counters do not support arithmetic";
+
+pub(super) const NO_NUMERIC_VALUE: &str = "a counter has no numeric value: `raise` it, copy it, or compare it with \
+                                           another counter; a number has bounds, such as `0..9`";
+
+pub(super) const COUNTER_IS_A_TYPE: &str =
+    "`counter` is a type: declare `last: counter` under `state`, and count with `raise last`";
+
+impl Lower<'_, '_> {
+    pub(super) fn is_counter(&mut self, expr: &SpannedExpr) -> bool {
+        !self.has_call(expr)
+            && matches!(
+                self.tentatively(|it| it.expr(expr, None).ty),
+                Ty::Is(Type::Counter(_))
+            )
+    }
+
+    pub(super) fn reject_counter_arithmetic(&mut self, counter: &SpannedExpr, is_sum: bool) {
+        let name = self.written(&counter.span);
+        let help = match is_sum && self.context != Context::Property {
+            true => format!("write `raise {name}` on an earlier line, and then use `{name}`"),
+            false => NO_NUMERIC_VALUE.to_string(),
+        };
+        self.report.error(&counter.span, TITLE).help(help);
+    }
+
+    /// Reports `target = counter + 1`, and returns whether that is the assignment.
+    pub(super) fn rejects_increment(&mut self, target: &SpannedExpr, value: &SpannedExpr) -> bool {
+        let Expr::Binary(left, operator, right) = &value.node else {
+            return false;
+        };
+        let counter = match (&left.node, operator.node, &right.node) {
+            (_, BinaryOp::Plus, Expr::Number(1..)) => left,
+            (Expr::Number(1..), BinaryOp::Plus, _) => right,
+            _ => return false,
+        };
+        if !self.is_counter(counter) {
+            return false;
+        }
+        let (target, counter) = (self.written(&target.span), self.written(&counter.span));
+        let error = self.report.error(&value.span, TITLE);
+        if target == counter {
+            error.help(format!("write `raise {counter}` instead of this line"));
+        } else {
+            error
+                .help(format!("to count, write `raise {counter}` and then `{target} = {counter}`"))
+                .help(format!("to leave `{counter}` as it is, write `{target} = {counter}` and then `raise {target}`"));
+        }
+        true
+    }
+}

@@ -1,0 +1,85 @@
+//! Resolves a server that code names by its number: `lock[2]`, or a constant where a server is expected.
+//!
+//! The result is a literal, which excludes the servers from symmetry reduction.
+
+use super::diagnostics::Diagnostics;
+use super::env::Env;
+use super::lower::{Context, Lower, Typed};
+use super::types::Ty;
+use crate::document::wording::{counted, quoted};
+use crate::program::{Expr, Literal, ServerId, ServiceId, Type};
+use crate::syntax::ast::{self, Span, SpannedExpr};
+
+/// The server with a number as in traces, from 1.
+pub(super) fn server_literal(
+    env: &Env<'_>,
+    service: ServiceId,
+    number: i32,
+    span: &Span,
+    report: &mut Diagnostics,
+) -> Option<Literal> {
+    let service = &env.services[usize::from(service)];
+    let server = ServerId::try_from(number - 1).ok();
+    let server = server.filter(|it| *it < service.servers);
+    if server.is_none() {
+        let title = format!("{} has no server {number}", quoted(service.name));
+        let servers = counted(service.servers, "server");
+        report
+            .error(span, title)
+            .note(format!("it has {servers}, numbered from 1"));
+    }
+    server.map(Literal::Server)
+}
+
+impl Lower<'_, '_> {
+    /// The service that an expression names, unless a variable has that name.
+    pub(super) fn as_service(&mut self, expr: &SpannedExpr) -> Option<ServiceId> {
+        match &expr.node {
+            ast::Expr::Name(name) if self.lookup(name).is_none() => self.env.service(name),
+            _ => None,
+        }
+    }
+
+    /// `service[index]`.
+    pub(super) fn numbered_server(&mut self, service: ServiceId, index: &SpannedExpr) -> Typed {
+        self.expected(index, &Type::Server(service))
+            .unwrap_or_else(Typed::unknown)
+    }
+
+    /// Converts a constant number to a server if one is expected.
+    pub(super) fn as_server_if_expected(
+        &mut self,
+        expr: &SpannedExpr,
+        typed: Typed,
+        expected: Option<&Type>,
+    ) -> Typed {
+        let (
+            Some(&Type::Server(service)),
+            Expr::Value(Literal::Number(number)),
+            Ty::Is(Type::Number { .. }),
+        ) = (expected, &typed.expr, &typed.ty)
+        else {
+            return typed;
+        };
+        if self.context == Context::Property {
+            self.global().named.servers.insert(service);
+        }
+        // The parameters may exclude a line together with its server.
+        let number = if self.dead { 1 } else { *number };
+        match server_literal(self.env, service, number, &expr.span, self.report) {
+            Some(server) => Typed::new(Expr::Value(server), Type::Server(service)),
+            None => Typed::unknown(),
+        }
+    }
+
+    pub(super) fn how_to_name_a_server(&self, service: ServiceId) -> String {
+        let name = self.env.services[usize::from(service)].name;
+        let help = format!("name a server by a constant, as in `{name}[1]`");
+        match self.context.kind() {
+            Some(_) => format!(
+                "{help}; for each client's own, write `{name}[home]` with `copies = [{{ name = \"A\", home = 1 }}, …]`"
+            ),
+            None => help,
+        }
+    }
+}
