@@ -72,7 +72,7 @@ const BUGS: [(&str, &str, &str, &[&str]); 39] = [
     ("get-then-del", "two-commands", "foreign-release", &["calls get releases via del", "returns seen = A"]),
     ("granted-after-its-lease-ended", "as-reported", "lost-update", &["runs revoke-lease (c = B)", "B's lock: succeeds without a change"]),
     ("handed-out-past-its-validity", "as-reported", "belief-overlap", &["A's lease expires", "acts as holder"]),
-    ("heartbeat-revives-a-released-lock", "as-reported", "belief-overlap", &["finds released = no", "heart: calls heartbeat (old = id 1, new = id 2); acts as holder"]),
+    ("heartbeat-revives-a-released-lock", "as-reported", "belief-overlap", &["finds released = no", "heart: calls heartbeat (old = A's id 1, new = A's id 2); acts as holder"]),
     ("leader-quits-in-an-outage", "as-reported", "leader-stays", &["fault: blackout", "calls put (seen = 1): refused", "reaches quit"]),
     ("lease-judged-by-anothers-length", "as-reported", "double-grant", &["unchanged = 2 ticks left", "written = 6"]),
     ("lease-shorter-than-the-work", "as-reported", "work-done", &["A's lease expires", "via complete: refused"]),

@@ -167,3 +167,28 @@ fn a_timed_model_tells_a_refusal_from_a_timeout() {
         assert_eq!(check(&model(service, &negated, &rest)).0, 1);
     }
 }
+
+#[test]
+fn a_release_that_assigns_a_variable_is_a_release() {
+    let service = "state\n  owner: grant\n  next: client\n\
+                   operation get\n  owner = caller\noperation put\n  owner = next";
+    let client = "a: lock.get to all\nb: lock.put to all";
+    let (_, printed) = check(&model(service, client, "[client.B]\ncode = 'stop'"));
+    assert!(printed.contains("foreign-release  proved"), "{printed}");
+    assert!(!printed.contains("ever released"), "{printed}");
+    let (_, printed) = check(&model(
+        service,
+        "a: lock.get to all",
+        "[client.B]\ncode = 'stop'",
+    ));
+    assert!(printed.contains("vacuous: foreign-release"), "{printed}");
+}
+
+#[test]
+fn a_timeline_counts_servers_from_one() {
+    let service = "state\n  value: data\noperation put\n  write value";
+    let other = "[client.B]\ncode = 'lock.put at 2'";
+    let (_, printed) = check(&model(service, "lock.put at 2", other));
+    assert!(printed.contains("lock[2].value"), "{printed}");
+    assert!(!printed.contains("lock[1].value"), "{printed}");
+}

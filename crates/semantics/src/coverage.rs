@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU8, Ordering};
 use crate::interpreter::Event;
 use crate::property::{Property, carrier};
 use crate::vacuity;
-use fencepost_language::program::{CodeId, Instruction, Pc, Program};
+use fencepost_language::program::{CodeId, Expr, Instruction, Pc, Program};
 
 const EXECUTED: u8 = 1;
 const WAS_TRUE: u8 = 2;
@@ -106,7 +106,11 @@ impl Trigger {
 
 fn triggers(line: &Instruction) -> &'static [Trigger] {
     match line {
-        Instruction::Grant { .. } => &[Trigger::Grant],
+        Instruction::Grant {
+            to: Expr::Caller, ..
+        } => &[Trigger::Grant],
+        // It releases the lock if the grantee is `nobody`, or the holder hands it over.
+        Instruction::Grant { .. } => &[Trigger::Grant, Trigger::Release],
         Instruction::Clear(_) => &[Trigger::Release],
         Instruction::Hold { with: Some(_), .. } => &[Trigger::Hold, Trigger::Token],
         Instruction::Hold { with: None, .. } => &[Trigger::Hold],

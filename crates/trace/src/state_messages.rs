@@ -16,7 +16,7 @@ impl InFlight<'_> {
         matches!(self.message.way, DeliveryStage::Answers { .. })
     }
 
-    /// "set(id 1)", "answer to set: refused".
+    /// "set(A's id 1)", "answer to set: refused".
     fn contents(&self, trace: &Trace, now: &Frame) -> String {
         let program = trace.program();
         let service = &program.services[usize::from(self.link.service)];

@@ -4,8 +4,12 @@ use fencepost_language::program::{
     Base, ClientId, DataId, Domain, Expr, Instruction, LockId, Machine, Pc, Program, ServerId,
     ServiceId, ThreadId, Type, Variable, YieldPoint,
 };
-use fencepost_semantics::interpreter::{ObservedValue, Value, describe_instant, describe_stamp};
+use fencepost_semantics::interpreter::{
+    ObservedValue, Value, describe_id, describe_instant, describe_stamp,
+};
+use fencepost_semantics::next_state::IDS_PER_POOL;
 
+use super::escape::printable;
 use super::phrase::{self, plain};
 use super::{Frame, Trace, time};
 
@@ -134,7 +138,9 @@ pub(super) fn shown(program: &Program, value: ObservedValue) -> String {
         ObservedValue::Choice(word) => format!("choice {}", u16::from(word) + 1),
         ObservedValue::Client(client) => phrase::name(program, client),
         ObservedValue::Server(server) => format!("server {}", u16::from(server) + 1),
-        ObservedValue::Id(id) => format!("id {id}"),
+        ObservedValue::Id(id) => {
+            printable(&describe_id(program, id / IDS_PER_POOL, id % IDS_PER_POOL))
+        }
         ObservedValue::Counter(number) => number.to_string(),
         ObservedValue::Timer(0) => "over".to_string(),
         ObservedValue::Timer(_) if program.timing.is_some() => "running".to_string(),
@@ -235,6 +241,9 @@ pub(super) fn describe(
         ),
         (_, Value::Number(index)) if ty.is_duration() => {
             time::short(program, time::signed(program, *index))
+        }
+        (_, Value::Id { pool, number }) => {
+            printable(&describe_id(program, (*pool).into(), *number))
         }
         (_, Value::Instant(offset)) => describe_instant(ty, *offset),
         (Type::Client, Value::None) => "nobody".to_string(),

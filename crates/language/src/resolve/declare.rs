@@ -404,7 +404,7 @@ fn names_of(
 ) -> Vec<String> {
     let name = env.services[service].name;
     let base = match server {
-        Some(server) => format!("{name}[{server}].{field}"),
+        Some(server) => format!("{name}[{}].{field}", server + 1),
         None => format!("{name}.{field}"),
     };
     let mut names = vec![base];
@@ -413,9 +413,10 @@ fn names_of(
             Domain::Client => env.clients.iter().map(|one| one.name.clone()).collect(),
             Domain::Number(low, high) => (*low..=*high).take(256).map(|n| n.to_string()).collect(),
             Domain::YesNo => vec!["no".to_string(), "yes".to_string()],
-            Domain::Server(_) | Domain::Choice(_) => (0..super::env::members(env, domain))
+            Domain::Server(_) => (1..=super::env::members(env, domain))
                 .map(|n| n.to_string())
                 .collect(),
+            Domain::Choice(words) => (0..*words).map(|n| n.to_string()).collect(),
         };
         names = names
             .iter()

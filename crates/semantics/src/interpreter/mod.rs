@@ -53,7 +53,7 @@ pub use event::{Choices, Event};
 pub use evidence::Evidence;
 pub use observation::{ClearedBy, Observation, ObservedValue, Provenance, Response, Values};
 pub use product::{ObservedStep, Product, ProductState};
-pub use readings::{describe_instant, describe_stamp};
+pub use readings::{describe_id, describe_instant, describe_stamp};
 pub use run::{ExecutedCode, ModelError};
 pub use state::{
     BlockedOperation, CallState, ClientState, DeliveryStage, Message, Partition, PausedState,

@@ -6,7 +6,6 @@ use fencepost_language::program::{Base, Domain, Expr, Machine, PathStep, Place, 
 
 use super::run::{Frame, Run};
 use super::state::Value;
-use super::thread_status::id_number;
 
 impl Run<'_> {
     /// In source order, without duplicates. Entries with an invalid index are left out.
@@ -116,6 +115,15 @@ impl Run<'_> {
     }
 }
 
+/// An id, by the client for which it was made: "B's id 1".
+#[must_use]
+pub fn describe_id(program: &Program, pool: u16, number: u16) -> String {
+    match program.clients.get(usize::from(pool)) {
+        Some(client) => format!("{}'s id {number}", client.name),
+        None => format!("id {number}"),
+    }
+}
+
 /// An instant, by its distance from the true time: "now + 3".
 #[must_use]
 pub fn describe_instant(ty: &Type, offset: i32) -> String {
@@ -168,7 +176,7 @@ fn text(program: &Program, ty: &Type, value: &Value) -> String {
             program.machine_name(Machine::Server(*service, *server))
         }
         (Value::Choice(index) | Value::Server(index), _) => format!("#{}", index + 1),
-        (Value::Id { pool, number }, _) => format!("id {}", id_number(*pool, *number)),
+        (Value::Id { pool, number }, _) => describe_id(program, (*pool).into(), *number),
         (Value::Instant(offset), _) => describe_instant(ty, *offset),
         (Value::Snapshot { current, .. }, _) => {
             if *current { "current" } else { "outdated" }.to_owned()

@@ -87,7 +87,7 @@ impl Value {
 /// The stride between id pools.
 const ID_STEP: u16 = crate::next_state::IDS_PER_POOL;
 
-/// The number by which observations and traces name an id.
-pub(super) fn id_number(pool: u8, number: u16) -> u16 {
+/// The number by which observations name an id.
+fn id_number(pool: u8, number: u16) -> u16 {
     u16::from(pool) * ID_STEP + number
 }

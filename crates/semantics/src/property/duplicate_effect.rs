@@ -101,7 +101,7 @@ impl JobSlots {
                 .map(|(service, server): (_, ServerId)| {
                     let name = &program.services[usize::from(service)].name;
                     bit(
-                        format!(" for {name}[{server}]"),
+                        format!(" for {name}[{}]", server + 1),
                         Owner::Server(service, server),
                     )
                 }),

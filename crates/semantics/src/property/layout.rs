@@ -111,5 +111,5 @@ pub(crate) fn server_name(program: &Program, lock: LockId, server: ServerId) -> 
     if lock.shared || service.servers == 1 {
         return service.name.clone();
     }
-    format!("{}[{server}]", service.name)
+    format!("{}[{}]", service.name, server + 1)
 }

@@ -1,10 +1,39 @@
 //! Wordings of release 0.1 that are no longer printed, but by which stored schedules select a step.
 
-use fencepost_semantics::interpreter::{Observation, Response};
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::{Observation, Response, describe_id};
+use fencepost_semantics::next_state::IDS_PER_POOL;
 
 use super::{Narration, Narrator};
 use crate::calls::Stage;
 use crate::phrase::{self, data_suffix, lock_suffix};
+
+/// Adds the forms of some wordings that count the servers of protected values from 0, and number all ids together.
+pub(super) fn with_former_numbers(program: &Program, mut wordings: Vec<String>) -> Vec<String> {
+    let former = |text: &String| {
+        let mut text = text.clone();
+        for data in &program.data {
+            if let Some(server) = data.server {
+                let service = &program.services[usize::from(data.service)].name;
+                let [old, new] = [server, server + 1].map(|it| format!("{service}[{it}]"));
+                text = text.replace(&data.name, &data.name.replacen(&new, &old, 1));
+            }
+        }
+        if text.contains("id ") {
+            for pool in (0..).take(program.clients.len()) {
+                for number in (1..IDS_PER_POOL).rev() {
+                    let old = format!("id {}", pool * IDS_PER_POOL + number);
+                    text = text.replace(&describe_id(program, pool, number), &old);
+                }
+            }
+        }
+        text
+    };
+    let added = wordings.iter().map(former);
+    let added: Vec<_> = added.filter(|it| !wordings.contains(it)).collect();
+    wordings.extend(added);
+    wordings
+}
 
 impl Narrator<'_> {
     /// The former lane texts of a thread step, with the reaction that could follow a refusal.

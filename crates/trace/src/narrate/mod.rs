@@ -109,7 +109,8 @@ pub fn event_wordings(model: &Product, node: &ProductState, event: &Event) -> Ve
         return Vec::new();
     };
     let narration = Narration::of(&trace, 0);
-    [vec![narration.summary()], narration.aliases].concat()
+    let wordings = [vec![narration.summary()], narration.aliases].concat();
+    aliases::with_former_numbers(trace.program(), wordings)
 }
 
 /// The lane text of the thread step `next` after `events`, followed by its aliases. Empty on a model error.
@@ -121,9 +122,8 @@ pub fn step_wordings(model: &Product, events: &[Event], next: &Event) -> Vec<Str
     };
     let Narration { row, aliases, .. } = Narration::of(&trace, events.len());
     let lane = row.actions.into_iter().map(|(_, text, _)| text);
-    lane.chain(aliases)
-        .map(|it| it.replace(NBSP, " "))
-        .collect()
+    let wordings = lane.chain(aliases).map(|it| it.replace(NBSP, " "));
+    aliases::with_former_numbers(trace.program(), wordings.collect())
 }
 
 struct Narrator<'a> {

@@ -253,17 +253,8 @@ impl<'a> Dependences<'a> {
             Type::Grant(lock) => has_lease(program.locks[usize::from(lock)].service),
             _ => true,
         };
-        for place in places().filter(can_matter) {
-            let (owner, variable) = match place.base {
-                Base::Server(it) | Base::Client(it) => (own, it),
-                Base::Shared(it) | Base::Node(it) => (shared, it),
-                Base::Local(_) => continue,
-            };
-            let location = Location {
-                scope: Scope::State(owner),
-                variable,
-                path: Vec::new(),
-            };
+        let written = places().filter(can_matter);
+        for location in written.filter_map(|it| variable_of(it, own, shared)) {
             if !self
                 .stores
                 .iter()
@@ -364,6 +355,25 @@ impl<'a> Dependences<'a> {
             self.add(began, Some(position), Kind::Event);
         }
     }
+}
+
+/// The whole variable that a place is in, unless it is a local. `own` is the server or client that runs the code, and
+/// `shared` its service or node.
+pub(super) fn variable_of(
+    place: &Place,
+    own: VariableOwner,
+    shared: VariableOwner,
+) -> Option<Location> {
+    let (owner, variable) = match place.base {
+        Base::Server(it) | Base::Client(it) => (own, it),
+        Base::Shared(it) | Base::Node(it) => (shared, it),
+        Base::Local(_) => return None,
+    };
+    Some(Location {
+        scope: Scope::State(owner),
+        variable,
+        path: Vec::new(),
+    })
 }
 
 fn is_refusal(seen: &Observation) -> bool {

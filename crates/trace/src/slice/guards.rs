@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::program::initial_state::VariableOwner;
-use fencepost_language::program::{Base, Expr, Instruction, Program, ThreadId, Type};
+use fencepost_language::program::{Expr, Instruction, Program, ThreadId, Type};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 
-use super::dependences::client_branches;
+use super::dependences::{client_branches, variable_of};
 use crate::{Frame, Trace, changes, variables};
 
 #[derive(Default)]
@@ -108,17 +108,10 @@ pub(crate) fn awaited(program: &Program, now: &Frame, thread: ThreadId) -> Vec<L
 
 fn read_by(condition: &Expr, own: VariableOwner, shared: VariableOwner) -> Vec<Location> {
     let mut all = Vec::new();
-    for place in condition.places() {
-        let (owner, variable) = match place.base {
-            Base::Server(it) | Base::Client(it) => (own, it),
-            Base::Shared(it) | Base::Node(it) => (shared, it),
-            Base::Local(_) => continue,
-        };
-        let location = Location {
-            scope: Scope::State(owner),
-            variable,
-            path: Vec::new(),
-        };
+    for location in condition
+        .places()
+        .filter_map(|it| variable_of(it, own, shared))
+    {
         all.extend(Some(location).filter(|it| !all.contains(it)));
     }
     all

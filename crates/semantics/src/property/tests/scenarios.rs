@@ -175,9 +175,9 @@ fn a_replica_that_joins_a_promise_counts_and_ends_with_it() {
         grants(harness.watch(&[joined(1, A), granted(A, 3), Ticked, joined(1, A)])),
         [(0, A)]
     );
-    assert_eq!(harness.remembered("promise lock[1] to A: left"), 2);
+    assert_eq!(harness.remembered("promise lock[2] to A: left"), 2);
     harness.watch(&[cleared(A, ClearedBy::Client(A))]);
-    assert_eq!(harness.remembered("promise lock[1] to A"), 0);
+    assert_eq!(harness.remembered("promise lock[2] to A"), 0);
 }
 
 #[test]
