@@ -9,7 +9,7 @@ const STATE: &str = "record job\n  who: client\n  due: timer\n\
 
 fn model(service: &str, client: &str, rest: &str) -> String {
     format!(
-        "format = 4\nname = 'm'\n[service.lock]\nservers = 2\ncode = '''\n{service}\n'''\n\
+        "format = 4\nname = 'm'\n[service.lock]\nservers = 2\nquorum = 1\ncode = '''\n{service}\n'''\n\
          [client.A]\ncode = '''\n{client}\n'''\n{rest}"
     )
 }
@@ -64,6 +64,10 @@ fn errors_in_an_operation_show_what_to_write() {
             "on an earlier line",
         ),
         ("refuse if call timed out", "only the code of a client"),
+        (
+            "return\nfor any c in (any p in jobs).all, when n > 0\n  n = 0",
+            "on an earlier line",
+        ),
         ("refuse if me is 3", "`lock` has no server 3"),
     ] {
         let service = format!("{STATE}operation get\n  {line}");

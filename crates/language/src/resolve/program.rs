@@ -720,6 +720,9 @@ impl Lower<'_, '_> {
         condition: Option<&ast::SpannedExpr>,
         within: Option<&ast::SpannedExpr>,
     ) -> (Vec<Domain>, Expr, u16) {
+        let saved = self
+            .no_calls
+            .replace("calls are not allowed in this condition");
         let mut domains = Vec::new();
         let mut members = Vec::new();
         for binder in binders {
@@ -760,9 +763,6 @@ impl Lower<'_, '_> {
                 members.push(Expr::In(Box::new(member), place));
             }
         }
-        let saved = self
-            .no_calls
-            .replace("calls are not allowed in this condition");
         let typed = condition.map(|condition| self.guard_condition(condition));
         self.no_calls = saved;
         let always = Expr::Value(crate::program::Literal::YesNo(true));

@@ -26,16 +26,17 @@ impl Lower<'_, '_> {
         let is_first = in_thread && self.emit.len() == 0;
         let can_be_zero = in_thread && high < 1 && !self.dead && !self.is_timed();
         if can_be_zero && !(is_first && self.depth == 1 && max.is_some()) {
-            let error = self
-                .report
+            let note = match max {
+                Some(_) => {
+                    "begin the range at 1; only the first line of a thread can begin it at 0"
+                }
+                None => "`wait 1` is the ordinary next tick",
+            };
+            self.report
                 .error(&min.span, "a thread waits for at least 1 tick")
-                .note("`wait 1` is the ordinary next tick");
-            if max.is_some() {
-                error.help(
-                    "begin the range at 1; only the first line of a thread can begin it at 0",
-                );
-            }
-            return;
+                .note(note);
+            // A loop around it still has a step.
+            return self.emit.line(Instruction::NextTick, span);
         }
         let max = match max {
             None => Some(value.clone()),
