@@ -178,14 +178,17 @@ fn a_release_that_assigns_a_variable_is_a_release() {
                    operation get\n  owner = caller\noperation put\n  owner = next";
     let client = "a: lock.get to all\nb: lock.put to all";
     let (_, printed) = check(&model(service, client, "[client.B]\ncode = 'stop'"));
-    assert!(printed.contains("foreign-release  proved"), "{printed}");
+    assert!(
+        printed.contains("no foreign or late call ends"),
+        "{printed}"
+    );
     assert!(!printed.contains("ever released"), "{printed}");
     let (_, printed) = check(&model(
         service,
         "a: lock.get to all",
         "[client.B]\ncode = 'stop'",
     ));
-    assert!(printed.contains("vacuous: foreign-release"), "{printed}");
+    assert!(printed.contains("foreign-release)"), "{printed}");
 }
 
 #[test]

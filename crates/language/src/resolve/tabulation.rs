@@ -93,6 +93,10 @@ impl Lower<'_, '_> {
                 optional: false,
             }) => self.table_of_numbers(&function, input.expr, low..=high, usage),
             _ if is_sum => return None,
+            Ty::Is(Type::Counter(_)) => {
+                self.reject_counter_arithmetic(load, false);
+                return Some(Typed::unknown());
+            }
             _ => Err(NotConstant::new(
                 &load.span,
                 "this has to be a duration, or a number that is never none",
