@@ -183,12 +183,9 @@ fn a_release_that_assigns_a_variable_is_a_release() {
         "{printed}"
     );
     assert!(!printed.contains("ever released"), "{printed}");
-    let (_, printed) = check(&model(
-        service,
-        "a: lock.get to all",
-        "[client.B]\ncode = 'stop'",
-    ));
-    assert!(printed.contains("foreign-release)"), "{printed}");
+    let skipping = "a: if not lock.get to all\n     b: lock.put to all";
+    let (_, printed) = check(&model(service, skipping, "[client.B]\ncode = 'stop'"));
+    assert!(printed.contains("ever released"), "{printed}");
 }
 
 #[test]

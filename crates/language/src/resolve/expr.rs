@@ -498,7 +498,7 @@ impl Lower<'_, '_> {
         if one.is_duration() {
             return self.duration_sum(&one, right, plus, &(left.span.start..right.span.end));
         }
-        let (Ty::Is(ty), span) = (&one.ty, &left.span) else {
+        let Ty::Is(ty) = &one.ty else {
             self.expr(right, None);
             if one.ty == Ty::None {
                 self.wrong_type(left, "none", "a number");
