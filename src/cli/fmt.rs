@@ -22,7 +22,7 @@ const WOULD_CHANGE: u8 = 1;
 /// Indents blocks by two spaces, aligns labelled statements and trailing comments, puts one space around
 /// operators and after commas, and collapses repeated blank lines. Meaning, comments and the encoding are preserved.
 ///
-/// In a model file, only `code` in multi-line strings (''' or """) changes. Short-form models and files
+/// In a model file, only `code` in multi-line strings (''' or """) without escapes changes. Short-form models and files
 /// with syntax errors are left unchanged.
 #[derive(Args)]
 #[command(after_help = "Examples:

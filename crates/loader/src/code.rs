@@ -8,36 +8,46 @@ use fencepost_language::document::{Location, SourceText, SpecError};
 use fencepost_language::syntax::ast::{Code, Span};
 use fencepost_language::syntax::diagnostic::Diagnostic;
 
+use crate::escapes::Unescaped;
+
 /// A code text: part of a model file, an included file or a library component.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Source {
     text: Arc<SourceText>,
     span: Range<usize>,
+    /// The code, if the span has TOML escapes.
+    unescaped: Option<Arc<Unescaped>>,
 }
 
 impl Source {
-    pub(super) fn whole(text: &Arc<SourceText>) -> Source {
+    /// A file that has only code.
+    #[must_use]
+    pub fn whole(text: &Arc<SourceText>) -> Source {
         Source {
             text: Arc::clone(text),
             span: 0..text.content.len(),
+            unescaped: None,
         }
     }
 
-    /// The content of a TOML string, which must have no escapes so that offsets are exact.
-    pub(super) fn of_string(string: &Location) -> Result<Source, SpecError> {
-        let span = verbatim(string).ok_or_else(|| {
-            SpecError::at(
-                string,
-                "code must be enclosed in `'''`",
-                "a string with escapes",
-            )
-            .note("between `'''` and `'''` nothing is escaped, so error locations are exact")
-            .help(["write `code = '''`, the code on lines of its own, and `'''` at the end"])
-        })?;
-        Ok(Source {
-            text: Arc::clone(string.text()),
+    /// The content of a TOML string.
+    #[must_use]
+    pub fn of_string(string: &Location) -> Source {
+        let (text, span) = (Arc::clone(string.text()), content(string));
+        let written = &text.content[string.span()];
+        let has_escapes = written.starts_with('"') && written.contains('\\');
+        let unescaped = has_escapes.then(|| Arc::new(Unescaped::new(&text.content[span.clone()])));
+        Source {
+            text,
             span,
-        })
+            unescaped,
+        }
+    }
+
+    /// Whether the file spells the code with TOML escapes.
+    #[must_use]
+    pub fn has_escapes(&self) -> bool {
+        self.unescaped.is_some()
     }
 
     /// The file path, or a name in its place.
@@ -49,7 +59,10 @@ impl Source {
     /// The code.
     #[must_use]
     pub fn code(&self) -> &str {
-        &self.text.content[self.span.clone()]
+        match &self.unescaped {
+            Some(unescaped) => &unescaped.text,
+            None => &self.text.content[self.span.clone()],
+        }
     }
 
     /// Line and column in the whole file, both from 1, of a span of the code.
@@ -60,12 +73,18 @@ impl Source {
 
     /// The place in the whole file of a span of the code.
     pub fn place(&self, span: &Span) -> Location {
+        let span = match &self.unescaped {
+            Some(unescaped) => unescaped.written(span),
+            None => span.clone(),
+        };
         let end = self.span.end;
         let shifted = |byte: usize| self.span.start.saturating_add(byte).min(end);
         Location::new(&self.text, shifted(span.start)..shifted(span.end))
     }
 
-    pub(super) fn to_spec_error(&self, found: &Diagnostic) -> SpecError {
+    /// The error of a diagnostic for this code.
+    #[must_use]
+    pub fn to_spec_error(&self, found: &Diagnostic) -> SpecError {
         let error = SpecError::at(&self.place(&found.span), &*found.title, &*found.label);
         with_notes(error, found)
     }
@@ -79,23 +98,18 @@ pub(super) fn with_notes(error: SpecError, found: &Diagnostic) -> SpecError {
     error.help(found.help.iter())
 }
 
-/// The span of a string's content, unless it has escapes.
-fn verbatim(string: &Location) -> Option<Range<usize>> {
+/// The span between a string's quotes.
+fn content(string: &Location) -> Range<usize> {
     let span = string.span();
     let written = &string.text().content[span.clone()];
-    let quotes = ["'''", "\"\"\"", "'", "\""]
+    let quoted = ["'''", "\"\"\"", "'", "\""]
         .into_iter()
-        .find(|quotes| written.starts_with(quotes));
+        .find_map(|quotes| Some((quotes, written.strip_prefix(quotes)?)));
     // The value of `--set` needs no quotes.
-    let Some(quotes) = quotes else {
-        return Some(span);
+    let Some((quotes, rest)) = quoted else {
+        return span;
     };
-    let content = written
-        .strip_prefix(quotes)
-        .and_then(|rest| rest.strip_suffix(quotes))?;
-    if quotes.starts_with('"') && content.contains('\\') {
-        return None;
-    }
+    let content = rest.strip_suffix(quotes).unwrap_or(rest);
     // TOML drops a newline directly after the opening quotes.
     let newline = match quotes.len() {
         3 if content.starts_with("\r\n") => 2,
@@ -103,7 +117,7 @@ fn verbatim(string: &Location) -> Option<Range<usize>> {
         _ => 0,
     };
     let start = span.start + quotes.len() + newline;
-    Some(start..start + content.len() - newline)
+    start..start + content.len() - newline
 }
 
 #[derive(Debug)]
@@ -133,42 +147,42 @@ impl ParseCache {
 mod tests {
     use super::*;
 
-    fn source(content: &str) -> Option<(usize, String)> {
+    fn source(content: &str) -> (usize, String) {
         let file = SourceText::file("x.toml", content);
         let document = fencepost_language::document::toml::parse(&file).unwrap();
         let place = &document.entry("code").unwrap().node.place;
-        let source = Source::of_string(place).ok()?;
-        Some((source.span.start, source.code().to_string()))
+        let source = Source::of_string(place);
+        (source.span.start, source.code().to_string())
     }
 
     #[test]
     fn code_offset_is_the_start_of_its_first_line() {
         let toml = "a = 1\ncode = '''\nstate\n  x: id\n'''\n";
         let start = toml.find("state").unwrap();
-        assert_eq!(source(toml), Some((start, "state\n  x: id\n".into())));
+        assert_eq!(source(toml), (start, "state\n  x: id\n".into()));
         let windows = toml.replace('\n', "\r\n");
         let start = windows.find("state").unwrap();
-        assert_eq!(
-            source(&windows),
-            Some((start, "state\r\n  x: id\r\n".into()))
-        );
-        assert_eq!(source("code = 'loop'"), Some((8, "loop".into())));
-        assert_eq!(
-            source("code = \"\"\"\nloop\n\"\"\""),
-            Some((11, "loop\n".into()))
-        );
+        assert_eq!(source(&windows), (start, "state\r\n  x: id\r\n".into()));
+        assert_eq!(source("code = 'loop'"), (8, "loop".into()));
+        assert_eq!(source("code = \"\"\"\nloop\n\"\"\""), (11, "loop\n".into()));
     }
 
     #[test]
-    fn code_strings_with_escapes_are_rejected() {
-        assert_eq!(source(r#"code = "state\n  x: id""#), None);
-        assert_eq!(source("code = '''a\\n'''"), Some((10, "a\\n".into())));
+    fn only_basic_strings_have_escapes() {
+        assert_eq!(
+            source(r#"code = "state\n  x: id""#),
+            (8, "state\n  x: id".into())
+        );
+        assert_eq!(source("code = '''a\\n'''"), (10, "a\\n".into()));
     }
 
     #[test]
     fn spans_in_code_map_to_spans_in_the_file() {
         let text = SourceText::file("x.toml", "code = '''\n  a b\n'''");
-        let source = Source { text, span: 11..17 };
+        let source = Source {
+            span: 11..17,
+            ..Source::whole(&text)
+        };
         assert_eq!(source.line_and_column(&(2..3)), (2, 3));
         assert_eq!(source.place(&(4..99)).span(), 15..17);
     }

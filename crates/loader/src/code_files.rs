@@ -18,7 +18,9 @@ pub fn code_files(model: &Path, overrides: &[Override]) -> Vec<PathBuf> {
     names.map(|name| directory.join(name)).collect()
 }
 
-fn in_node(node: &Node) -> Vec<&str> {
+/// The value of each `file` key in a document.
+#[must_use]
+pub fn in_node(node: &Node) -> Vec<&str> {
     let entries = node.table().into_iter().flat_map(|it| &it.entries);
     let items = node.list().into_iter().flatten();
     (entries.flat_map(in_entry).chain(items.flat_map(in_node))).collect()

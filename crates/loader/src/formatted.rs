@@ -12,7 +12,8 @@ use fencepost_language::document::{Errors, SourceText, SpecError, harmless, read
 
 use super::code::Source;
 
-const WITH_CODE: [&str; 3] = ["service", "client", "node"];
+/// The tables whose entries have code.
+pub const WITH_CODE: [&str; 3] = ["service", "client", "node"];
 
 /// Top-level keywords that identify a code file.
 const CODE_KEYWORDS: [&str; 12] = [
@@ -138,16 +139,16 @@ fn codes(document: &Node) -> impl Iterator<Item = &Entry> {
     codes.filter(|entry| entry.node.text().is_some())
 }
 
-/// The replacement for a code string. Single-line strings are left alone.
+/// The replacement for a code string. Single-line strings and those with escapes are left alone.
 fn change(
     text: &SourceText,
     entry: &Entry,
 ) -> Result<Option<(Range<usize>, String)>, Vec<SpecError>> {
     let place = &entry.node.place;
-    if !text.content[place.span()].contains('\n') {
+    let source = Source::of_string(place);
+    if source.has_escapes() || !text.content[place.span()].contains('\n') {
         return Ok(None);
     }
-    let source = Source::of_string(place).map_err(|error| vec![error])?;
     let span = source.place(&(0..source.code().len())).span();
     let mut code = formatted(&source)?;
     // Start the code on its own line.
@@ -245,10 +246,11 @@ fn begins_table_with_code(line: &str) -> bool {
     word.is_some_and(|word| WITH_CODE.contains(&word))
 }
 
-fn begins_code(line: &str) -> bool {
-    let is_inner = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
-    let word = line.split(|c| !is_inner(c)).next();
-    word.is_some_and(|word| CODE_KEYWORDS.contains(&word))
+/// Whether a line of a `.lock` file shows that it has code, and is not the lock file of a package manager.
+#[must_use]
+pub fn begins_code(line: &str) -> bool {
+    let mut words = line.split(|c: char| c.is_whitespace() || c == '#');
+    words.next().is_some_and(|it| CODE_KEYWORDS.contains(&it)) && words.next() != Some("=")
 }
 
 fn has_extension(path: &Path, extension: &str) -> bool {
@@ -292,10 +294,9 @@ mod tests {
     }
 
     #[test]
-    fn code_with_escapes_is_refused() {
+    fn code_with_escapes_is_left_unchanged() {
         let text = "[service.a]\ncode = \"\"\"\nstate\\n\n\"\"\"\n";
-        let title = "code must be enclosed in `'''`".to_string();
-        assert_eq!(model_text(text), Err(title));
+        assert_eq!(model_text(text), Ok(text.to_string()));
     }
 
     #[test]
@@ -347,5 +348,6 @@ mod tests {
         assert!(begins_code("loop"));
         assert!(!begins_code("version = 4"));
         assert!(!begins_code("  state"));
+        assert!(!begins_code("when@^3.7.8:"));
     }
 }

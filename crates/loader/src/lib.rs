@@ -10,6 +10,8 @@
 mod client_count;
 mod code;
 mod code_files;
+pub mod draft;
+mod escapes;
 mod evaluate;
 mod expectation;
 mod faults;

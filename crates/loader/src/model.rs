@@ -1,7 +1,6 @@
 //! [`Model`], one resolved configuration of a model file, and its construction from a document.
 
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use fencepost_language::document::node::Node;
@@ -12,6 +11,7 @@ use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::{Property, PropertySet};
 
 use super::code::{ParseCache, Source, with_notes};
+use super::draft::Directory;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::remarks::{self, Warning};
@@ -131,7 +131,7 @@ impl Model {
 pub(super) struct ModelBuilder {
     pub origin: String,
     /// The base directory of included files; `None` if the model is not on disk.
-    pub directory: Option<PathBuf>,
+    pub directory: Option<Directory>,
     pub parse_cache: ParseCache,
     pub format: FileFormat,
 }
@@ -147,7 +147,7 @@ impl ModelBuilder {
 
     fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
         let model = match short::is_long(root) {
-            true => self.long(root, self.directory.as_deref(), as_written)?,
+            true => self.long(root, self.directory.as_ref(), as_written)?,
             false => self.short(root)?,
         };
         model.with_requirements(root).map_err(|error| vec![error])
@@ -178,7 +178,7 @@ impl ModelBuilder {
     fn long(
         &self,
         root: &Node,
-        directory: Option<&Path>,
+        directory: Option<&Directory>,
         as_written: bool,
     ) -> Result<Model, Vec<SpecError>> {
         let mut errors = Errors::default();
@@ -191,7 +191,9 @@ impl ModelBuilder {
             None => resolve_with(&read.decl, &read.properties).map(|it| (it, BTreeSet::new())),
         };
         let program = resolved.map_err(|found| {
-            let found = found.iter().filter(|found| read.is_independent(found));
+            let found = found
+                .iter()
+                .filter(|it| read.broken.is_independent(it, &read.decl));
             errors.extend(found.map(|found| to_spec_error(&read, root, found)));
         });
         let program = program.map(|(mut program, remarks)| {

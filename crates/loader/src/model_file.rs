@@ -15,6 +15,7 @@ use fencepost_language::program::Program;
 use fencepost_language::program::timing::STEP_KEY;
 
 use super::code::ParseCache;
+use super::draft::Directory;
 use super::file_format::FileFormat;
 use super::formatted::Formatted;
 use super::model::{Model, ModelBuilder};
@@ -62,21 +63,28 @@ impl ModelFile {
     /// If the file is unreadable, longer than 1 MiB, neither UTF-8 nor UTF-16, or invalid.
     pub fn read(path: &Path) -> Result<ModelFile, Vec<SpecError>> {
         let text = read::text(path, "the model file").map_err(|error| vec![error])?;
-        let directory = path.parent().unwrap_or(Path::new(""));
+        let directory = Directory::of(path);
         ModelFile::of_text(&path.display().to_string(), &text, Some(directory))
     }
 
     fn of_text(
         origin: &str,
         text: &str,
-        directory: Option<&Path>,
+        directory: Option<Directory>,
     ) -> Result<ModelFile, Vec<SpecError>> {
-        let mut document =
-            toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        let document = toml::parse(&SourceText::file(origin, text)).map_err(|error| vec![error])?;
+        ModelFile::of_document(origin, document, directory)
+    }
+
+    pub(super) fn of_document(
+        origin: &str,
+        mut document: Node,
+        directory: Option<Directory>,
+    ) -> Result<ModelFile, Vec<SpecError>> {
         file_kind::no_schedule(&document).map_err(|error| vec![error])?;
         let builder = Arc::new(ModelBuilder {
             origin: origin.to_string(),
-            directory: directory.map(Path::to_path_buf),
+            directory,
             parse_cache: ParseCache::default(),
             format: FileFormat::of(&document).map_err(|error| vec![error])?,
         });

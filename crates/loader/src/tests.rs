@@ -206,7 +206,7 @@ fn code_sources_and_component_parameters_are_validated() {
     );
     assert!(found("file = \"x.lock\"").contains("this model is not on disk"));
     assert!(found("servers = 2").contains("`service.store` has no `code`"));
-    assert!(found("code = \"state\\n  x: id\"").contains("3:8 code must be enclosed in `'''`"));
+    assert!(found("code = \"state\\n  x id\"").contains("3:20 expected `:`, found `id`"));
 }
 
 #[test]

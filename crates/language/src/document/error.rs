@@ -115,6 +115,32 @@ impl SpecError {
         self.0.primary.as_ref().map(|(place, _)| place.span())
     }
 
+    /// The primary location and its label.
+    #[must_use]
+    pub fn primary(&self) -> Option<(&Location, &str)> {
+        let (place, label) = self.0.primary.as_ref()?;
+        Some((place, label))
+    }
+
+    /// The secondary location and its label.
+    #[must_use]
+    pub fn secondary(&self) -> Option<(&Location, &str)> {
+        let (place, label) = self.0.secondary.as_ref()?;
+        Some((place, label))
+    }
+
+    /// The explanations.
+    #[must_use]
+    pub fn notes(&self) -> &[String] {
+        &self.0.notes
+    }
+
+    /// The suggested fixes.
+    #[must_use]
+    pub fn suggestions(&self) -> &[String] {
+        &self.0.help
+    }
+
     /// The 1-based line and column; columns count characters.
     #[must_use]
     pub fn line_and_column(&self) -> Option<(usize, usize)> {

@@ -40,6 +40,11 @@ impl Errors {
         self.0.extend(errors);
     }
 
+    /// Drops the errors that fail a test.
+    pub fn retain(&mut self, is_kept: impl FnMut(&SpecError) -> bool) {
+        self.0.retain(is_kept);
+    }
+
     /// Whether no error was recorded.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()

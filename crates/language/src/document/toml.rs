@@ -8,7 +8,10 @@ use toml::de::{DeTable, DeValue, Error};
 use super::SpecError;
 use super::node::{Entry, Node, Table, Value};
 use super::text::{Location, SourceText};
-use super::toml_tokens::{Invalid, normalised};
+use super::toml_tokens::{Invalid, normalised, without_lone_keys};
+
+/// More syntax errors than this probably have a common cause.
+const MAX_RECOVERED: usize = 60;
 
 /// The tree of a whole model file.
 ///
@@ -19,6 +22,49 @@ pub fn parse(text: &Arc<SourceText>) -> Result<Node, SpecError> {
     let spanned = DeTable::parse(&content).map_err(|error| syntax(text, 0, &content, &error))?;
     let converter = Converter { text, offset: 0 };
     Ok(converter.node(spanned.span(), DeValue::Table(spanned.into_inner())))
+}
+
+/// What can be read of a text that may have syntax errors.
+#[derive(Debug)]
+pub struct Recovered {
+    /// The tree, in which invalid parts are missing or have placeholders.
+    pub root: Node,
+    /// At most one error for each line.
+    pub errors: Vec<SpecError>,
+    /// Whether the other lines mean what they should. They do not after the missing quotes of a multi-line string.
+    pub is_reliable: bool,
+}
+
+/// Like [`parse`], but continues after a syntax error.
+#[must_use]
+pub fn parse_recovering(text: &Arc<SourceText>) -> Recovered {
+    let content = normalised(&text.content);
+    let (spanned, mut found) = DeTable::parse_recoverable(&content);
+    let repaired = (!found.is_empty()).then(|| without_lone_keys(&content));
+    let spanned = repaired.as_deref().map_or(spanned, |repaired| {
+        let (spanned, later) = DeTable::parse_recoverable(repaired);
+        found.extend(later);
+        spanned
+    });
+    let converter = Converter { text, offset: 0 };
+    let root = converter.node(spanned.span(), DeValue::Table(spanned.into_inner()));
+    let invalid = Invalid {
+        source: text,
+        offset: 0,
+        text: &content,
+    };
+    let is_reliable = found.is_empty()
+        || found.len() <= MAX_RECOVERED && invalid.cause().is_none() && invalid.has_paired_quotes();
+    let reported = found.iter().take(if is_reliable { found.len() } else { 1 });
+    let mut errors: Vec<_> = reported.map(|it| syntax(text, 0, &content, it)).collect();
+    let line = |error: &SpecError| error.line_and_column().map(|(line, _)| line);
+    errors.sort_by_key(line);
+    errors.dedup_by_key(|error| line(error));
+    Recovered {
+        root,
+        errors,
+        is_reliable,
+    }
 }
 
 /// The tree of the value that begins at this position and ends with the text.

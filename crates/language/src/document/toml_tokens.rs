@@ -31,6 +31,39 @@ pub(super) fn normalised(written: &str) -> String {
     normalised
 }
 
+/// The text with spaces for each line that begins with a key that no `=` follows. The parser would stop there.
+pub(super) fn without_lone_keys(text: &str) -> String {
+    let mut repaired = text.to_string();
+    let tokens: Vec<_> = tokens(text)
+        .filter(|it| it.0 != TokenKind::Whitespace)
+        .collect();
+    let mut depth = 0_usize;
+    for line in tokens.split(|it| matches!(it.0, TokenKind::Newline | TokenKind::Eof)) {
+        let (Some(first), Some(last)) = (line.first(), line.last()) else {
+            continue;
+        };
+        let is_header = first.0 == TokenKind::LeftSquareBracket;
+        let after_key = line
+            .iter()
+            .skip(1)
+            .step_by(2)
+            .find(|it| it.0 != TokenKind::Dot);
+        if depth == 0 && !is_header && after_key.is_none_or(|it| it.0 != TokenKind::Equals) {
+            let span = first.1.start..last.1.end;
+            repaired.replace_range(span.clone(), &" ".repeat(span.len()));
+        } else if depth > 0 || !is_header {
+            depth = line.iter().fold(depth, |depth, token| match token.0 {
+                TokenKind::LeftSquareBracket | TokenKind::LeftCurlyBracket => depth + 1,
+                TokenKind::RightSquareBracket | TokenKind::RightCurlyBracket => {
+                    depth.saturating_sub(1)
+                }
+                _ => depth,
+            });
+        }
+    }
+    repaired
+}
+
 fn tokens(text: &str) -> impl Iterator<Item = (TokenKind, Range<usize>)> {
     let tokens = Source::new(text).lex();
     tokens.map(|it| (it.kind(), it.span().start()..it.span().end()))
@@ -75,6 +108,14 @@ impl Invalid<'_> {
             }
         }
         None
+    }
+
+    /// Whether every multi-line string is the value of a key.
+    pub(super) fn has_paired_quotes(&self) -> bool {
+        tokens(self.text).all(|(kind, span)| {
+            quotes(kind).is_none_or(|it| it.len() == 1)
+                || self.line_before(span.start).1.trim_end().ends_with('=')
+        })
     }
 
     fn in_bare_word(&self, span: Range<usize>) -> Option<SpecError> {

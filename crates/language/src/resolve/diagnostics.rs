@@ -20,6 +20,8 @@ pub(super) struct Diagnostics {
     exceeded: Option<LocatedDiagnostic>,
     /// Whether the current pass has met an error, even a discarded one or one that the parser or the loader reports.
     pub has_failed: bool,
+    /// The sources that lack a statement because of a syntax error.
+    pub incomplete: HashSet<Option<u16>>,
     /// The first reachable code that the current pass could not lower.
     omitted: Option<(Option<u16>, Span)>,
 }
@@ -27,6 +29,12 @@ pub(super) struct Diagnostics {
 impl Diagnostics {
     pub(super) fn begin_pass(&mut self) {
         (self.has_failed, self.omitted) = (false, None);
+    }
+
+    /// Records a statement that the parser has reported.
+    pub(super) fn invalid_statement(&mut self) {
+        self.has_failed = true;
+        self.incomplete.insert(self.source);
     }
 
     /// Records that reachable code is missing from the program.

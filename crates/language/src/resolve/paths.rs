@@ -26,7 +26,9 @@ pub(super) fn check(
     report: &mut Diagnostics,
 ) {
     report.source = Some(code.source);
-    if has_stepless_cycle(code, is_thread, bounded, report) {
+    // An invalid statement may be meant to end a step.
+    let is_incomplete = report.incomplete.contains(&report.source);
+    if is_incomplete || has_stepless_cycle(code, is_thread, bounded, report) {
         return;
     }
     calls(code, services, report);

@@ -137,7 +137,7 @@ impl Lower<'_, '_> {
             Stmt::Drop(lock) => self.want_or_drop(lock.as_ref(), "drop", Instruction::Drop, span),
             Stmt::Serve(what) => self.serve(what, span),
             Stmt::Effect { name, job } => self.effect(name, job.as_ref(), span),
-            Stmt::Error => self.report.has_failed = true,
+            Stmt::Error => self.report.invalid_statement(),
         }
     }
 

@@ -6,3 +6,4 @@ pub mod format;
 pub mod hints;
 pub(crate) mod limits;
 pub(crate) mod parse;
+pub mod tokens;

@@ -13,7 +13,7 @@ use crate::keys;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("client")) else {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     };
     let entries = reader.entries(&field);
@@ -40,12 +40,12 @@ fn read(reader: &mut Reader<'_>, entry: &Entry, names: &mut Names) {
     let name = reader.errors.take(name);
     let component = program_text::component(reader, &entry.node);
     if component.is_none() && entry.node.entry("use").is_some() {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     }
     let path = format!("client.{}", entry.key);
     let Some(fields) = reader.fields(&path, &entry.node, &keys::client(component)) else {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     };
     let source = program_text::code(reader, &fields);

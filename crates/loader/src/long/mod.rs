@@ -5,6 +5,7 @@
 
 mod adversary;
 mod bounds;
+mod broken;
 mod client;
 mod clock;
 mod delivery;
@@ -18,17 +19,17 @@ mod reader;
 mod service;
 mod summary;
 
-use std::path::Path;
-
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, Location};
-use fencepost_language::resolve::declaration::{LocatedDiagnostic, ModelDecl, PropertyDecl};
+use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
 
 use super::code::{ParseCache, Source};
 use super::keys;
+use crate::draft::Directory;
 use crate::fencing::Fencing;
 use crate::times::Times;
-use reader::{Broken, Reader};
+use broken::Broken;
+use reader::Reader;
 
 /// The resolver's input, with locations and descriptions for reports.
 #[derive(Debug)]
@@ -57,25 +58,11 @@ impl LongForm {
         let all = self.decl.adversary.clocks.iter();
         all.flat_map(|it| bounds::clocks(it, &self.times)).collect()
     }
-
-    /// Whether a resolver error is independent of code that failed to load. Client errors may
-    /// follow from broken services.
-    pub(super) fn is_independent(&self, found: &LocatedDiagnostic) -> bool {
-        let Broken {
-            any,
-            services,
-            sources,
-        } = &self.broken;
-        let is_service = |source| self.decl.services.iter().any(|one| one.source == source);
-        !any || found
-            .source
-            .is_some_and(|source| !sources.contains(&source) && (!services || is_service(source)))
-    }
 }
 
 pub(super) fn read(
     root: &Node,
-    directory: Option<&Path>,
+    directory: Option<&Directory>,
     parse_cache: &ParseCache,
     as_written: bool,
     errors: &mut Errors,
@@ -83,7 +70,7 @@ pub(super) fn read(
     let mut reader = Reader {
         errors,
         parse_cache,
-        directory: directory.map(Path::to_path_buf),
+        directory,
         decl: ModelDecl::default(),
         times: Times::default(),
         sources: Vec::new(),
@@ -104,7 +91,7 @@ pub(super) fn read(
         }
         parameter::read_all(&mut reader, &fields);
         service::read_all(&mut reader, &fields);
-        reader.broken.services = reader.broken.any;
+        reader.broken.lacks_service = reader.broken.lacks_code;
         client::read_all(&mut reader, &fields);
         has_invalid_durations =
             !reader.errors.is_empty() && (reader.times.is_timed() || parameter::any_has_unit(root));
@@ -114,6 +101,7 @@ pub(super) fn read(
         clock::read(&mut reader, &fields);
         properties = property::read_all(&mut reader, &fields);
     }
+    reader.broken.report(&reader.decl, reader.errors);
     bounds.extend(bounds::of(&reader.decl.adversary, &reader.times));
     bounds.extend(reader.decl.services.iter().filter_map(bounds::in_flight));
     LongForm {

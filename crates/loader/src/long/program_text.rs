@@ -1,15 +1,14 @@
 //! Loads and parses the code of a service, client or node from `code`, `file` or `use`.
 
-use std::path::Path;
-
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
-use fencepost_language::document::{SourceText, SpecError, read};
+use fencepost_language::document::{SourceText, SpecError};
 use fencepost_language::resolve::declaration::{NodeDecl, SourceCode};
 use fencepost_language::syntax::ast::{Code, Item, TypeExpr};
 
 use super::reader::Reader;
 use crate::code::Source;
+use crate::draft::Directory;
 use crate::keys;
 use crate::library::{COMPONENTS, Component};
 
@@ -66,25 +65,23 @@ pub(super) fn code(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Option<u16> 
             None => fields.missing("code"),
         };
         reader.errors.push(error);
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return None;
     };
     let source = match field.path.rsplit('.').next() {
-        Some("code") => field
-            .text()
-            .and_then(|_| Source::of_string(&field.node.place)),
-        Some("file") => read_relative(reader.directory.as_deref(), field),
+        Some("code") => field.text().map(|_| Source::of_string(&field.node.place)),
+        Some("file") => read_relative(reader.directory, field),
         _ => match field.node.text().and_then(Component::named) {
             Some(component) => Ok(Source::whole(&component.text())),
             // Already reported.
             None => {
-                reader.broken.any = true;
+                reader.broken.lacks_code = true;
                 return None;
             }
         },
     };
     let source = reader.errors.take(source);
-    reader.broken.any |= source.is_none();
+    reader.broken.lacks_code |= source.is_none();
     source.map(|source| intern(reader, source))
 }
 
@@ -94,34 +91,26 @@ fn intern(reader: &mut Reader<'_>, source: Source) -> u16 {
         return u16::try_from(known).unwrap_or(u16::MAX);
     }
     let parsed = reader.parse_cache.parse(source.code());
-    let errors = parsed
-        .errors
-        .iter()
-        .map(|found| source.to_spec_error(found));
-    reader.errors.extend(errors);
+    let number = u16::try_from(reader.sources.len()).unwrap_or(u16::MAX);
+    reader.broken.skip_lines(number, &source, &parsed.errors);
     reader.decl.sources.push(SourceCode {
         text: source.code().to_string(),
         code: parsed.code.clone(),
     });
     reader.sources.push(source);
-    let number = u16::try_from(reader.sources.len() - 1).unwrap_or(u16::MAX);
-    if !parsed.errors.is_empty() {
-        reader.broken.any = true;
-        reader.broken.sources.push(number);
-    }
     number
 }
 
 /// Reads a file relative to the model.
-fn read_relative(directory: Option<&Path>, field: &Field<'_>) -> Result<Source, SpecError> {
+fn read_relative(directory: Option<&Directory>, field: &Field<'_>) -> Result<Source, SpecError> {
     let name = field.text()?;
     let Some(directory) = directory else {
         return Err(field
             .must_be("left out: this model is not on disk")
             .help(["put the code here: `code = '''`"]));
     };
-    let path = directory.join(name);
-    let content = read::text(&path, "the code file").map_err(|error| {
+    let path = directory.path.join(name);
+    let content = directory.read(name).map_err(|error| {
         let title = format!("{} cannot be used: {}", quoted(name), error.title());
         SpecError::at(&field.node.place, title, path.display().to_string())
     })?;

@@ -17,23 +17,19 @@ use super::reader::{self, Reader};
 use crate::code::Source;
 use crate::keys;
 
-/// Returns no property if any part of the model is broken, since its names may be missing.
+/// Returns no property if any code is missing, since its names may be missing.
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) -> Vec<PropertyDecl> {
     let Some(field) = fields.optional("property") else {
         return Vec::new();
     };
-    let entries = reader.entries(&field);
-    let properties: Vec<_> = entries.iter().filter_map(|it| read(reader, it)).collect();
-    if properties.len() == entries.len() && !reader.broken.any {
-        return properties;
+    let mut properties = Vec::new();
+    for entry in reader.entries(&field) {
+        match read(reader, entry).filter(|_| !reader.broken.lacks_code) {
+            Some(property) => properties.push(property),
+            None => reader.broken.skip_table(&entry.node),
+        }
     }
-    // A variable or parameter that only a property uses would be reported as unused.
-    reader.broken.any = true;
-    reader
-        .broken
-        .sources
-        .extend((0..=u16::MAX).take(reader.sources.len()));
-    Vec::new()
+    properties
 }
 
 fn read(reader: &mut Reader<'_>, entry: &Entry) -> Option<PropertyDecl> {
@@ -129,8 +125,7 @@ fn parsed<T>(
     parse: fn(&str) -> Result<T, Diagnostic>,
 ) -> Result<(u16, T), SpecError> {
     field.text()?;
-    let source = Source::of_string(&field.node.place)
-        .map_err(|_| field.must_be("a string without backslash escapes"))?;
+    let source = Source::of_string(&field.node.place);
     let tree = parse(source.code()).map_err(|error| source.to_spec_error(&error))?;
     let index = u16::try_from(reader.sources.len())
         .map_err(|_| field.must_be("left out: the model has too many conditions"))?;

@@ -1,7 +1,6 @@
 //! The shared state of the long-form table readers, with helpers for numbers, budgets and names.
 
 use std::ops::RangeInclusive;
-use std::path::PathBuf;
 
 use fencepost_language::document::amount::{Amount, NEVER_ROUNDED, not_whole};
 use fencepost_language::document::fields::{Field, Fields};
@@ -13,7 +12,9 @@ use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Bound;
 use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
 
+use super::broken::Broken;
 use crate::code::{ParseCache, Source};
+use crate::draft::Directory;
 use crate::fencing::Fencing;
 use crate::times::{self, Times};
 use crate::{evaluate, keys};
@@ -22,7 +23,7 @@ pub(super) struct Reader<'a> {
     pub(super) errors: &'a mut Errors,
     pub(super) parse_cache: &'a ParseCache,
     /// The base directory of included files.
-    pub(super) directory: Option<PathBuf>,
+    pub(super) directory: Option<&'a Directory>,
     pub(super) decl: ModelDecl,
     pub(super) times: Times,
     pub(super) sources: Vec<Source>,
@@ -209,14 +210,4 @@ pub(super) fn name_at(what: &str, name: &str, place: &Location) -> Result<String
             keys::MAX_NAME_LEN
         ))
     })
-}
-
-/// Code that failed to load, whose declarations are therefore unknown.
-#[derive(Debug, Default)]
-pub(crate) struct Broken {
-    pub any: bool,
-    /// Whether a service is affected, so that clients cannot be checked.
-    pub(super) services: bool,
-    /// The sources with syntax errors.
-    pub(super) sources: Vec<u16>,
 }

@@ -14,7 +14,7 @@ use crate::library::Component;
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
     let Some(field) = reader.errors.take(fields.required("service")) else {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     };
     let entries = reader.entries(&field);
@@ -33,12 +33,12 @@ fn read(reader: &mut Reader<'_>, entry: &Entry) {
     let name = reader.errors.take(name);
     let component = program_text::component(reader, &entry.node);
     if component.is_none() && entry.node.entry("use").is_some() {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     }
     let path = format!("service.{}", entry.key);
     let Some(fields) = reader.fields(&path, &entry.node, &keys::service(component)) else {
-        reader.broken.any = true;
+        reader.broken.lacks_code = true;
         return;
     };
     let source = program_text::code(reader, &fields);

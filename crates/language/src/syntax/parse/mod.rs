@@ -10,7 +10,7 @@ mod expr;
 pub(crate) mod formula;
 mod increment;
 pub(super) mod indent;
-mod reserved;
+pub(super) mod reserved;
 mod stmt;
 pub(crate) mod token;
 mod types;
@@ -113,6 +113,13 @@ fn item(tree: &Tree<'_>, parser: &mut Parser) -> Option<Spanned<Item>> {
         }
         Err(error) => {
             parser.errors.push(error);
+            // Still check the indented block for errors.
+            match Cursor::new(tree.lexemes).peek_word() {
+                Some("state" | "volatile" | "durable" | "shared" | "record") => {
+                    declarations(tree, parser);
+                }
+                _ => drop(parser.block(tree.below)),
+            }
             None
         }
     }

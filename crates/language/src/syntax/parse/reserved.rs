@@ -1,8 +1,36 @@
-//! The words that cannot be names.
+//! The keywords. The reserved ones cannot be names; the others are keywords only where the grammar has them.
 
-pub(super) fn is_reserved(word: &str) -> bool {
+use super::stmt::STATEMENTS;
+use super::types::TYPE_WORDS;
+
+pub(crate) fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
 }
+
+/// Whether a statement can begin with this keyword.
+#[must_use]
+pub fn is_statement(word: &str) -> bool {
+    STATEMENTS.contains(&word)
+}
+
+/// Whether a type can begin with this keyword.
+#[must_use]
+pub fn is_type(word: &str) -> bool {
+    TYPE_WORDS.contains(&word)
+}
+
+/// All keywords, reserved or not. Some occur twice.
+pub fn keywords() -> impl Iterator<Item = &'static str> {
+    let tables = RESERVED.into_iter().chain(STATEMENTS).chain(TYPE_WORDS);
+    tables.chain(CONTEXTUAL.split_whitespace())
+}
+
+/// The keywords that no other table has.
+const CONTEXTUAL: &str = "\
+    answer assert at blind by call count doubling down durable each empty every excluding fault first fresh from \
+    guarded highest holds implies indefinitely left length lowest max min most notice of on others out over per \
+    promised record refused restart rule running same shared some state stopped that those timed to under until up \
+    version volatile was when where with within";
 
 const RESERVED: [&str; 31] = [
     "any",
@@ -37,3 +65,29 @@ const RESERVED: [&str; 31] = [
     "while",
     "unless",
 ];
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_word_that_the_parser_tests_for_is_a_keyword() {
+        let sources = [
+            include_str!("cursor.rs"),
+            include_str!("expr.rs"),
+            include_str!("formula.rs"),
+            include_str!("mod.rs"),
+            include_str!("stmt.rs"),
+            include_str!("types.rs"),
+        ]
+        .concat();
+        let lists = ["(&[\"", "Some(\""].map(|opening| sources.split(opening).skip(1));
+        let lists = lists.into_iter().flatten();
+        let words = lists.flat_map(|rest| rest.split(')').next().unwrap().split('"').step_by(2));
+        let words: Vec<_> = words
+            .filter(|it| !it.is_empty() && it.chars().all(|c| c.is_ascii_lowercase()))
+            .collect();
+        assert!(words.contains(&"promised") && words.contains(&"highest"));
+        for word in words {
+            assert!(super::keywords().any(|it| it == word), "`{word}`");
+        }
+    }
+}

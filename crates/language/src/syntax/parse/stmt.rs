@@ -82,7 +82,8 @@ impl Parser {
                 self.errors.push(error);
                 // Still check the indented block for errors.
                 self.block(tree.below);
-                return (Some(at(Stmt::Error, start..start)), 1);
+                let used = 1 + self.later_branches(trees);
+                return (Some(at(Stmt::Error, start..start)), used);
             }
         }
         let statement = line.simple().and_then(|statement| {
@@ -100,9 +101,18 @@ impl Parser {
                 self.errors.push(error);
                 // Still check the indented block for errors.
                 self.block(tree.below);
-                (Some(at(Stmt::Error, span)), 1)
+                (Some(at(Stmt::Error, span)), 1 + self.later_branches(trees))
             }
         }
+    }
+
+    /// Checks and counts the branches that follow an invalid statement, to which they probably belong.
+    fn later_branches(&mut self, trees: &[Tree<'_>]) -> usize {
+        let branches = trees[1..].iter().take_while(|tree| {
+            let word = Cursor::new(tree.lexemes).peek_word();
+            matches!(word, Some("else" | "or" | "otherwise"))
+        });
+        branches.map(|tree| self.block(tree.below)).count()
     }
 
     /// Reports a block under a statement that takes none.
@@ -300,9 +310,10 @@ impl Parser {
         let mut used = 1;
         while let Some(tree) = trees.get(used) {
             let mut next = Cursor::new(tree.lexemes);
-            if !(next.take(&["or"]) && next.is_at_end()) {
+            if !next.take(&["or"]) {
                 break;
             }
+            self.errors.extend(next.end().err());
             branches.push(self.required_block(&next, tree, "`or`"));
             used += 1;
         }
@@ -734,7 +745,7 @@ fn is_call(value: &SpannedExpr) -> bool {
     matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
 }
 
-const STATEMENTS: [&str; 34] = [
+pub(super) const STATEMENTS: [&str; 34] = [
     "refuse",
     "return",
     "raise",

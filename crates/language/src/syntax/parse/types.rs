@@ -6,7 +6,7 @@ use super::token::Token;
 use crate::syntax::ast::{Declaration, Param, Spanned, TypeExpr};
 use crate::syntax::limits;
 
-const TYPE_WORDS: [&str; 12] = [
+pub(super) const TYPE_WORDS: [&str; 12] = [
     "yes", "client", "server", "id", "counter", "timer", "instant", "grant", "data", "copy",
     "queue", "set",
 ];

@@ -1,0 +1,134 @@
+//! Loads a model as an editor has it: unsaved, and perhaps not valid TOML.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use fencepost_language::document::node::Node;
+use fencepost_language::document::toml::Recovered;
+use fencepost_language::document::{SpecError, file_kind, read};
+use fencepost_language::syntax::tokens;
+
+pub use crate::code_files::in_node as code_files;
+use crate::formatted::WITH_CODE;
+use crate::library::Component;
+use crate::{ModelFile, Source};
+
+/// Where the code files of a model are.
+#[derive(Clone, Debug)]
+pub struct Directory {
+    /// The directory of the model file.
+    pub path: PathBuf,
+    /// Texts that replace those on disk, by the value of `file`.
+    pub unsaved: BTreeMap<String, String>,
+}
+
+impl Directory {
+    /// The directory of a model file.
+    #[must_use]
+    pub fn of(model: &Path) -> Directory {
+        Directory {
+            path: model.parent().unwrap_or(Path::new("")).to_path_buf(),
+            unsaved: BTreeMap::new(),
+        }
+    }
+
+    /// The text of a code file.
+    ///
+    /// # Errors
+    /// If it cannot be read.
+    pub fn read(&self, name: &str) -> Result<String, SpecError> {
+        match self.unsaved.get(name) {
+            Some(text) => Ok(text.clone()),
+            None => read::text(&self.path.join(name), "the code file"),
+        }
+    }
+}
+
+/// The code that `use` names.
+#[must_use]
+pub fn library(name: &str) -> Option<Source> {
+    Component::named(name).map(|it| Source::whole(&it.text()))
+}
+
+/// Whether a document is meant to be a model. Other tools have tables such as `[service]` and `[client]` too, so a
+/// table's name alone does not count.
+#[must_use]
+pub fn is_model(root: &Node) -> bool {
+    let child = |node: &Node, table: &str, key: &str| {
+        node.entry(table)
+            .is_some_and(|it| it.node.entry(key).is_some())
+    };
+    let has_code = |table: &Node| {
+        let text = |key| table.entry(key).and_then(|it| it.node.text());
+        let is_block = |it: &Node| it.place.text().content[it.place.span()].contains('\n');
+        table.entry("code").is_some_and(|it| is_block(&it.node))
+            || text("code").is_some_and(|it| it.contains('\n') || root.entry("format").is_some())
+            || text("file").is_some_and(|it| it.ends_with(".lock"))
+            || text("use").is_some_and(|it| it.starts_with("library/"))
+    };
+    let tables = WITH_CODE
+        .iter()
+        .filter_map(|it| root.entry(it)?.node.table());
+    let mut tables = tables.flat_map(|it| &it.entries);
+    let clients = root.entry("client").and_then(|it| it.node.list());
+    let has_steps = |it: &Node| {
+        it.entry("program")
+            .is_some_and(|it| it.node.list().is_some())
+    };
+    file_kind::no_schedule(root).is_ok()
+        && (tables.any(|it| has_code(&it.node))
+            || root.entry("lock").is_some() && clients.unwrap_or_default().iter().any(has_steps)
+            || child(root, "resource", "fencing")
+            || child(root, "adversary", "pauses"))
+}
+
+/// Loads a model. `directory` is absent if it has never been saved.
+///
+/// # Errors
+/// Those of [`ModelFile::read`]. With syntax errors in the TOML, also the errors in code that do not follow from them.
+pub fn load(
+    document: &Recovered,
+    directory: Option<Directory>,
+) -> Result<ModelFile, Vec<SpecError>> {
+    if !document.is_reliable {
+        return Err(document.errors.clone());
+    }
+    let text = document.root.place.text();
+    let file = ModelFile::of_document(&text.origin, document.root.clone(), directory);
+    if document.errors.is_empty() {
+        return file;
+    }
+    let invalid = document.errors.iter().filter_map(|error| {
+        let (line, _) = error.line_and_column()?;
+        text.content.lines().nth(line - 1)
+    });
+    let invalid: Vec<&str> = invalid.collect();
+    let names: Vec<&str> = invalid.iter().copied().flat_map(names).collect();
+    // Without a valid header, the keys of a table are in another one.
+    let has_all_tables = !invalid.iter().any(|it| it.trim_start().starts_with('['));
+    let is_independent = |error: &SpecError| {
+        error.primary().is_some_and(|(place, _)| {
+            let underlined = &place.text().content[place.span()];
+            (place.text() != text || is_in_code(&document.root, place.span().start))
+                && !self::names(underlined).any(|it| names.contains(&it))
+        })
+    };
+    let others = file.err().into_iter().flatten();
+    let others = others.filter(|it| has_all_tables && is_independent(it));
+    Err(document.errors.iter().cloned().chain(others).collect())
+}
+
+fn names(text: &str) -> impl Iterator<Item = &str> {
+    let tokens = tokens::lines(text).into_iter().flat_map(|it| it.tokens);
+    tokens.filter(tokens::Token::can_be_name).map(|it| it.text)
+}
+
+fn is_in_code(root: &Node, offset: usize) -> bool {
+    let tables = WITH_CODE
+        .iter()
+        .filter_map(|it| root.entry(it)?.node.table());
+    let mut codes = tables
+        .flat_map(|it| &it.entries)
+        .filter_map(|it| it.node.entry("code"));
+    codes.any(|it| it.node.place.span().start < offset && offset < it.node.place.span().end)
+}
