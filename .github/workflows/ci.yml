@@ -20,6 +20,9 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
+        with:
+          node-version: 24
       - run: rustup component add rustfmt clippy
       - name: Lints, tests, and real clients and servers
         run: bash .ci/run

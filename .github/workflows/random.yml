@@ -20,6 +20,9 @@ jobs:
       FENCEPOST_RANDOM: 0..2000
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
+        with:
+          node-version: 24
       - run: rustup component add rustfmt clippy
       - run: bash .ci/run
       - name: Replay new random paths on real servers

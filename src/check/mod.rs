@@ -10,6 +10,7 @@ mod annotations;
 mod any_clients;
 mod budget;
 mod clients;
+mod decided;
 mod plan;
 mod plan_error;
 mod released;

@@ -9,6 +9,7 @@ mod explore;
 mod export;
 mod fmt;
 mod invocation;
+mod lsp;
 mod man;
 mod margin;
 mod model_args;
@@ -74,6 +75,7 @@ enum Action {
     Models(models::Models),
     New(new::New),
     Fmt(fmt::Fmt),
+    Lsp(lsp::Lsp),
     Export(export::Export),
     Schema(schema::Schema),
     Completions(completions::Completions),
@@ -112,6 +114,7 @@ pub(crate) fn main() -> ExitCode {
         Action::Models(models) => models.run(),
         Action::New(new) => new.run(),
         Action::Fmt(fmt) => fmt.run(),
+        Action::Lsp(lsp) => lsp.run(),
         Action::Export(export) => export.run(),
         Action::Schema(schema) => schema.run(),
         Action::Completions(completions) => completions.run(Cli::command()),

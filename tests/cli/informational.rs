@@ -13,7 +13,7 @@ fn stdout(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-const SUBCOMMANDS: [&str; 13] = [
+const SUBCOMMANDS: [&str; 14] = [
     "check",
     "explore",
     "sweep",
@@ -23,6 +23,7 @@ const SUBCOMMANDS: [&str; 13] = [
     "models",
     "new",
     "fmt",
+    "lsp",
     "export",
     "schema",
     "completions",

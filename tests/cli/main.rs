@@ -28,6 +28,7 @@ mod encodings;
 mod explore;
 mod informational;
 mod limits;
+mod lsp;
 mod margin;
 mod options;
 mod passing;

@@ -1,0 +1,88 @@
+//! Everything that is known about one version of a document.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use fencepost_language::document::node::Node;
+use fencepost_language::document::toml::Recovered;
+use fencepost_language::document::{Location, SourceText, SpecError};
+use fencepost_loader::draft::{self, Directory};
+use fencepost_loader::{Model, ModelFile, Source};
+
+use crate::outline::Outline;
+use crate::text::Lines;
+
+pub(crate) struct Analysis {
+    /// The document. Its origin is that of the locations in it.
+    pub(crate) text: Arc<SourceText>,
+    /// The TOML, if the document is a model file.
+    pub(crate) root: Option<Node>,
+    /// Of the whole model, also if the document is one of its code files.
+    pub(crate) outline: Outline,
+    pub(crate) errors: Vec<SpecError>,
+    /// Absent if there are errors, or no model uses the code.
+    pub(crate) file: Option<ModelFile>,
+    /// The model as written, or else its first variant.
+    pub(crate) model: Option<Model>,
+}
+
+impl Analysis {
+    pub(crate) fn of_model(document: Recovered, directory: Option<Directory>) -> Analysis {
+        let outline = Outline::of_model(&document.root, directory.as_ref());
+        let (file, errors) = match draft::load(&document, directory) {
+            Ok(file) => (Some(file), Vec::new()),
+            Err(errors) => (None, errors),
+        };
+        let model = file.as_ref().and_then(|file| {
+            let variant = || file.model(Some(&file.variants.first()?.name), &[]).ok();
+            file.model(None, &[]).ok().or_else(variant)
+        });
+        Analysis {
+            text: Arc::clone(document.root.place.text()),
+            root: Some(document.root),
+            outline,
+            errors,
+            file,
+            model,
+        }
+    }
+
+    /// A code file, with the analysis of a model that includes it.
+    pub(crate) fn of_code(text: Arc<SourceText>, model: Option<Analysis>) -> Analysis {
+        let (_, found) = fencepost_language::parse(&text.content);
+        let source = Source::whole(&text);
+        let mut errors: Vec<_> = found.iter().map(|it| source.to_spec_error(it)).collect();
+        let (outline, others, model) = match model {
+            Some(it) => (Some(it.outline), it.errors, it.model),
+            None => (None, Vec::new(), None),
+        };
+        for error in others {
+            if error.origin() == Some(&text.origin) && !errors.contains(&error) {
+                errors.push(error);
+            }
+        }
+        // A file that only a variant uses is not in the model's outline.
+        let outline = outline.filter(|it| !it.blocks_in(&text.origin).is_empty());
+        Analysis {
+            outline: outline.unwrap_or_else(|| Outline::of_code(&text)),
+            text,
+            root: None,
+            errors,
+            file: None,
+            model,
+        }
+    }
+
+    pub(crate) fn content(&self) -> &str {
+        &self.text.content
+    }
+
+    pub(crate) fn lines(&self) -> Lines<'_> {
+        Lines::new(self.content())
+    }
+
+    /// The span of a location, if it is in the document.
+    pub(crate) fn span(&self, place: &Location) -> Option<Range<usize>> {
+        (place.text().origin == self.text.origin).then(|| place.span())
+    }
+}

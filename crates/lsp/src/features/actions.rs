@@ -1,0 +1,127 @@
+//! Quick fixes. An edit is offered only after a trial has shown that it removes its error.
+
+use std::collections::HashMap;
+use std::ops::Range;
+
+use fencepost_language::document::{SpecError, toml};
+use gen_lsp_types::{CodeAction, CodeActionKind, Command, Diagnostic, Uri, WorkspaceEdit};
+
+use super::{annotations, diagnostics, expectations, fixes};
+use crate::analysis::Analysis;
+use crate::outline::Role;
+use crate::text::{Edit, line_at, touch};
+use crate::workspace::Workspace;
+
+/// Each trial loads the model again, so a large selection gets the fixes of its first errors only.
+const MAX_ERRORS: usize = 8;
+
+/// The fixes for the lines of a selection.
+pub(crate) fn at(
+    workspace: &Workspace,
+    uri: &Uri,
+    analysis: &Analysis,
+    selection: &Range<usize>,
+) -> Vec<CodeAction> {
+    let text = analysis.content();
+    let lines = line_at(text, selection.start).start..line_at(text, selection.end).end;
+    let first_that = |edits: Vec<Edit>, works: &dyn Fn(&Edit, &Analysis) -> bool| {
+        let trial = |edit: &Edit| workspace.analyse(uri, &edit.applied_to(text));
+        let edit = edits
+            .into_iter()
+            .find(|edit| trial(edit).is_some_and(|it| works(edit, &it)))?;
+        Some(workspace_edit(uri, analysis, &edit))
+    };
+    let mut actions = Vec::new();
+    let errors = analysis.errors.iter();
+    for error in errors
+        .filter(|it| touch(&diagnostics::span(analysis, it), &lines))
+        .take(MAX_ERRORS)
+    {
+        for fix in fixes::of_error(analysis, error) {
+            let edit = first_that(fix.edits, &|edit, after| {
+                repairs(analysis, after, error) && !is_wrong(edit, after)
+            });
+            actions.extend(edit.map(|edit| CodeAction {
+                edit: Some(edit),
+                ..quick_fix(
+                    fix.title,
+                    Some(diagnostics::of_error(workspace, analysis, error)),
+                )
+            }));
+        }
+    }
+    for missing in annotations::missing(analysis)
+        .iter()
+        .filter(|it| touch(&it.span, &lines))
+    {
+        let edit = first_that(missing.edits(text), &|_, after| after.errors.is_empty());
+        let title = format!("Add `{}` before this statement", missing.annotation);
+        actions.extend(edit.map(|edit| CodeAction {
+            edit: Some(edit),
+            ..quick_fix(title, missing.diagnostic(analysis))
+        }));
+    }
+    for missing in expectations::missing(analysis)
+        .iter()
+        .filter(|it| touch(&it.span(), &lines))
+    {
+        let title = "Check the variant and add the missing verdicts".to_owned();
+        actions.push(CodeAction {
+            command: Some(Command {
+                title: title.clone(),
+                command: expectations::COMMAND.to_owned(),
+                arguments: Some(vec![uri.as_ref().into(), missing.variant.into()]),
+                tooltip: None,
+            }),
+            ..quick_fix(title, Some(missing.diagnostic(analysis)))
+        });
+    }
+    actions
+}
+
+fn quick_fix(title: String, diagnostic: Option<Diagnostic>) -> CodeAction {
+    CodeAction {
+        title,
+        kind: Some(CodeActionKind::QuickFix),
+        diagnostics: diagnostic.map(|it| vec![it]),
+        ..CodeAction::default()
+    }
+}
+
+pub(crate) fn workspace_edit(uri: &Uri, analysis: &Analysis, edit: &Edit) -> WorkspaceEdit {
+    let edits = vec![analysis.lines().edit(edit)];
+    WorkspaceEdit {
+        changes: Some(HashMap::from([(uri.clone(), edits)])),
+        ..WorkspaceEdit::default()
+    }
+}
+
+/// Other errors may appear once this one is gone, but no syntax errors, which could also hide it.
+fn repairs(before: &Analysis, after: &Analysis, error: &SpecError) -> bool {
+    let count = |it: &Analysis| {
+        it.errors
+            .iter()
+            .filter(|it| it.title() == error.title())
+            .count()
+    };
+    count(after) < count(before) && syntax_errors(after) <= syntax_errors(before)
+}
+
+/// Whether a replacement has an error of its own, as has an example with names that the model lacks.
+fn is_wrong(edit: &Edit, after: &Analysis) -> bool {
+    let (start, end) = (edit.span.start, edit.span.start + edit.text.len());
+    let mut spans = after.errors.iter().map(|it| diagnostics::span(after, it));
+    !edit.span.is_empty() && spans.any(|it| start <= it.start && it.end <= end)
+}
+
+/// Those in the TOML, and those in code.
+fn syntax_errors(analysis: &Analysis) -> (bool, usize) {
+    let blocks = analysis.outline.blocks.iter();
+    let in_code = blocks.map(|block| match (block.role, block.source.code()) {
+        (Role::Program | Role::Node, code) => fencepost_language::parse(code).1.len(),
+        (Role::Condition, code) => fencepost_language::parse_condition(code).is_err().into(),
+        (Role::Binder, code) => fencepost_language::parse_binder(code).is_err().into(),
+    });
+    let in_toml = analysis.root.is_some() && toml::parse(&analysis.text).is_err();
+    (in_toml, in_code.sum())
+}

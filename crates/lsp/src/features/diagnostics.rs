@@ -1,0 +1,126 @@
+//! The loader's errors with their notes, and warnings about what would make `check` fail or give up.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use fencepost_language::document::{Location, SpecError, harmless};
+use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Message};
+
+use super::{annotations, expectations};
+use crate::analysis::Analysis;
+use crate::text::line_at;
+use crate::workspace::Workspace;
+
+pub(crate) fn all(workspace: &Workspace, analysis: &Analysis) -> Vec<Diagnostic> {
+    let errors = analysis.errors.iter();
+    let errors = errors.map(|it| of_error(workspace, analysis, it));
+    let annotations = annotations::missing(analysis).into_iter();
+    let annotations = annotations.filter_map(|it| it.diagnostic(analysis));
+    let expectations = expectations::missing(analysis).into_iter();
+    let expectations = expectations.map(|it| it.diagnostic(analysis));
+    let warnings = warnings(analysis).into_iter().chain(annotations);
+    errors.chain(warnings).chain(expectations).collect()
+}
+
+/// The loader's warnings for this document, each from its place to the end of the code in its line.
+fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
+    let text = analysis.content();
+    let variants = analysis.file.iter().flat_map(|file| {
+        let models = file
+            .variants
+            .iter()
+            .map(|it| file.model(Some(&it.name), &[]));
+        models.flatten()
+    });
+    let mut found = BTreeMap::new();
+    for model in analysis.model.iter().cloned().chain(variants) {
+        for warning in model
+            .warnings()
+            .iter()
+            .filter(|it| it.origin == analysis.text.origin)
+        {
+            let lines = text.split_inclusive('\n').take(warning.line - 1);
+            let row = line_at(text, lines.map(str::len).sum());
+            let before = text[row.clone()].chars().take(warning.column - 1);
+            let start = row.start + before.map(char::len_utf8).sum::<usize>();
+            let code = text[start..row.end].split('#').next().unwrap_or_default();
+            let span = start..start + code.trim_end().len();
+            let diagnostic = || {
+                new(
+                    analysis,
+                    &span,
+                    DiagnosticSeverity::Warning,
+                    &warning.message,
+                )
+            };
+            found.entry(start).or_insert_with(diagnostic);
+        }
+    }
+    found.into_values().collect()
+}
+
+pub(super) fn new(
+    analysis: &Analysis,
+    span: &Range<usize>,
+    severity: DiagnosticSeverity,
+    message: &str,
+) -> Diagnostic {
+    Diagnostic {
+        range: analysis.lines().range(span),
+        severity: Some(severity),
+        source: Some("fencepost".to_owned()),
+        message: Message::String(harmless(message)),
+        ..Diagnostic::default()
+    }
+}
+
+pub(super) fn of_error(
+    workspace: &Workspace,
+    analysis: &Analysis,
+    error: &SpecError,
+) -> Diagnostic {
+    let mut lines = vec![error.title().to_owned()];
+    let mut related = Vec::from_iter(error.secondary());
+    if let Some((place, label)) = error.primary() {
+        if analysis.span(place).is_none() {
+            let (line, _) = place.line_and_column();
+            lines.push(format!("in {}:{line}", place.text().origin));
+            related.push((place, error.title()));
+        }
+        lines.extend((!label.is_empty() && label != "unexpected").then(|| label.to_owned()));
+    }
+    lines.extend(error.notes().iter().map(|it| format!("note: {it}")));
+    lines.extend(error.suggestions().iter().map(|it| format!("help: {it}")));
+    let related = related.into_iter().filter_map(|(place, label)| {
+        Some(DiagnosticRelatedInformation {
+            location: workspace.locate(place)?,
+            message: harmless(if label.is_empty() {
+                "declared here"
+            } else {
+                label
+            }),
+        })
+    });
+    Diagnostic {
+        related_information: Some(related.collect()).filter(|it: &Vec<_>| !it.is_empty()),
+        ..new(
+            analysis,
+            &span(analysis, error),
+            DiagnosticSeverity::Error,
+            &lines.join("\n"),
+        )
+    }
+}
+
+/// An error in another file is shown at the key that includes that file, and one without a place on the first line.
+pub(super) fn span(analysis: &Analysis, error: &SpecError) -> Range<usize> {
+    let including = |place: &Location| {
+        let mut blocks = analysis.outline.blocks.iter();
+        let block = blocks.find(|it| it.source.origin() == place.text().origin)?;
+        analysis.span(block.included_at.as_ref()?)
+    };
+    let found = error
+        .primary()
+        .and_then(|(it, _)| analysis.span(it).or_else(|| including(it)));
+    found.unwrap_or_else(|| line_at(analysis.content(), 0))
+}

@@ -1,0 +1,109 @@
+//! The lines that a variant's `expect` table lacks.
+
+use std::ops::Range;
+
+use fencepost_language::document::node::Node;
+use fencepost_language::document::wording::listed;
+use fencepost_semantics::property::{Property, PropertyId};
+use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
+
+use super::diagnostics;
+use crate::analysis::Analysis;
+use crate::text::Edit;
+
+/// Checks a variant and adds the lines. Its arguments are the URI of the model and the name of the variant.
+pub(crate) const COMMAND: &str = "fencepost.addVerdicts";
+
+/// A variant without an expectation for some properties.
+pub(crate) struct Missing<'a> {
+    pub(crate) variant: &'a str,
+    pub(crate) properties: Vec<PropertyId>,
+    table: &'a Node,
+}
+
+pub(crate) fn missing(analysis: &Analysis) -> Vec<Missing<'_>> {
+    let (Some(file), Some(root)) = (&analysis.file, &analysis.root) else {
+        return Vec::new();
+    };
+    let tables = root.entry("variant").and_then(|it| it.node.list());
+    let variants = file.variants.iter().zip(tables.unwrap_or_default());
+    let missing = variants.filter_map(|(variant, table)| {
+        let model = file.model(Some(&variant.name), &[]).ok()?;
+        let built_in = Property::ALL
+            .into_iter()
+            .filter(|it| model.format_asks(*it));
+        let all = built_in
+            .map(PropertyId::from)
+            .chain(PropertyId::stated_in(&model.program));
+        let properties: Vec<_> = all
+            .filter(|it| {
+                !variant.expectations.contains_key(it) && model.why_inapplicable(*it).is_none()
+            })
+            .collect();
+        (!properties.is_empty()).then_some(Missing {
+            variant: &variant.name,
+            properties,
+            table,
+        })
+    });
+    missing.collect()
+}
+
+impl Missing<'_> {
+    /// From the variant's header to its last value.
+    pub(super) fn span(&self) -> Range<usize> {
+        self.table.place.span().start..end(self.table)
+    }
+
+    pub(super) fn diagnostic(&self, analysis: &Analysis) -> Diagnostic {
+        let names = listed(self.properties.iter().map(|it| it.name()), "and");
+        let message = format!("the variant has no expectation for {names}");
+        let span = self.table.place.span();
+        diagnostics::new(analysis, &span, DiagnosticSeverity::Warning, &message)
+    }
+
+    /// Adds verdicts in the style in which the table is written.
+    pub(crate) fn edit(&self, text: &str, verdicts: &[(PropertyId, String)]) -> Edit {
+        let pairs = |prefix: &str, width: usize, separator: &str| {
+            let pair = |(id, word): &(PropertyId, String)| {
+                format!("{prefix}{:<width$} = \"{word}\"", id.name())
+            };
+            verdicts
+                .iter()
+                .map(pair)
+                .collect::<Vec<_>>()
+                .join(separator)
+        };
+        let begins = |node: &Node, start: char| text[node.place.span()].starts_with(start);
+        let inside = |node: &Node, pairs: String| {
+            let start = node.place.span().start + 1;
+            let comma = if entries(node).next().is_some() {
+                ","
+            } else {
+                " "
+            };
+            Edit::new(start..start, format!(" {pairs}{comma}"))
+        };
+        // As `check` prints them.
+        let lines = pairs("", "belief-without-end".len(), "\n");
+        match self.table.entry("expect").map(|it| &it.node) {
+            Some(expect) if begins(expect, '{') => inside(expect, pairs("", 0, ", ")),
+            _ if begins(self.table, '{') => inside(self.table, pairs("expect.", 0, ", ")),
+            Some(expect) if begins(expect, '[') => Edit::below(text, end(expect), &lines),
+            Some(expect) => Edit::below(text, end(expect), &pairs("expect.", 0, "\n")),
+            None => Edit::below(text, end(self.table), &format!("[variant.expect]\n{lines}")),
+        }
+    }
+}
+
+fn entries(node: &Node) -> impl Iterator<Item = &Node> {
+    let entries = node.table().into_iter().flat_map(|it| &it.entries);
+    entries.map(|it| &it.node)
+}
+
+/// The end of a value, or of the last one in a table.
+fn end(node: &Node) -> usize {
+    entries(node)
+        .map(end)
+        .fold(node.place.span().end, usize::max)
+}

@@ -1,0 +1,252 @@
+//! Turns the help of an error into edits, where it quotes what to write.
+//!
+//! The help does not say exactly which text to replace, so a fix lists the possible edits. The caller tries them.
+
+use std::ops::Range;
+
+use fencepost_language::document::SpecError;
+use fencepost_language::syntax::tokens;
+
+use crate::analysis::Analysis;
+use crate::outline::top_level;
+use crate::text::{Edit, line_at, line_break, touch, words};
+
+pub(super) struct Fix {
+    pub(super) title: String,
+    /// The likeliest first.
+    pub(super) edits: Vec<Edit>,
+}
+
+pub(super) fn of_error(analysis: &Analysis, error: &SpecError) -> Vec<Fix> {
+    let Some(span) = error.primary().and_then(|(it, _)| analysis.span(it)) else {
+        return Vec::new();
+    };
+    let text = analysis.content();
+    let site = Site {
+        analysis,
+        text,
+        span,
+        error,
+    };
+    error
+        .suggestions()
+        .iter()
+        .flat_map(|it| site.fixes(it))
+        .collect()
+}
+
+/// The underlined part of a document.
+struct Site<'a> {
+    analysis: &'a Analysis,
+    text: &'a str,
+    span: Range<usize>,
+    error: &'a SpecError,
+}
+
+impl Site<'_> {
+    fn fixes(&self, help: &str) -> Vec<Fix> {
+        let quotes: Vec<&str> = help.split('`').skip(1).step_by(2).collect();
+        let fix = |verb: &str, code: &str, edits| Fix {
+            title: format!("{verb} `{code}`"),
+            edits,
+        };
+        let add = |code: &str, edit: Edit| vec![fix("Add", code, vec![edit])];
+        let each = |verb: &str, codes: &[&str], edits: &dyn Fn(&str) -> Vec<Edit>| {
+            let codes = codes.iter().filter(|it| !has_placeholder(it));
+            codes.map(|it| fix(verb, it, edits(it))).collect::<Vec<_>>()
+        };
+        let says = |words: &str| help.starts_with(words);
+        let (end, underlined) = (self.span.end, &self.text[self.span.clone()]);
+        match quotes[..] {
+            [] if says("write \"") => each("Write", &[&help["write ".len()..]], &|it| {
+                self.replacements(it)
+            }),
+            [] if says("leave out the colon") => vec![fix("Remove", ":", self.removals(":"))],
+            [] if says("leave it out") => {
+                vec![fix("Remove", underlined, self.removals(underlined))]
+            }
+            [code] if says("leave out `") && !has_placeholder(code) => {
+                vec![fix("Remove", code, self.removals(code))]
+            }
+            [line] if help.ends_with("at the top of the file") => {
+                vec![fix("Write", line, vec![self.top_level_key(line)])]
+            }
+            [table] if says("add a table") => add(table, self.at_end(table)),
+            [line] if says("add for example") && !has_placeholder(line) => {
+                add(line, self.key(line))
+            }
+            [table, line] if says("write `[") && table.ends_with(']') && line.contains(" = ") => {
+                add(line, self.at_end(&format!("{table}\n{line}")))
+            }
+            [closing] if says("end it with") => add(closing, self.closing(closing)),
+            ["state", line] if says("declare it with") => {
+                vec![fix("Declare", line, self.declaration(line))]
+            }
+            _ if says("add one of") => each("Add", &quotes, &|it| {
+                vec![Edit::new(end..end, format!(" {it}"))]
+            }),
+            _ => {
+                let lead = ["did you mean", "needs spaces:", "write"].into_iter();
+                let rest = lead.filter_map(|it| help.split_once(it)).next();
+                let codes = rest
+                    .map_or("", |(_, rest)| rest)
+                    .split('`')
+                    .skip(1)
+                    .step_by(2);
+                each("Write", &codes.collect::<Vec<_>>(), &|it| {
+                    self.replacements(it)
+                })
+            }
+        }
+    }
+
+    /// The code replaces what it resembles most: a word, the underlined text, or the whole statement.
+    fn replacements(&self, code: &str) -> Vec<Edit> {
+        let underlined = &self.text[self.span.clone()];
+        let unquoted = underlined.trim_matches(['"', '\'']);
+        let quotes = (underlined.len() - unquoted.len()) / 2;
+        let mut spans = vec![self.span.clone()];
+        spans.extend((quotes > 0).then(|| self.span.start + quotes..self.span.end - quotes));
+        spans.extend(words(self.text, self.span.clone()));
+        spans.extend(self.statement());
+        spans.retain(|it| self.text.get(it.clone()).is_some_and(|it| it != code));
+        spans.sort_by_key(|it| strsim::damerau_levenshtein(&self.text[it.clone()], code));
+        spans.dedup();
+        let edit = |span: Range<usize>| {
+            let gap = |neighbour: Option<char>| {
+                let is_operator = words(self.text, span.clone()).next().is_none();
+                if is_operator && neighbour.is_some_and(|it| !it.is_whitespace() && it != '(') {
+                    " "
+                } else {
+                    ""
+                }
+            };
+            let before = gap(self.text[..span.start].chars().next_back());
+            let after = gap(self.text[span.end..].chars().next());
+            Edit::new(span.clone(), format!("{before}{code}{after}"))
+        };
+        spans.into_iter().take(3).map(edit).collect()
+    }
+
+    /// The underlined line of code, without its labels and comment.
+    fn statement(&self) -> Option<Range<usize>> {
+        self.analysis
+            .outline
+            .cursor(&self.analysis.text.origin, self.span.start)?;
+        let row = line_at(self.text, self.span.start);
+        let line = tokens::lines(&self.text[row.clone()]).pop()?;
+        let first = line.tokens.get(line.statement_start())?;
+        Some(row.start + first.span.start..row.start + line.span().end)
+    }
+
+    /// Removes the code with the spaces on one side, or else its whole line.
+    fn removals(&self, code: &str) -> Vec<Edit> {
+        let row = line_at(self.text, self.span.start);
+        let Some(offset) = self
+            .text
+            .get(self.span.start..row.end)
+            .and_then(|it| it.find(code))
+        else {
+            return Vec::new();
+        };
+        let start = self.span.start + offset;
+        let (before, after) = (
+            &self.text[row.start..start],
+            &self.text[start + code.len()..row.end],
+        );
+        let next_line = self.text[row.end..]
+            .find('\n')
+            .map_or(row.end, |it| row.end + it + 1);
+        let is_whole_line =
+            before.trim().is_empty() && (after.trim().is_empty() || after.trim().starts_with('='));
+        let span = match (is_whole_line, after.trim().is_empty()) {
+            (true, _) => row.start..next_line,
+            (false, true) => row.start + before.trim_end().len()..row.end,
+            (false, false) if before.ends_with(|it: char| !it.is_whitespace()) => {
+                start..start + code.len()
+            }
+            (false, false) => start..row.end - after.trim_start().len(),
+        };
+        vec![Edit::new(span, "")]
+    }
+
+    /// Adds a line to the underlined table.
+    fn key(&self, line: &str) -> Edit {
+        let inside = self.span.start + 1;
+        match self.text[self.span.clone()].chars().next() {
+            Some('{') => Edit::new(inside..inside, format!(" {line},")),
+            Some('[') if !self.is_root() => Edit::below(self.text, self.span.start, line),
+            _ => self.top_level_key(line),
+        }
+    }
+
+    fn is_root(&self) -> bool {
+        self.analysis
+            .root
+            .as_ref()
+            .is_some_and(|it| it.place.span() == self.span)
+    }
+
+    /// Replaces the key, or adds it below the leading comments.
+    fn top_level_key(&self, line: &str) -> Edit {
+        let (root, key) = (
+            self.analysis.root.as_ref(),
+            line.split(' ').next().unwrap_or_default(),
+        );
+        if let Some(old) = root.and_then(|it| it.entry(key)) {
+            return Edit::new(old.key_place.span().start..old.node.place.span().end, line);
+        }
+        let first = root.and_then(|it| it.table()?.entries.first());
+        let start = first.map_or(0, |it| line_at(self.text, it.key_place.span().start).start);
+        Edit::new(start..start, format!("{line}{}", line_break(self.text)))
+    }
+
+    fn at_end(&self, lines: &str) -> Edit {
+        Edit::below(self.text, self.text.trim_end().len(), &format!("\n{lines}"))
+    }
+
+    /// Closes a string before the table that the error points to, or else at the end of the file.
+    fn closing(&self, quotes: &str) -> Edit {
+        let next = self
+            .error
+            .secondary()
+            .and_then(|(it, _)| self.analysis.span(it));
+        let code = &self.text[..next.map_or(self.text.len(), |it| it.start)];
+        Edit::below(self.text, code.trim_end().len(), quotes)
+    }
+
+    /// Adds a line under `state`, which the code may not have yet.
+    fn declaration(&self, line: &str) -> Vec<Edit> {
+        let blocks = self.analysis.outline.blocks_in(&self.analysis.text.origin);
+        let Some((_, block)) = blocks.iter().find(|(_, it)| touch(&it.span(), &self.span)) else {
+            return Vec::new();
+        };
+        let (code, start) = (block.source.code(), block.span().start);
+        let lines = tokens::lines(code);
+        let indent = |line: &tokens::Line<'_>| {
+            &code[line_at(code, line.span().start).start..line.span().start]
+        };
+        let edit = match top_level(&lines)
+            .iter()
+            .find(|it| it.lines[0].text(0) == "state")
+            .map(|it| it.lines)
+        {
+            Some([_, .., last]) => {
+                let offset = block.source.place(&last.span()).span().start;
+                Edit::below(self.text, offset, &format!("{}{line}", indent(last)))
+            }
+            _ => {
+                let outer = lines.first().map_or("", indent);
+                let lines = format!("{outer}state\n{outer}  {line}\n\n");
+                Edit::new(start..start, lines.replace('\n', line_break(self.text)))
+            }
+        };
+        vec![edit]
+    }
+}
+
+/// Whether the code is a pattern, such as `at S` or `return …`.
+fn has_placeholder(code: &str) -> bool {
+    let mut words = code.split([' ', '.', ']']);
+    code.contains('…') || words.any(|it| matches!(it, "S" | "C" | "T" | "NAME"))
+}

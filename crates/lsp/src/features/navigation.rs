@@ -1,0 +1,191 @@
+//! Hover and go to definition.
+
+use std::ops::Range;
+
+use fencepost_language::document::harmless;
+use fencepost_language::resolve::type_name;
+use fencepost_semantics::property::PropertyId;
+use gen_lsp_types::{self as lsp, Contents, Hover, MarkupContent, MarkupKind};
+
+use crate::analysis::Analysis;
+use crate::manual::Manual;
+use crate::outline::{Kind, Meaning, Symbol};
+use crate::text::{touch, words};
+use crate::workspace::Workspace;
+
+enum Target<'a> {
+    /// With its neighbours.
+    Keyword([String; 3]),
+    Symbol(&'a Symbol),
+    Predefined(PropertyId),
+}
+
+/// The word at an offset, and what it stands for.
+fn target(analysis: &Analysis, offset: usize) -> Option<(Range<usize>, Target<'_>)> {
+    let outline = &analysis.outline;
+    if let Some(cursor) = outline.cursor(&analysis.text.origin, offset) {
+        let span = cursor.block().source.place(&cursor.token()?.span).span();
+        return match cursor.meaning() {
+            Meaning::Symbol(symbol) => Some((span, Target::Symbol(symbol))),
+            Meaning::Unknown => None,
+            Meaning::Keyword | Meaning::Type => {
+                Some((span, Target::Keyword(cursor.phrase().map(str::to_owned))))
+            }
+        };
+    }
+    let mentions = outline.mentions.iter().filter_map(|it| analysis.span(it));
+    let mut spans = mentions.flat_map(|it| words(analysis.content(), it));
+    let span = spans.find(|it| touch(it, &(offset..offset)))?;
+    let name = &analysis.content()[span.clone()];
+    if let Some(id) = PropertyId::predefined().find(|it| it.name() == name) {
+        return Some((span, Target::Predefined(id)));
+    }
+    let is_named_in_toml = |kind: Kind| {
+        kind.is_table()
+            || matches!(
+                kind,
+                Kind::Parameter
+                    | Kind::Property
+                    | Kind::Word
+                    | Kind::Fault
+                    | Kind::Operation
+                    | Kind::Thread
+            )
+    };
+    let symbols = outline
+        .symbols
+        .iter()
+        .filter(|it| it.name == name && is_named_in_toml(it.kind));
+    let is_here = |it: &Symbol| analysis.span(&it.place).is_some_and(|it| touch(&it, &span));
+    let symbol = symbols.min_by_key(|it| (!is_here(it), it.kind))?;
+    Some((span, Target::Symbol(symbol)))
+}
+
+/// The library is in no file, so its names lead to the `use` key. The value of a `file` key leads to that file.
+pub(crate) fn definition(
+    workspace: &Workspace,
+    analysis: &Analysis,
+    offset: usize,
+) -> Option<lsp::Location> {
+    let blocks = &analysis.outline.blocks;
+    let is_here = |it| analysis.span(it).is_some_and(|it| it.contains(&offset));
+    if let Some(block) = blocks
+        .iter()
+        .find(|it| it.included_at.as_ref().is_some_and(is_here))
+    {
+        return workspace.locate(&block.source.place(&(0..0)));
+    }
+    let (_, Target::Symbol(symbol)) = target(analysis, offset)? else {
+        return None;
+    };
+    let used_at = || workspace.locate(blocks[symbol.block?].included_at.as_ref()?);
+    workspace.locate(&symbol.place).or_else(used_at)
+}
+
+pub(crate) fn hover(manual: &Manual, analysis: &Analysis, offset: usize) -> Option<Hover> {
+    let (span, target) = target(analysis, offset)?;
+    let value = match target {
+        Target::Keyword(phrase) => manual.explain(phrase.each_ref().map(|it| &**it))?,
+        Target::Predefined(id) => property(analysis, id)?,
+        Target::Symbol(symbol) => {
+            let line = symbol.declaration();
+            format!("```\n{line}\n```\n\n{}", description(analysis, symbol))
+        }
+    };
+    Some(Hover {
+        contents: Contents::MarkupContent(markdown(&value)),
+        range: Some(analysis.lines().range(&span)),
+    })
+}
+
+pub(super) fn markdown(text: &str) -> MarkupContent {
+    MarkupContent {
+        kind: MarkupKind::Markdown,
+        value: harmless(text),
+    }
+}
+
+/// The sentences that reports have for a predefined property.
+pub(super) fn property(analysis: &Analysis, id: PropertyId) -> Option<String> {
+    let (promise, violation) = match (&analysis.model, id.built_in()) {
+        (Some(model), _) => (id.promise(&model.program), id.violation(&model.program)),
+        (None, property) => (
+            property?.promise().to_owned(),
+            property?.violation().to_owned(),
+        ),
+    };
+    let word = if id.built_in().is_some_and(|it| it.is_note()) {
+        "Reached"
+    } else {
+        "Violated"
+    };
+    Some(format!(
+        "`{id}`\n\nProved: {promise}.\n\n{word}: {violation}."
+    ))
+}
+
+fn description(analysis: &Analysis, symbol: &Symbol) -> String {
+    let block = symbol.block.filter(|_| !symbol.kind.is_table());
+    let owner = block.map(|it| &*analysis.outline.blocks[it].owner);
+    let owner = owner
+        .filter(|it| !it.is_empty())
+        .map(|it| format!(" in `{it}`"));
+    let detail = match symbol.kind {
+        Kind::Property => user_property(analysis, symbol),
+        Kind::Local | Kind::Argument => inferred_type(analysis, symbol),
+        _ => None,
+    };
+    let detail = detail.map(|it| format!(": {it}")).unwrap_or_default();
+    format!("{}{}{detail}", noun(symbol.kind), owner.unwrap_or_default())
+}
+
+fn user_property(analysis: &Analysis, symbol: &Symbol) -> Option<String> {
+    let program = &analysis.model.as_ref()?.program;
+    let id = PropertyId::stated_in(program)
+        .into_iter()
+        .find(|it| it.name() == symbol.name)?;
+    Some(format!("`` {} ``", id.promise(program)))
+}
+
+/// Known only while the model has no errors.
+fn inferred_type(analysis: &Analysis, symbol: &Symbol) -> Option<String> {
+    let (model, block) = (
+        analysis.model.as_ref()?,
+        &analysis.outline.blocks[symbol.block?],
+    );
+    let codes = model.program.codes.iter().filter(|code| {
+        model.sources.get(usize::from(code.source)) == Some(&block.source)
+            && code
+                .spans
+                .iter()
+                .any(|it| !it.is_empty() && symbol.item.contains(&it.start))
+    });
+    let local = codes
+        .flat_map(|it| &it.locals)
+        .find(|it| it.name == symbol.name)?;
+    Some(type_name(&local.ty))
+}
+
+fn noun(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Argument => "Argument or bound variable",
+        Kind::Variable => "State variable",
+        Kind::Local => "Local variable",
+        Kind::Parameter => "Parameter",
+        Kind::Procedure => "Procedure",
+        Kind::Thread => "Thread",
+        Kind::Record => "Record",
+        Kind::Word => "Value of a choice",
+        Kind::Service => "Service",
+        Kind::Client => "Client",
+        Kind::Node => "Node",
+        Kind::Operation => "Operation",
+        Kind::Field => "Record field",
+        Kind::Label => "Label",
+        Kind::Notice => "Notice",
+        Kind::Rule => "Rule",
+        Kind::Fault => "Fault",
+        Kind::Effect => "Effect",
+        Kind::Property => "Property",
+    }
+}

@@ -1,0 +1,104 @@
+//! Looks keywords up in the manual, so that an editor shows the text of the reference itself.
+
+use crate::text::words;
+
+/// The first column of the tables that define constructs of the language.
+const HEADINGS: [&str; 8] = [
+    "Type",
+    "Expression",
+    "Statement",
+    "Declaration",
+    "Form",
+    "Clause",
+    "Prefix",
+    "Code",
+];
+
+const MAX_ROWS: usize = 6;
+
+/// A row of such a table, or a paragraph.
+struct Entry {
+    /// The words of each piece of code that it defines.
+    forms: Vec<Vec<String>>,
+    /// Markdown, without links.
+    text: String,
+}
+
+pub(crate) struct Manual {
+    rows: Vec<Entry>,
+    /// For the keywords that no row defines. The meaning in a row counts as a paragraph.
+    paragraphs: Vec<Entry>,
+}
+
+impl Manual {
+    pub(crate) fn new(pages: &[&str]) -> Manual {
+        let (mut rows, mut paragraphs) = (Vec::new(), Vec::new());
+        let pages = pages.join("\n\n").replace("\r\n", "\n");
+        let prose = pages.split("```").step_by(2);
+        for paragraph in prose.flat_map(|it| it.split("\n\n")).map(str::trim) {
+            let mut lines = paragraph.lines().map(cells);
+            match lines.next().flatten() {
+                Some((heading, _)) if HEADINGS.contains(&heading) => {
+                    let meanings = lines.clone().flatten();
+                    paragraphs.extend(meanings.map(|(_, meaning)| entry(meaning, meaning)));
+                    rows.extend(
+                        lines
+                            .flatten()
+                            .map(|(code, meaning)| entry(code, &format!("{code}: {meaning}"))),
+                    );
+                }
+                Some(_) => {}
+                None => paragraphs.push(entry(paragraph, paragraph)),
+            }
+        }
+        Manual { rows, paragraphs }
+    }
+
+    /// What the manual says about a keyword between these two words.
+    pub(crate) fn explain(&self, [before, word, after]: [&str; 3]) -> Option<String> {
+        let fit = |entry: &Entry| {
+            let of_form = |form: &Vec<String>| {
+                let has = |pair: [&str; 2]| form.windows(2).any(|it| it == pair);
+                let fit = (has([before, word]) || has([word, after]), form[0] == word);
+                form.iter().any(|it| it == word).then_some(fit)
+            };
+            entry.forms.iter().filter_map(of_form).max()
+        };
+        let best = |entries: &[Entry], count: usize| {
+            let best = entries.iter().filter_map(fit).max()?;
+            let found = entries.iter().filter(|it| fit(it) == Some(best));
+            let texts: Vec<&str> = found.take(count).map(|it| &*it.text).collect();
+            Some(texts.join("\n\n"))
+        };
+        best(&self.rows, MAX_ROWS).or_else(|| best(&self.paragraphs, 1))
+    }
+}
+
+/// The first two cells of a table's row.
+fn cells(line: &str) -> Option<(&str, &str)> {
+    let mut cells = line.strip_prefix('|')?.split('|').map(str::trim);
+    Some((cells.next()?, cells.next()?))
+}
+
+fn entry(defined: &str, text: &str) -> Entry {
+    let form = |code: &str| {
+        let words = words(code, 0..code.len());
+        words.map(|it| code[it].to_owned()).collect::<Vec<_>>()
+    };
+    let forms = defined.split('`').skip(1).step_by(2).map(form);
+    Entry {
+        forms: forms.filter(|it| !it.is_empty()).collect(),
+        text: without_links(text),
+    }
+}
+
+/// Links are relative to pages that the user may not have.
+fn without_links(mut text: &str) -> String {
+    let mut plain = String::new();
+    while let Some((before, after)) = text.split_once("](") {
+        let (start, label) = before.rsplit_once('[').unwrap_or((before, ""));
+        plain.extend([start, label]);
+        text = after.split_once(')').map_or("", |(_, rest)| rest);
+    }
+    plain + text
+}

@@ -1,0 +1,224 @@
+//! The message loop. One thread reads, and another answers, so that edits that arrive together are analysed once.
+
+mod requests;
+mod verdicts;
+
+use std::io::{self, BufRead, ErrorKind, Write};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::mpsc::{self, Sender};
+
+use gen_lsp_types::{self as lsp, MessageType, TextDocumentContentChangeEvent as Change, Uri};
+use lsp_server::{ErrorCode, Message, Notification, Request, Response};
+use serde::Serialize;
+use serde_json::from_value;
+
+use crate::Host;
+use crate::features::diagnostics;
+use crate::manual::Manual;
+use crate::text::{Edit, Lines};
+use crate::workspace::Workspace;
+
+const DEFECT: &str =
+    "Fencepost cannot analyse this text. This is a bug; please report it with the file.";
+
+/// How a session ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// After the `shutdown` request.
+    Orderly,
+    /// The editor left without it.
+    Abrupt,
+}
+
+enum Event {
+    Message(Message),
+    /// A message that is not UTF-8 or not JSON-RPC.
+    Malformed,
+    Checked(verdicts::Checked),
+    Closed,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Phase {
+    Starting,
+    Running,
+    ShutDown,
+}
+
+struct Server {
+    host: Host,
+    manual: Manual,
+    workspace: Workspace,
+    phase: Phase,
+    events: Sender<Event>,
+    /// The messages to write.
+    outbox: Vec<Message>,
+    /// The documents for which the editor shows diagnostics of ours.
+    diagnosed: Vec<Uri>,
+    is_checking: bool,
+    requests_sent: i32,
+}
+
+/// Serves one editor until it sends `exit` or closes the input.
+///
+/// # Errors
+/// If the output cannot be written.
+pub fn serve(
+    input: impl BufRead + Send + 'static,
+    mut output: impl Write,
+    host: Host,
+) -> io::Result<Ending> {
+    let (events, received) = mpsc::channel();
+    let sender = events.clone();
+    std::thread::Builder::new().spawn(move || read(input, &sender))?;
+    let mut server = Server {
+        host,
+        manual: Manual::new(host.manual),
+        workspace: Workspace::default(),
+        phase: Phase::Starting,
+        events,
+        outbox: Vec::new(),
+        diagnosed: Vec::new(),
+        is_checking: false,
+        requests_sent: 0,
+    };
+    loop {
+        for message in server.outbox.drain(..) {
+            message.write(&mut output)?;
+        }
+        let waiting = received.try_recv().ok();
+        if waiting.is_none() && server.publish_next() {
+            continue;
+        }
+        match waiting.or_else(|| received.recv().ok()) {
+            Some(Event::Message(Message::Request(request))) => server.answer(request),
+            Some(Event::Message(Message::Notification(it))) => drop(server.notice(it)),
+            Some(Event::Message(Message::Response(_))) => {}
+            Some(Event::Malformed) => server.show(
+                MessageType::Warning,
+                "Fencepost ignored a malformed message. Is the file valid UTF-8?",
+            ),
+            Some(Event::Checked(checked)) => server.add_verdicts(checked),
+            Some(Event::Closed) | None if server.phase == Phase::ShutDown => {
+                return Ok(Ending::Orderly);
+            }
+            Some(Event::Closed) | None => return Ok(Ending::Abrupt),
+        }
+    }
+}
+
+fn read(mut input: impl BufRead, events: &Sender<Event>) {
+    loop {
+        let event = match Message::read(&mut input) {
+            Ok(Some(Message::Notification(it))) if it.method == "exit" => Event::Closed,
+            Ok(Some(message)) => Event::Message(message),
+            Err(error) if error.kind() == ErrorKind::InvalidData => Event::Malformed,
+            Ok(None) | Err(_) => Event::Closed,
+        };
+        let is_last = matches!(event, Event::Closed);
+        if events.send(event).is_err() || is_last {
+            return;
+        }
+    }
+}
+
+impl Server {
+    fn answer(&mut self, request: Request) {
+        // An editor asks for the fixes of the diagnostics that it has.
+        while self.publish_next() {}
+        let Request { id, method, params } = request;
+        let result = catch_unwind(AssertUnwindSafe(|| self.result(&method, params)));
+        let response =
+            match result.unwrap_or_else(|_| Err((ErrorCode::InternalError, DEFECT.to_owned()))) {
+                Ok(value) => Response::new_ok(id, value),
+                Err((code, message)) => Response::new_err(id, code as i32, message),
+            };
+        self.outbox.push(response.into());
+    }
+
+    /// The protocol has no way to reject a notification.
+    fn notice(&mut self, Notification { method, params }: Notification) -> serde_json::Result<()> {
+        match &*method {
+            _ if self.phase != Phase::Running => {}
+            "textDocument/didOpen" => {
+                let opened = from_value::<lsp::DidOpenTextDocumentParams>(params)?.text_document;
+                self.workspace.put(opened.uri, opened.text, opened.version);
+            }
+            "textDocument/didChange" => self.change(from_value(params)?),
+            "textDocument/didSave" | "workspace/didChangeWatchedFiles" => {
+                self.workspace.forget_dependants()
+            }
+            "textDocument/didClose" => {
+                let uri = from_value::<lsp::DidCloseTextDocumentParams>(params)?
+                    .text_document
+                    .uri;
+                self.workspace.close(&uri);
+                self.publish(uri, None);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn change(&mut self, params: lsp::DidChangeTextDocumentParams) {
+        let uri = params.text_document.text_document_identifier.uri;
+        let Some(document) = self.workspace.document(&uri) else {
+            return;
+        };
+        let changes = params.content_changes.into_iter();
+        let text = changes.fold(document.text.clone(), |text, change| match change {
+            Change::TextDocumentContentChangeWholeDocument(whole) => whole.text,
+            Change::TextDocumentContentChangePartial(part) => {
+                Edit::new(Lines::new(&text).span(part.range), part.text).applied_to(&text)
+            }
+        });
+        self.workspace.put(uri, text, params.text_document.version);
+    }
+
+    /// Publishes the diagnostics of one document. Returns whether any was out of date.
+    fn publish_next(&mut self) -> bool {
+        let Some(uri) = self.workspace.take_stale() else {
+            return false;
+        };
+        let workspace = &self.workspace;
+        let found = catch_unwind(AssertUnwindSafe(|| {
+            Some(diagnostics::all(workspace, workspace.analysis(&uri)?))
+        }));
+        let defect = || lsp::Diagnostic {
+            message: lsp::Message::String(DEFECT.to_owned()),
+            ..lsp::Diagnostic::default()
+        };
+        self.publish(uri, found.unwrap_or_else(|_| Some(vec![defect()])));
+        true
+    }
+
+    /// `None` for a document that is not ours, about which nothing is sent unless it was ours before.
+    fn publish(&mut self, uri: Uri, diagnostics: Option<Vec<lsp::Diagnostic>>) {
+        let was_diagnosed = self.diagnosed.contains(&uri);
+        self.diagnosed.retain(|it| *it != uri);
+        if diagnostics.is_some() {
+            self.diagnosed.push(uri.clone());
+        } else if !was_diagnosed {
+            return;
+        }
+        let params = lsp::PublishDiagnosticsParams {
+            version: self.workspace.document(&uri).map(|it| it.version),
+            diagnostics: diagnostics.unwrap_or_default(),
+            uri,
+        };
+        self.notify("textDocument/publishDiagnostics", params);
+    }
+
+    fn show(&mut self, kind: MessageType, message: &str) {
+        let message = fencepost_language::document::harmless(message);
+        self.notify(
+            "window/showMessage",
+            lsp::ShowMessageParams { kind, message },
+        );
+    }
+
+    fn notify(&mut self, method: &str, params: impl Serialize) {
+        self.outbox
+            .push(Notification::new(method.to_owned(), params).into());
+    }
+}

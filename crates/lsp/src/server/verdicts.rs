@@ -1,0 +1,113 @@
+//! The command that checks a variant in the background and adds its verdicts to `expect`.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use fencepost_semantics::property::PropertyId;
+use gen_lsp_types::{self as lsp, MessageType, Uri};
+use lsp_server::{ErrorCode, Request};
+
+use super::requests::{Failure, parse};
+use super::{DEFECT, Event, Server};
+use crate::features::{actions, expectations};
+
+/// The end of a check.
+pub(super) struct Checked {
+    uri: Uri,
+    variant: String,
+    /// Of the model and its code files, when the check began.
+    texts: Vec<String>,
+    verdicts: Result<Vec<(PropertyId, String)>, String>,
+}
+
+impl Server {
+    pub(super) fn start_check(&mut self, params: lsp::ExecuteCommandParams) -> Result<(), Failure> {
+        let failure = |message: &str| (ErrorCode::RequestFailed, message.to_owned());
+        if params.command != expectations::COMMAND {
+            return Err(failure("there is no such command"));
+        }
+        if self.is_checking {
+            return Err(failure(
+                "another variant is being checked; try again when it is done",
+            ));
+        }
+        let (uri, variant): (Uri, String) = parse(params.arguments.into())?;
+        let task = self.workspace.analysis(&uri).and_then(|analysis| {
+            let missing = expectations::missing(analysis)
+                .into_iter()
+                .find(|it| it.variant == variant)?;
+            Some((analysis.file.clone()?, missing.properties))
+        });
+        let (file, properties) =
+            task.ok_or_else(|| failure("the model has errors, or the variant lacks no verdict"))?;
+        let message = format!("Checking the variant `{variant}`…");
+        let (check, events, texts) = (self.host.check, self.events.clone(), self.texts(&uri));
+        let run = move || {
+            let verdicts = catch_unwind(AssertUnwindSafe(|| check(&file, &variant, &properties)));
+            let verdicts = verdicts.unwrap_or_else(|_| Err(DEFECT.to_owned()));
+            // The server may have ended meanwhile.
+            drop(events.send(Event::Checked(Checked {
+                uri,
+                variant,
+                texts,
+                verdicts,
+            })));
+        };
+        let thread = std::thread::Builder::new().stack_size(8 << 20).spawn(run);
+        thread.map_err(|error| failure(&error.to_string()))?;
+        self.is_checking = true;
+        self.show(MessageType::Info, &message);
+        Ok(())
+    }
+
+    fn texts(&self, uri: &Uri) -> Vec<String> {
+        let of_model = self
+            .workspace
+            .analysis(uri)
+            .into_iter()
+            .flat_map(|analysis| {
+                let code = analysis.outline.blocks.iter().map(|it| it.source.code());
+                code.chain([analysis.content()])
+            });
+        of_model.map(str::to_owned).collect()
+    }
+
+    pub(super) fn add_verdicts(&mut self, checked: Checked) {
+        self.is_checking = false;
+        let edit = catch_unwind(AssertUnwindSafe(|| self.edit(&checked)));
+        match edit.unwrap_or_else(|_| Err(DEFECT.to_owned())) {
+            Ok(edit) => {
+                let params = lsp::ApplyWorkspaceEditParams {
+                    label: Some("Add verdicts".to_owned()),
+                    edit,
+                    metadata: None,
+                };
+                self.requests_sent += 1;
+                let method = "workspace/applyEdit".to_owned();
+                self.outbox
+                    .push(Request::new(self.requests_sent.into(), method, params).into());
+                self.show(
+                    MessageType::Info,
+                    "Added the verdicts. Keep them only if they are what you expect.",
+                );
+            }
+            Err(reason) => {
+                let message = format!("No verdicts for `{}`: {reason}", checked.variant);
+                self.show(MessageType::Warning, &message);
+            }
+        }
+    }
+
+    fn edit(&self, checked: &Checked) -> Result<lsp::WorkspaceEdit, String> {
+        let verdicts = checked.verdicts.clone()?;
+        let analysis = self.workspace.analysis(&checked.uri);
+        let unchanged = analysis.filter(|_| self.texts(&checked.uri) == checked.texts);
+        let edit = unchanged.and_then(|analysis| {
+            let missing = expectations::missing(analysis)
+                .into_iter()
+                .find(|it| it.variant == checked.variant)?;
+            let edit = missing.edit(analysis.content(), &verdicts);
+            Some(actions::workspace_edit(&checked.uri, analysis, &edit))
+        });
+        edit.ok_or_else(|| "the model changed during the check".to_owned())
+    }
+}

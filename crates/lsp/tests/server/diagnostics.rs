@@ -1,0 +1,167 @@
+use fencepost_test_support::catalogue;
+
+use crate::client::{Client, URI};
+use crate::{MODEL, changed};
+
+const NONE: [&str; 0] = [];
+const TYPO: &str = "aquire: the service `lock` has no operation `aquire`";
+
+fn errors(text: &str) -> Vec<String> {
+    Client::with(text).errors()
+}
+
+#[test]
+fn the_catalogue_is_recognised_and_has_no_errors() {
+    let mut client = Client::new();
+    for (name, text) in catalogue::entries() {
+        let uri = format!("file:///nowhere/{name}.toml");
+        client.open(&uri, text);
+        let mut found = client.errors();
+        // `check` prints this warning too.
+        found.retain(|it| !it.contains("has no unit, so it counts steps"));
+        assert_eq!(found, NONE, "{name}");
+        assert!(client.published.contains_key(&uri), "{name}");
+    }
+}
+
+#[test]
+fn an_error_has_the_notes_of_the_command_and_goes_when_it_is_fixed() {
+    let mut client = Client::with(&changed("lock.acquire", "lock.aquire"));
+    assert_eq!(
+        client.diagnostics()[0]["message"],
+        "the service `lock` has no operation `aquire`\nnote: it has `acquire` and `release`\nhelp: did you mean `acquire`?"
+    );
+    client.open(URI, MODEL);
+    assert_eq!(client.errors(), NONE);
+}
+
+#[test]
+fn positions_are_right_in_every_kind_of_string_and_with_crlf() {
+    let strings = [
+        "'''\n# é🔒\nwait pause\n'''",
+        "\"\"\"\n# é🔒\nwait pause\n\"\"\"",
+        "'wait pause'",
+        "\"wait pause\"",
+        "\"# é🔒 \\u00e9 \\\"\\nwait\\tpause\"",
+        "\"\"\"\nwait \\\n   pause\"\"\"",
+    ];
+    for string in strings {
+        let text = format!("{MODEL}[client]\n\"z\" = {{ pace = \"any\", code = {string} }}\n");
+        for text in [text.replace('\n', "\r\n"), text] {
+            assert_eq!(
+                errors(&text),
+                ["pause: `pause` is not known here"],
+                "{string}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_syntax_error_hides_no_error_in_the_same_code_or_in_other_code() {
+    let cases = [
+        ("wait any", "wait any )", "): expected a value"),
+        ("take: want", "take: want )", "): expected a value"),
+        (
+            "phase = busy",
+            "phase = busy busy",
+            "busy: expected the end of the line",
+        ),
+        (
+            "operation release",
+            "operation release )",
+            "): expected the end of the line",
+        ),
+        ("  phase: idle", "  phase idle", "idle: expected `:`"),
+        (
+            "if owner is caller and",
+            "if owner = caller and",
+            "=: expected the end of the line",
+        ),
+        ("lease-time = 5", "lease-time = = 5", "=: this is not TOML"),
+    ];
+    for (old, new, expected) in cases {
+        let found = errors(&changed(old, new).replace("lock.acquire", "lock.aquire"));
+        assert!(
+            matches!(&found[..], [first, second] if first.contains(expected.split_once(": ").unwrap().1) && second == TYPO),
+            "{new}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn the_block_of_an_invalid_declaration_is_still_parsed() {
+    let text =
+        changed("operation release", "operation release(").replace("owner = nobody", "owner = )");
+    assert_eq!(errors(&text).len(), 2);
+}
+
+#[test]
+fn several_lines_that_are_not_toml_are_all_reported() {
+    let text = changed("format  = 4", "format 4").replace("fencing = \"on\"", "fencing = on");
+    let found = errors(&text);
+    assert_eq!(
+        found
+            .iter()
+            .filter(|it| it.ends_with("this is not TOML"))
+            .count(),
+        2,
+        "{found:?}"
+    );
+    assert_eq!(found.len(), 2, "{found:?}");
+}
+
+#[test]
+fn missing_quotes_are_one_error() {
+    assert_eq!(
+        errors(&changed("owner\n'''", "owner")),
+        ["''': `code` of `[service.lock]` has no closing `'''`"]
+    );
+    assert_eq!(
+        errors(&changed("code = '''\nrecord", "code =\nrecord")).len(),
+        1
+    );
+}
+
+/// Every line of the sample, and every fifth of the catalogue, in turn gets a syntax error, which must be the only error.
+#[test]
+fn a_syntax_error_causes_no_further_errors() {
+    let mut client = Client::new();
+    let mut tried = 0;
+    let models = catalogue::entries().iter().map(|(_, text)| &**text);
+    for (number, model) in [MODEL].into_iter().chain(models).enumerate() {
+        let model = model.split("\n[[variant]]").next().unwrap();
+        client.open(URI, model);
+        if !client.errors().is_empty() {
+            continue; // It leaves a setting to its variants.
+        }
+        let (mut is_code, mut start) = (false, 0);
+        for (index, line) in model.split_inclusive('\n').enumerate() {
+            let code = line.split('#').next().unwrap().trim_end();
+            is_code ^= line.contains("'''");
+            if is_code
+                && !code.is_empty()
+                && !line.contains("'''")
+                && (number == 0 || index % 5 == 0)
+            {
+                let (before, after) = model.split_at(start + code.len());
+                client.open(URI, &format!("{before} ){after}"));
+                let found = client.errors();
+                assert_eq!(found.len(), 1, "{line}{found:?}");
+                tried += 1;
+            }
+            start += line.len();
+        }
+    }
+    assert!(tried > 100);
+}
+
+#[test]
+fn a_warning_of_the_loader_is_shown() {
+    let timed = changed("lease-time = 5", "lease-time = \"5s\"") + "[time]\nstep = \"10ms\"\n";
+    let found = errors(&timed.replace("wait any", "wait any\n    wait 3 # é"));
+    assert!(
+        matches!(&found[..], [only] if only.starts_with("3: `3` has no unit")),
+        "{found:?}"
+    );
+}

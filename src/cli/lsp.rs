@@ -1,0 +1,88 @@
+//! `fencepost lsp`: the language server, on standard input and output.
+
+use std::io::{self, BufReader};
+use std::time::Duration;
+
+use clap::Args;
+use fencepost::PropertyId;
+use fencepost::check::{Budget, PlanError, Query, Request, RuntimeError};
+use fencepost_loader::ModelFile;
+use fencepost_lsp::{Ending, Host, serve};
+use fencepost_search::{Fast, Limits};
+
+use super::{CliError, CliResult};
+
+const MANUAL: &[&str] = &[
+    include_str!("../../docs/language.md"),
+    include_str!("../../docs/properties.md"),
+    include_str!("../../docs/user-properties.md"),
+];
+
+/// The limits of a check that an editor starts.
+const TIMEOUT: Duration = Duration::from_secs(60);
+const MAX_MEMORY: usize = 2 << 30;
+
+/// Run the language server, for editors
+///
+/// Speaks the Language Server Protocol on standard input and output. For model files and code files (.lock) it
+/// provides diagnostics, highlighting, hover, go to definition, completion, formatting and quick fixes. It ignores
+/// the .toml and .lock files of other tools.
+#[derive(Args)]
+#[command(after_help = "Examples:
+  fencepost lsp    the command to configure in an editor
+
+Exit codes: 0 the editor shut the server down; 1 it left without doing so; 2 the output cannot be written.")]
+pub(super) struct Lsp {
+    /// Has no effect; some editors always pass it
+    #[arg(long, hide = true)]
+    stdio: bool,
+}
+
+impl Lsp {
+    pub(super) fn run(&self) -> CliResult {
+        let host = Host {
+            manual: MANUAL,
+            check,
+        };
+        #[allow(
+            clippy::disallowed_methods,
+            reason = "the protocol needs its bytes unchanged"
+        )]
+        let output = io::stdout().lock();
+        match serve(BufReader::new(io::stdin()), output, host) {
+            Ok(Ending::Orderly) => Ok(0),
+            Ok(Ending::Abrupt) => Ok(1),
+            Err(error) => Err(CliError::InvalidInput(format!(
+                "error: cannot write the output: {error}"
+            ))),
+        }
+    }
+}
+
+fn check(
+    file: &ModelFile,
+    variant: &str,
+    properties: &[PropertyId],
+) -> Result<Vec<(PropertyId, String)>, String> {
+    let plan = Request::new(file, &[], properties).plan(Some(variant));
+    let plan = plan.map_err(|error| PlanError::from(error).render(false))?;
+    let limits = Limits {
+        time: Some(TIMEOUT),
+        memory: Some(MAX_MEMORY),
+        ..Limits::default()
+    };
+    let search = |query: &Query, limits: &Limits| {
+        query
+            .search(&Fast::default(), limits)
+            .map(Ok)
+            .map_err(|failure| {
+                RuntimeError::of(&failure, &query.model).map_or(failure.to_string(), |it| {
+                    format!(
+                        "{}; `fencepost check` shows the path to this error",
+                        it.error.title()
+                    )
+                })
+            })
+    };
+    Budget::new(&limits).run_one(plan, search)?.decided()
+}
