@@ -33,7 +33,7 @@ impl Closure {
     pub(super) fn new(pair: Pair) -> Closure {
         let codec = &pair.instance.codec;
         let mut views = Views::new(&codec.shape);
-        let (initial, _) = views.view_of_pair(&codec.decode(&pair.instance.model.initial()));
+        let initial = views.view_of_pair(&codec.decode(&pair.instance.model.initial()));
         views.all.insert(initial);
         Closure {
             views,
@@ -82,18 +82,36 @@ impl Closure {
                 .project(&state, &[observer, actor], &mut ordered);
             let source = codec.encode(&ordered);
             let before = codec.decode(&source);
+            let (single, width) = (view.singles[observer], codec.shape.single_width());
+            let mut no_effect = None;
             for step in self.pair.steps(&source, observer == 1)? {
                 self.violated = self.violated.union(step.violated);
-                let (target, after) = self.views.view_of_pair(&step.target);
+                // Most steps change only their actor.
+                let is_private = step.target[..width] == before[..width];
+                let first = if is_private {
+                    single
+                } else {
+                    self.views.single(&step.target, 0)
+                };
+                let after = self.views.single(&step.target, 1);
+                let target = self.views.view(&step.target, [(0, first), (1, after)]);
                 self.views.all.insert(target);
                 if let Some(group) = step.action {
-                    let own = Move {
-                        before: view.singles[actor],
-                        group,
-                        after,
+                    let mut intern = || self.effects.intern(single, &before, &step.target);
+                    let effect = if is_private {
+                        *no_effect.get_or_insert_with(intern)
+                    } else {
+                        intern()
                     };
-                    self.effects
-                        .record(view.singles[observer], own, &before, &step.target);
+                    let before = view.singles[actor];
+                    self.effects.record(
+                        Move {
+                            before,
+                            group,
+                            after,
+                        },
+                        effect,
+                    );
                 }
             }
         }
@@ -128,7 +146,7 @@ impl Closure {
 
     /// Adds a view unless no state has it, as when the head of the queue is behind another member.
     fn add_joined(&mut self, mut state: Vec<u16>) {
-        let (view, _) = self.views.view_of_pair(&state);
+        let view = self.views.view_of_pair(&state);
         if !self.views.all.contains(&view) {
             let codec = &self.pair.instance.codec;
             self.views.of_pair.normalise(&mut state);

@@ -74,8 +74,8 @@ impl Effects {
         self.values.get(effect)
     }
 
-    /// Records a step of the second client, as the first sees it. The states are not normalised.
-    pub(super) fn record(&mut self, observer: Id, step: Move, before: &[u16], after: &[u16]) {
+    /// The effect of a step of the second client on the first. The states are not normalised.
+    pub(super) fn intern(&mut self, observer: Id, before: &[u16], after: &[u16]) -> Id {
         let values = self.effect(before, after);
         let id = self.values.intern(&values);
         if id as usize == self.effects.len() {
@@ -94,18 +94,20 @@ impl Effects {
             self.observers.resize_with(count, Observer::default);
             self.observers[observer as usize].effects.push((change, id));
         }
+        id
+    }
+
+    /// Records that a move has an effect.
+    pub(super) fn record(&mut self, step: Move, effect: Id) {
         let step = to_id(self.moves.insert_full(step).0);
-        self.effects[id as usize].moves.push(step);
+        self.effects[effect as usize].moves.push(step);
     }
 
     /// Grants and places in the queue are renumbered during a step, so their numbers before and after it do not
     /// compare. But another client's step can only clear such a field or put it under a new grant. The latest grant
     /// therefore gets a number above all, and every other field that is not cleared keeps its number.
     fn effect(&self, before: &[u16], after: &[u16]) -> Vec<u16> {
-        let (globals, width) = (
-            self.shape.global.len(),
-            self.shape.global.len() + self.shape.client.len(),
-        );
+        let (globals, width) = (self.shape.global.len(), self.shape.single_width());
         let mut values = [&before[..width], &after[..width]].concat();
         self.renumber_latest(&mut values[width..]);
         for (sort, fields) in &self.of_effect.sorts {

@@ -104,6 +104,7 @@ fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdi
     )?;
     site.line
         .map_or(Ok(()), |it| check_line(program, site, it))?;
+    site.expressions().try_for_each(check_expr)?;
     // The test of a search in the open queue may read the tables of the member that it tests.
     let searches = site.expressions().filter_map(queue::search);
     let searches: Vec<_> = searches.filter(|_| has_open_queue).collect();
@@ -113,7 +114,6 @@ fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdi
         })
     };
     site.operands.iter().try_for_each(|operand| match *operand {
-        Operand::Expr(expr) => check_expr(expr),
         Operand::Place(place, access) => {
             check_place(program, site, place, access)?;
             require(
@@ -127,7 +127,7 @@ fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdi
             program.replicas(data.first).len() == 1,
             "data that several servers replicate",
         ),
-        Operand::Binder(_) | Operand::Target(_) => Ok(()),
+        Operand::Expr(_) | Operand::Binder(_) | Operand::Target(_) => Ok(()),
     })
 }
 

@@ -39,6 +39,11 @@ pub(super) struct Shape {
 }
 
 impl Shape {
+    /// The number of fields in a state with one client.
+    pub(super) fn single_width(&self) -> usize {
+        self.global.len() + self.client.len()
+    }
+
     pub(super) fn globals<'a>(&self, state: &'a [u16]) -> &'a [u16] {
         &state[..self.global.len()]
     }

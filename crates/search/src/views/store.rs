@@ -91,10 +91,10 @@ impl Views {
         }
     }
 
-    /// The view of an abstract state with two clients, and the single of the second.
-    pub(super) fn view_of_pair(&mut self, state: &[u16]) -> (View, Id) {
+    /// The view of an abstract state with two clients.
+    pub(super) fn view_of_pair(&mut self, state: &[u16]) -> View {
         let clients = [0, 1].map(|it| (it, self.single(state, it)));
-        (self.view(state, clients), clients[1].1)
+        self.view(state, clients)
     }
 
     /// The normalised abstract state of a view.

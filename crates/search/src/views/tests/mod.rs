@@ -1,6 +1,10 @@
 //! The views must cover every state of real clients, and never hide a violation.
 
 mod catalogue;
+mod limits;
+mod random;
+mod scope;
+mod seeded;
 
 use std::sync::Arc;
 
