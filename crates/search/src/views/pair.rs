@@ -85,15 +85,13 @@ impl Instance {
     }
 }
 
-/// A transition group, and what it can learn about hidden clients.
+/// A transition group.
 #[derive(Debug)]
 struct Group {
     index: usize,
     has_actor: bool,
     /// Whether it can depend on a member of the open queue behind the head.
     looks_into_queue: bool,
-    /// Whether it can depend on the promise to a hidden client.
-    hands_over: bool,
 }
 
 /// A transition of a view.
@@ -111,8 +109,6 @@ pub(super) struct Pair {
     pub(super) instance: Instance,
     /// Those of the second client, and those without an actor.
     groups: Vec<Group>,
-    /// The slots that say whether a promise to a stand-in is running.
-    promises: Vec<usize>,
     closed_queue: Option<Unsupported>,
 }
 
@@ -141,15 +137,6 @@ impl Pair {
         let extended = Arc::new(with_stand_ins(program, scope, stand_ins));
         let instance = Instance::of_first(2, &extended, scope, asked)?;
         let system = instance.model.system();
-        let mut promises = Vec::new();
-        if scope.hands_over && system.monitors.grant_orders().next().is_some() {
-            for (lock, _) in (0..).zip(&program.locks) {
-                let slots = (2..)
-                    .take(stand_ins)
-                    .filter_map(|it| system.monitors.promise(lock, 0, it));
-                promises.extend(slots.map(|it| usize::from(system.monitor_slots.start + it.0)));
-            }
-        }
         let has_queue = |slots: &[u16]| {
             let queue = instance.codec.queue;
             queue.is_some_and(|queue| slots.iter().any(|it| queue.contains((*it).into())))
@@ -161,15 +148,10 @@ impl Pair {
             index,
             has_actor: command.actor.is_some(),
             looks_into_queue: has_queue(&group.writes) || is_searched && has_queue(&group.reads),
-            hands_over: group
-                .reads
-                .iter()
-                .any(|it| promises.contains(&(*it).into())),
         });
         Ok(Pair {
             groups: groups.collect(),
             instance,
-            promises,
             closed_queue: scope.closed_queue.clone(),
         })
     }
@@ -187,9 +169,6 @@ impl Pair {
             };
             for source in longer.iter().map(Vec::as_slice).chain([state]) {
                 self.fire(group, source, &mut steps)?;
-                if group.hands_over {
-                    self.renew_hidden(group, source, &mut steps)?;
-                }
             }
         }
         if !only_own && let Some(target) = self.instance.tick(state) {
@@ -231,38 +210,24 @@ impl Pair {
         }
     }
 
-    /// Fires a group as if every hidden client had a running promise, so that a grant to one of them can be a renewal.
-    /// The violations are those that the group has without these promises.
-    fn renew_hidden(
-        &self,
-        group: &Group,
-        source: &[u16],
-        steps: &mut Vec<Step>,
-    ) -> Result<(), Unsupported> {
-        let (mut source, first) = (source.to_vec(), steps.len());
-        self.promises.iter().for_each(|it| source[*it] = 1);
-        self.fire(group, &source, steps)?;
-        for step in &mut steps[first..] {
-            step.violated = PropertySet::EMPTY;
-        }
-        Ok(())
-    }
-
-    /// The state with one more hidden client, named already or not, at each place behind the head of the open queue.
+    /// The state with one more hidden client, named already or not, directly behind the head of the open queue.
+    ///
+    /// That is where the next head is, and a search finds a member there if it finds it anywhere.
     fn with_longer_queue(&self, state: &[u16]) -> Vec<Vec<u16>> {
         let codec = &self.instance.codec;
-        let mut states = Vec::new();
-        if let Some(queue) = codec.queue {
-            let members = queue.members(state);
-            for member in (3..=codec.last_name(state) + 1).filter(|it| !members.contains(it)) {
-                for index in 1..=members.len() {
-                    let mut longer = state.to_vec();
-                    queue.insert(&mut longer, index, member);
-                    states.push(longer);
-                }
-            }
-        }
-        states
+        let Some(queue) = codec.queue.filter(|it| !it.members(state).is_empty()) else {
+            return Vec::new();
+        };
+        let hidden = 3..=codec.last_name(state) + 1;
+        let with = |member| {
+            let mut longer = state.to_vec();
+            queue.insert(&mut longer, 1, member);
+            longer
+        };
+        hidden
+            .filter(|it| !queue.members(state).contains(it))
+            .map(with)
+            .collect()
     }
 
     fn inexact_counter(&self) -> Unsupported {

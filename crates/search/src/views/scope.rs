@@ -21,8 +21,6 @@ pub(super) struct Scope {
     pub(super) queue: Option<OpenQueue>,
     /// Why a queue of clients is kept whole, which explains its overflow.
     pub(super) closed_queue: Option<Unsupported>,
-    /// Whether a step can grant a lock to another client than its actor.
-    pub(super) hands_over: bool,
 }
 
 impl Scope {
@@ -43,21 +41,20 @@ impl Scope {
         for variable in sites::variables(program) {
             let named = |it| Unsupported::new(format!("{it} (`{}`)", variable.name));
             check_type(&variable.ty).map_err(named)?;
-            if variable.is_open() && contains(&variable.ty, &|it| *it == Type::Client) {
+            if variable.is_open()
+                && contains(&variable.ty, &|it| {
+                    matches!(it, Type::Client | Type::Grant(_))
+                })
+            {
                 return Err(named("a variable that starts as any client"));
             }
         }
-        let hands_over = sites.iter().any(hands_over);
-        let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. }).into();
-        if hands_over && let Some(site) = sites::repeated_in_a_step(program, grants) {
-            return Err(site.unsupported(
-                "a step with two grants, where a lock can be handed to another client",
-            ));
+        if sites.iter().any(hands_over) {
+            check_grants(program, &sites)?;
         }
         Ok(Scope {
             queue,
             closed_queue,
-            hands_over,
         })
     }
 }
@@ -102,8 +99,7 @@ fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdi
         site.bound_clients.len() <= 1,
         "a rule or fault for two clients",
     )?;
-    site.line
-        .map_or(Ok(()), |it| check_line(program, site, it))?;
+    site.line.map_or(Ok(()), |it| check_line(program, it))?;
     site.expressions().try_for_each(check_expr)?;
     // The test of a search in the open queue may read the tables of the member that it tests.
     let searches = site.expressions().filter_map(queue::search);
@@ -131,19 +127,8 @@ fn check_site(program: &Program, site: &Site<'_>, has_open_queue: bool) -> Verdi
     })
 }
 
-fn check_line(program: &Program, site: &Site<'_>, line: &Instruction) -> Verdict {
+fn check_line(program: &Program, line: &Instruction) -> Verdict {
     match line {
-        Instruction::Grant { place, joins, .. } if hands_over(site) => {
-            let mut locks = program
-                .locks_of(place)
-                .map(|it| &program.locks[usize::from(it)]);
-            let is_stored_once =
-                locks.all(|it| it.shared || program.services[usize::from(it.service)].servers == 1);
-            require(
-                is_stored_once && !joins,
-                "a grant by one of several servers to a client other than the caller",
-            )
-        }
         Instruction::Set(place, _) => require(
             !contains(&place.ty, &|it| matches!(it, Type::Grant(_))),
             "copying grants",
@@ -191,9 +176,47 @@ fn check_line(program: &Program, site: &Site<'_>, line: &Instruction) -> Verdict
     }
 }
 
+/// Whether a line can grant a lock to another client than its actor.
 fn hands_over(site: &Site<'_>) -> bool {
     matches!(site.line, Some(Instruction::Grant { to, .. })
         if !site.is_actor(to) && *to != Expr::Value(Literal::None))
+}
+
+/// The conditions for a program that hands locks over.
+///
+/// A view lacks the promise to a hidden client, which decides whether a grant to it is new or a renewal. With one field
+/// and plain promises, a grant is new unless the field names that client already, and then no other client has the
+/// latest grant anyway. With one grant per step, the recipient's grant is still the latest after it.
+fn check_grants(program: &Program, sites: &[Site<'_>]) -> Result<(), Unsupported> {
+    const WHERE: &str = "where a lock can be granted to a client other than the caller";
+    for site in sites {
+        if let Some(Instruction::Grant {
+            place,
+            promised,
+            joins,
+            ..
+        }) = site.line
+        {
+            let mut locks = program
+                .locks_of(place)
+                .map(|it| &program.locks[usize::from(it)]);
+            let has_one_field = locks.all(|it| {
+                it.quorum <= 1
+                    && (it.shared || program.services[usize::from(it.service)].servers == 1)
+            });
+            require(has_one_field, "a lock on several servers")
+                .and(require(
+                    promised.is_none() && !joins,
+                    "`promised` or `copy of`",
+                ))
+                .map_err(|it| site.unsupported(format!("{it}, {WHERE}")))?;
+        }
+    }
+    let grants = |it: &Instruction| matches!(it, Instruction::Grant { .. }).into();
+    match sites::repeated_in_a_step(program, grants) {
+        Some(site) => Err(site.unsupported(format!("a step with two grants, {WHERE}"))),
+        None => Ok(()),
+    }
 }
 
 fn check_expr(expr: &Expr) -> Verdict {

@@ -1,6 +1,7 @@
 //! The views must cover every state of real clients, and never hide a violation.
 
 mod catalogue;
+mod hidden;
 mod limits;
 mod random;
 mod scope;

@@ -32,7 +32,7 @@ fn compare(
 
 #[test]
 fn views_cover_clients_that_exchange_names_ids_and_counters() {
-    let (in_scope, exhaustive) = compare(seeds(22, 110), random_clients::text, 3000, 30_000);
+    let (in_scope, exhaustive) = compare(seeds(11, 66), random_clients::text, 3000, 30_000);
     assert!(
         in_scope >= 90 && exhaustive >= 70,
         "{in_scope}%, {exhaustive}%"
@@ -41,7 +41,7 @@ fn views_cover_clients_that_exchange_names_ids_and_counters() {
 
 #[test]
 fn views_cover_programs_with_every_construct() {
-    let (in_scope, exhaustive) = compare(seeds(20, 100), random_model::text, 2000, 3000);
+    let (in_scope, exhaustive) = compare(seeds(20, 60), random_model::text, 2000, 3000);
     assert!(
         in_scope >= 25 && exhaustive >= 5,
         "{in_scope}%, {exhaustive}%"

@@ -9,7 +9,7 @@ use super::{Subject, set};
 /// Asserts that nothing is proved, and returns the construct and its source text.
 fn rejection(subject: &Subject) -> (String, Option<String>) {
     let findings = subject.prove(set(&[GrantOverlap]));
-    assert!(findings.proved.is_empty());
+    assert!(findings.proved.is_empty(), "{findings:?}");
     let unsupported = findings.unsupported.unwrap();
     let model = subject.file.model(None, &subject.settings).unwrap();
     let text = unsupported
@@ -72,7 +72,7 @@ fn constructs_are_named_at_their_line() {
         ),
         (
             "t: counter\n  u: counter",
-            "raise t\n  raise u\n  broken = t < u",
+            "raise t\n  raise t\n  raise u\n  broken = t < u",
             "raising a counter",
             "raise t",
         ),
@@ -100,6 +100,12 @@ fn constructs_are_named_at_their_line() {
             "a rule or fault for two clients",
             "for any client c",
         ),
+        (
+            "t: client",
+            "refuse if owner is not t\n  owner = t for 2 promised 1",
+            "`promised`",
+            "owner = t",
+        ),
     ];
     for (state, body, construct, line) in cases {
         let code = format!("state\n  {state}\noperation register\n  {body}");
@@ -122,17 +128,13 @@ fn settings_and_variables_are_named() {
             false,
         )
     };
-    let named = plain().with("client.worker.copies", "['A', 'B']");
     let cases = [
         (
             plain().with("client.worker.on", "host"),
             "a node with several",
         ),
         (plain().with("network.partition", "1"), "a partition"),
-        (
-            named.with("adversary.pauses", "{ count = 1, length = 2, of = 'A' }"),
-            "faults, clocks",
-        ),
+        (plain().with("adversary.A.restart", "1"), "faults, clocks"),
         (
             with("t: client = any", "broken = t is owner"),
             "a variable that starts as any client (`t`)",
@@ -154,56 +156,4 @@ fn settings_and_variables_are_named() {
         let (found, _) = rejection(&subject);
         assert!(found.starts_with(construct), "{construct}: {found}");
     }
-}
-
-#[test]
-fn a_lock_that_is_handed_to_the_head_of_a_queue_is_proved() {
-    let text = "
-format = 4
-name = 'hand-over'
-[service.lock]
-code = '''
-state
-  owner: grant
-  line: queue of client at most 8
-  value: data
-operation enter
-  push caller to line
-operation read
-  read value
-operation write
-  write value
-operation release
-  owner = first of line
-  if owner is not nobody
-    remove owner from line
-    notify owner of granted
-when owner is nobody and line is not empty
-  owner = first of line
-  remove owner from line
-  notify owner of granted
-'''
-[client.worker]
-copies = 2
-code = '''
-loop
-  wait any
-  enter:   want
-           lock.enter
-           await granted
-           hold
-  read:    lock.read
-  write:   lock.write
-  release: drop
-           lock.release
-'''
-";
-    let subject = Subject::new(text).unwrap();
-    let asked = subject.properties();
-    assert_eq!(asked.iter().count(), 5);
-    assert_eq!(subject.prove(asked).proved, asked);
-    assert_eq!(
-        subject.compare(asked, usize::MAX, usize::MAX),
-        Ok(super::EXHAUSTIVE)
-    );
 }
