@@ -9,7 +9,7 @@ use super::{clocks, constant, type_exprs};
 use crate::document::wording::{listed, quoted};
 use crate::program::{Base, Domain, Expr, Literal, Place, ServerId, Type};
 use crate::resolve::declaration::{Constant, Parameter};
-use crate::syntax::ast::{self, BinaryOp, Spanned, SpannedExpr, StateWord};
+use crate::syntax::ast::{self, BinaryOp, Spanned, SpannedExpr};
 
 impl Lower<'_, '_> {
     pub(super) fn expr(&mut self, expr: &SpannedExpr, expected: Option<&Type>) -> Typed {
@@ -60,7 +60,11 @@ impl Lower<'_, '_> {
                 let typed = self.is_in(member, of);
                 if *not { negated(typed) } else { typed }
             }
-            ast::Expr::LeftOf(_) if self.is_timed() => self.misplaced_remainder(span),
+            ast::Expr::LeftOf(of) if self.is_timed() => {
+                // In unreachable code this is no error, and counts as a read.
+                self.left_of(of);
+                self.misplaced_remainder(span)
+            }
             ast::Expr::LeftOf(of) => self.left_of(of),
             ast::Expr::VersionOf(of) => self.version_of(of),
             ast::Expr::LengthOf(of) => match self.collection(of) {
@@ -560,125 +564,6 @@ impl Lower<'_, '_> {
         }
     }
 
-    /// Whether `running` in `phase is running` is a word of a choice. The result of a call has no state.
-    fn is_word(&mut self, of: &SpannedExpr, word: &str) -> bool {
-        if self.as_call(of).is_some() {
-            return true;
-        }
-        let ty = self.tentatively(|it| it.expr(of, None).ty);
-        matches!(ty, Ty::Is(Type::Choice { words, .. }) if words.iter().any(|it| it == word))
-    }
-
-    fn is_state(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
-        let spelled = spelled_word(word.node);
-        if self.is_word(of, spelled) {
-            let choice = self.expr(of, None);
-            return self.is_choice(choice, spelled, &word.span);
-        }
-        if let StateWord::Up | StateWord::Down = word.node {
-            return match (self.context, word.node) {
-                (Context::Property, state) => self.machine_is(of, state == StateWord::Up),
-                (_, StateWord::Up) => self.is_up(of, word),
-                _ => negated(self.is_up(of, word)),
-            };
-        }
-        if let ast::Expr::Name(name) = &of.node
-            && self.lookup(name).is_none()
-            && let Some(thread) = self.thread(name)
-        {
-            return self.thread_is(thread, word);
-        }
-        match word.node {
-            StateWord::Empty => match self.collection(of) {
-                Some((place, ..)) => {
-                    let none = Expr::Value(Literal::Number(0));
-                    Typed::yes_no(Expr::Is(Box::new(Expr::LengthOf(place)), Box::new(none)))
-                }
-                None => Typed::unknown(),
-            },
-            StateWord::Running | StateWord::Over => {
-                let found = self.place_to_read(of);
-                let Some(found) = self.as_timer(found, of) else {
-                    return Typed::unknown();
-                };
-                self.reads(&found);
-                let running = Typed::yes_no(Expr::IsRunning(found.place));
-                match word.node {
-                    StateWord::Running => running,
-                    _ => negated(running),
-                }
-            }
-            StateWord::Stopped | StateWord::Up | StateWord::Down => {
-                let mut names: Vec<String> = Vec::new();
-                if let Some(kind) = self.context.kind() {
-                    let threads = &self.env.kinds[kind].threads;
-                    names.extend(threads.iter().map(|thread| thread.name.clone()));
-                }
-                let error = self
-                    .report
-                    .error(&of.span, "`is stopped` requires a thread of this client");
-                if let ast::Expr::Name(name) = &of.node {
-                    error.nearest(name, &names);
-                }
-                Typed::unknown()
-            }
-        }
-    }
-
-    fn is_choice(&mut self, choice: Typed, word: &str, span: &ast::Span) -> Typed {
-        let position = match choice.ty.known() {
-            Some(Type::Choice { words, .. }) => words.iter().position(|it| it == word),
-            _ => None,
-        };
-        let Some(position) = position else {
-            if let Ty::Is(ty) = &choice.ty {
-                let title = format!("the answer is {}, and never `{word}`", type_name(ty));
-                self.report.error(span, title);
-            }
-            return Typed::unknown();
-        };
-        let value = Expr::Value(Literal::Choice(to_id(position)));
-        Typed::yes_no(match choice.expr {
-            known @ Expr::Value(_) => Expr::Value(Literal::YesNo(known == value)),
-            expr => Expr::Is(Box::new(expr), Box::new(value)),
-        })
-    }
-
-    /// `primary is up`: servers of one service have perfect failure detection.
-    fn is_up(&mut self, of: &SpannedExpr, word: &Spanned<StateWord>) -> Typed {
-        let Some(service) = self.context.service() else {
-            self.report
-                .error(&word.span, "a client does not see whether a server is up")
-                .help("call it: a server that is down does not answer");
-            return Typed::unknown();
-        };
-        let Some(server) = self.expected(of, &Type::Server(to_id(service))) else {
-            return Typed::unknown();
-        };
-        Typed::yes_no(match self.env.can_be_seen_as_down(service) {
-            true => Expr::IsUp(Box::new(server.expr)),
-            false if server.expr == Expr::MeServer => Expr::Value(Literal::YesNo(true)),
-            false => {
-                let is_nobody =
-                    Expr::Is(Box::new(server.expr), Box::new(Expr::Value(Literal::None)));
-                Expr::Not(Box::new(is_nobody))
-            }
-        })
-    }
-
-    fn thread_is(&mut self, thread: usize, word: &Spanned<StateWord>) -> Typed {
-        let stopped = Typed::yes_no(Expr::IsStopped(to_id(thread)));
-        match word.node {
-            StateWord::Stopped => stopped,
-            StateWord::Running => negated(stopped),
-            _ => {
-                self.report
-                    .error(&word.span, "a thread is `running` or `stopped`");
-                Typed::unknown()
-            }
-        }
-    }
-
     pub(super) fn timer(&mut self, of: &SpannedExpr) -> Option<Place> {
         let found = self.timer_to_set(of)?;
         self.reads(&found);
@@ -691,7 +576,7 @@ impl Lower<'_, '_> {
         self.as_timer(found, of)
     }
 
-    fn as_timer(
+    pub(super) fn as_timer(
         &mut self,
         found: Option<ResolvedPlace>,
         of: &SpannedExpr,
@@ -1009,17 +894,6 @@ impl Lower<'_, '_> {
 
     pub(super) fn members(&self, domain: &Domain) -> usize {
         super::env::members(self.env, domain)
-    }
-}
-
-fn spelled_word(word: StateWord) -> &'static str {
-    match word {
-        StateWord::Running => "running",
-        StateWord::Over => "over",
-        StateWord::Stopped => "stopped",
-        StateWord::Up => "up",
-        StateWord::Down => "down",
-        StateWord::Empty => "empty",
     }
 }
 

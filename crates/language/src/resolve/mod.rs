@@ -34,6 +34,7 @@ mod returned_words;
 mod servers;
 mod sharing;
 mod size;
+mod state_words;
 mod statement;
 mod summary;
 mod tabulation;
