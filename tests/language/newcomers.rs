@@ -182,10 +182,10 @@ fn a_release_that_assigns_a_variable_is_a_release() {
         printed.contains("no foreign or late call ends"),
         "{printed}"
     );
-    assert!(!printed.contains("ever released"), "{printed}");
+    assert!(!printed.contains("released in this model"), "{printed}");
     let skipping = "a: if not lock.get to all\n     b: lock.put to all";
     let (_, printed) = check(&model(service, skipping, "[client.B]\ncode = 'stop'"));
-    assert!(printed.contains("ever released"), "{printed}");
+    assert!(printed.contains("released in this model"), "{printed}");
 }
 
 #[test]
