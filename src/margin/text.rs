@@ -2,6 +2,7 @@
 
 use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
+use indexmap::IndexSet;
 
 use super::{Margin, Verdict};
 use crate::check::CheckResult;
@@ -99,6 +100,19 @@ fn notes(margin: &Margin) -> Vec<String> {
         .any(|it| !it.plan.model.rounded().is_empty())
     {
         notes.push("Some checked values are rounded; `check --set` shows how.".to_string());
+    }
+    let proofs = margin
+        .all_checks()
+        .filter(|it| Verdict::of(it) == Verdict::Safe);
+    let searches = proofs.flat_map(|it| &it.searches);
+    let bounds: IndexSet<_> = searches
+        .flat_map(|it| it.findings.all_bounds(&[]))
+        .collect();
+    if !bounds.is_empty() {
+        let bounds = printable(&Vec::from_iter(bounds).join(", "));
+        notes.push(format!(
+            "Some proofs hold only within a bound of the search: {bounds}."
+        ));
     }
     if !vacuous.is_empty() {
         notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));

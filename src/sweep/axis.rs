@@ -205,7 +205,7 @@ impl<'a> NumericKeys<'a> {
     fn alias_note(&self) -> &'static str {
         match self.long {
             Some(_) => {
-                "aliases: `pause`, `pauses`, `drift` and `offset`; faults have numeric keys too, such as `network.delay`, \
+                "aliases: `drift`, `offset`, `pause` and `pauses`; faults have numeric keys too, such as `network.delay`, \
                  `clock.offset` and `adversary.crash`"
             }
             None => "aliases: `ttl`, `servers`, `pause`, `pauses`, and `NAME.arrives` and the like",

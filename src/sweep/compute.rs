@@ -185,5 +185,6 @@ fn cell_row(row: &PropertyResult) -> CellRow {
         word: row.verdict.word(),
         is_excused: is_note || row.is_warning(),
         warning: warning::of_row(row),
+        is_rounded: !row.plan.model.rounded().is_empty(),
     }
 }

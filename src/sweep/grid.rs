@@ -21,6 +21,8 @@ pub(super) struct CellRow {
     /// Whether the verdict is only a note or a warning.
     pub is_excused: bool,
     pub warning: Option<String>,
+    /// Whether a value of the cell's model is rounded.
+    pub is_rounded: bool,
 }
 
 /// The verdicts on the built-in properties for one combination of axis values.
@@ -135,6 +137,10 @@ pub struct Grid {
     pub(super) series: Vec<Series>,
     /// The warnings about the format of the file, each with its number of cells.
     pub(super) warnings: IndexMap<String, usize>,
+    /// The number of cells in which a value is rounded.
+    pub(super) rounded: usize,
+    /// The warnings about the code, as it is in the first cell.
+    pub(super) code_warnings: Vec<fencepost_loader::Warning>,
     /// The properties that are violated in some cell, but would not fail its `check`.
     pub(super) tolerated: Vec<PropertyId>,
     /// See [`Plan::left_out`].
@@ -162,6 +168,8 @@ impl Grid {
             };
             series.excused = (0..rows.len()).filter(is_excused).collect();
         }
+        let is_rounded = |cell: &&Vec<CellRow>| cell.iter().any(|it| it.is_rounded);
+        let rounded = rows.iter().filter(is_rounded).count();
         let mut warnings = IndexMap::new();
         for warning in rows.into_iter().flatten().filter_map(|it| it.warning) {
             *warnings.entry(warning).or_default() += 1;
@@ -182,6 +190,8 @@ impl Grid {
             left_out: plan.left_out.iter().copied().collect(),
             series,
             warnings,
+            rounded,
+            code_warnings: plan.first.warnings().to_vec(),
             cells,
         }
     }

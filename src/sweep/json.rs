@@ -31,6 +31,7 @@ pub fn json(result: &SweepReport) -> Result<String, serde_json::Error> {
         complete: grid.is_complete(),
         cut_off: grid.cut_off().map(|limit| limit.to_string()),
         warnings: grid.warnings.keys().map(String::as_str).collect(),
+        rounded_cells: (grid.rounded > 0).then_some(grid.rounded),
         boundaries: boundary_views(grid),
         formula: result
             .comparison
@@ -55,6 +56,8 @@ struct SweepView<'a> {
     complete: bool,
     cut_off: Option<String>,
     warnings: Vec<&'a str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    rounded_cells: Option<usize>,
     boundaries: Vec<BoundaryView>,
     formula: Option<ComparisonView<'a>>,
     cells: Vec<CellView<'a>>,

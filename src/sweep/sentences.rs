@@ -99,7 +99,24 @@ fn qualifications(grid: &Grid) -> impl Iterator<Item = String> {
         .warnings
         .iter()
         .map(|(message, count)| printable(&format!("warning: in {}, {message}", cells(*count))));
-    tolerated.chain(left_out).chain(warnings)
+    let of_code = grid.code_warnings.iter();
+    let of_code = of_code.map(|it| {
+        printable(&format!(
+            "warning: {}:{}: {}",
+            it.origin, it.line, it.message
+        ))
+    });
+    let rounded = (grid.rounded > 0).then(|| {
+        format!(
+            "{} a value is rounded; `check --set` shows how.",
+            in_cells(grid.rounded)
+        )
+    });
+    tolerated
+        .chain(left_out)
+        .chain(warnings)
+        .chain(of_code)
+        .chain(rounded)
 }
 
 pub(super) fn comparison(grid: &Grid, comparison: &Comparison) -> Vec<String> {

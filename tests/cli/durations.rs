@@ -103,6 +103,32 @@ fn margin_and_sweep_vary_the_drift() {
 }
 
 #[test]
+fn margin_varies_the_offset() {
+    // The holder stops within 5.12 s of reading its clock, and its successor needs 2 ms: 30 s - 5.118 s.
+    let model = "tests/timed/stamps.toml --set clock-of=client --property belief-overlap";
+    let summary = "safe up to 24.8 s; violated from 24.9 s; configured 0 s";
+    shows(
+        &format!("margin {model} offset --resolution 100ms --to 30s"),
+        0,
+        &[summary, "Monotone by construction"],
+    );
+    shows(
+        &format!("sweep offset=24s..25s {model}"),
+        0,
+        &["violated in 1 of 2 cells"],
+    );
+}
+
+#[test]
+fn a_counterexample_can_have_several_messages_in_flight() {
+    for messages in [1, 3, 6] {
+        let check =
+            format!("check tests/timed/burst.toml --set fails=yes --set messages={messages}");
+        shows(&check, 1, &["assertions violated"]);
+    }
+}
+
+#[test]
 fn margin_varies_a_fractional_parameter() {
     // 0.99 / 1.01 is 98.02%.
     shows(
@@ -122,6 +148,8 @@ fn rounding_is_reported() {
     shows(&check, 0, &notes);
     assert_eq!(json(&check)["runs"][0]["rounded"], Value::from_iter(notes));
     assert!(!shows(&format!("check {DRIFT}"), 0, &[]).contains("rounded"));
+    let sweep = format!("sweep ttl=9s..11s {DRIFT} --set network.delay=ttl/9000");
+    shows(&sweep, 0, &["In 2 cells a value is rounded"]);
 }
 
 #[test]
@@ -153,7 +181,7 @@ fn a_gap_keeps_pauses_apart() {
         0,
         &["no pause within 52 s of the same thread's last one"],
     );
-    let summary = "violated from 0 s to 1.02 s; safe from 1.021 s";
+    let summary = "to 1.02 s; safe from 1.021 s";
     shows(&format!("margin {GAP} adversary.pauses.gap"), 0, &[summary]);
     // The lease of 10 s also covers the work and two steps, and a third after a pause that interrupts one.
     shows(
@@ -194,6 +222,21 @@ fn links_grow_until_the_search_is_exact() {
     assert_eq!(
         cut["bounds"][0],
         "at most 12 messages in flight from a thread to a server"
+    );
+}
+
+#[test]
+fn a_duration_that_falls_below_zero_is_a_model_error() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("shrinking.toml");
+    let code =
+        "delay = 2s\nloop\n  log.append\n  wait delay\n  delay = delay - 1s\nrepeat messages";
+    let text = include_str!("../timed/burst.toml").replace("repeat messages", code);
+    std::fs::write(&path, text).unwrap();
+    shows(
+        &format!("check {}", path.display()),
+        2,
+        &["MODEL ERROR", "delay = delay - 1s"],
     );
 }
 

@@ -47,7 +47,7 @@ fn located_title(error: &fencepost_language::document::SpecError) -> String {
 #[test]
 fn all_toml_errors_are_reported_in_order() {
     let text = long(
-        "surmmary = \"b\"\n[parameter]\nttl = 1.5\nrule = { value = \"of\", one-of = [\"on\", \"off\"] }\n\
+        "surmmary = \"b\"\n[parameter]\nttl = -1.5\nrule = { value = \"of\", one-of = [\"on\", \"off\"] }\n\
          none = 1\n[adversary]\npauses = { count = 1, length = 0 }\nlock.evict = -1\nlock.evidt = 1\n\
          worker.wrk.pauses = \"any\"\nwoker.pauses = \"any\"",
     );
@@ -57,7 +57,7 @@ fn all_toml_errors_are_reported_in_order() {
         found,
         [
             "2:1 unknown key `surmmary` in the model file",
-            "4:7 `ttl` must be a whole number, `true`, `false`, or a choice, not `1.5`",
+            "4:7 `ttl` cannot be `-1.5`",
             "5:8 nothing uses the parameter `rule`",
             "5:18 `rule.value` must be `on` or `off`, not the word `of`",
             "6:1 `none` cannot be the name of a parameter",
@@ -137,7 +137,7 @@ fn invalid_clocks_are_rejected() {
         ),
         (
             "rate = [1.001]",
-            "3:9 `clock.rate` must be a rate such as `0.99` or `\"9/8\"`, whose denominator is at most 100, not `1.001`",
+            "3:9 `clock.rate` must be a rate such as `\"9/8\"` or `0.99`, not `1.001`",
         ),
         (
             "rate = []",

@@ -54,7 +54,9 @@ impl Times {
             amount @ Amount::Duration(exact) => {
                 if exact.whole().is_none() {
                     let path = quoted(&field.path);
-                    self.rounded.push(format!("{path} is rounded to {amount}"));
+                    let phrase = format!("{path} is rounded to {amount}");
+                    self.rounded.retain(|it| *it != phrase);
+                    self.rounded.push(phrase);
                 }
                 duration::checked(exact.rounded()).map_err(|cause| invalid(field, &cause))
             }

@@ -209,7 +209,7 @@ fn invalid_settings_name_the_cause() {
         ("ttl=-1s", "cannot be negative"),
         ("ttl=400d", "too long"),
         ("ttl=3fortnights", "unknown unit"),
-        ("factor=2s", "a duration, not a number"),
+        ("factor=2s", "2 s * 1 s is neither a number nor a duration"),
         ("time.step=0s", "must be positive"),
         ("time.step=5", "5 has no unit"),
         ("network.delay=[1,2]", "1 has no unit"),

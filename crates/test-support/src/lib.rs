@@ -7,6 +7,7 @@ pub mod effort;
 pub mod process;
 pub mod random_clients;
 pub mod random_data;
+pub mod random_durations;
 pub mod random_model;
 pub mod random_property;
 pub mod random_sharing;

@@ -335,6 +335,7 @@ fn settable_for(clients: &[String]) -> Vec<String> {
         .flat_map(|client| names(keys::CLIENT).map(move |key| format!("client.{client}.{key}")));
     top.chain(in_tables)
         .chain(pauses)
+        .chain(["clock.drift".to_string()])
         .chain(of_clients)
         .collect()
 }

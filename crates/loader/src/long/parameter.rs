@@ -69,7 +69,7 @@ fn number_or_flag(field: &Field<'_>) -> Result<Constant, SpecError> {
             Ok(Constant::Word(text.trim().to_string()))
         }
         _ => Err(field
-            .must_be("a number, `true`, `false`, or a choice")
+            .must_be("a whole number, a positive fraction, `true`, `false`, or a choice")
             .help(a_choice(field.node))),
     }
 }

@@ -54,10 +54,12 @@ fn rate(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<Rate> {
         } else {
             keys::RATE
         };
-        let error = field.must_be(&format!(
-            "a rate such as `0.99` or `\"9/8\"`, whose denominator is at most {}",
-            range.end()
-        ));
+        let error = field
+            .must_be("a rate such as `\"9/8\"` or `0.99`")
+            .note(format!(
+                "a rate is positive, and its denominator is at most {}",
+                range.end()
+            ));
         let is_too_fine = is_timed && value.is_some_and(|it| it > 0.into());
         reader
             .errors

@@ -98,7 +98,9 @@ impl Reader<'_> {
         let number = self.fraction(field)?;
         let whole = number.whole().ok_or_else(|| match field.node.text() {
             Some(text) => {
-                times::invalid(field, &not_whole(number, text.contains('/'))).help([NEVER_ROUNDED])
+                let title = format!("{} has no value", quoted(&field.path));
+                let cause = not_whole(number, text.contains('/'));
+                SpecError::at(&field.node.place, title, cause).help([NEVER_ROUNDED])
             }
             None => field.must_be("a whole number, or a parameter in quotes"),
         });

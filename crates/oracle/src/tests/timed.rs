@@ -1,5 +1,7 @@
 //! The zone engine against explicit enumeration of the timed semantics on a grid, and against the oracle.
 
+mod durations;
+
 use std::sync::Arc;
 
 use fencepost_language::program::Program;

@@ -11,7 +11,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use super::Checked;
 use crate::engine::Task;
 use crate::failure::{Cause, Failure};
-use crate::findings::{Bound, Findings};
+use crate::findings::{Bound, Findings, Stop};
 use crate::limits::Limits;
 
 /// The zones that a repeated search may use. Their number grows exponentially with the messages in flight.
@@ -76,7 +76,7 @@ fn is_worth_repeating(
     }: &Checked,
 ) -> bool {
     bound(program, findings).is_some()
-        && findings.limit().is_none()
+        && findings.stop == Stop::Complete
         && findings.statistics.states < BUDGET
         && findings
             .asked

@@ -348,7 +348,10 @@ impl<'a> Driver<'a> {
                 Err(_) => return Err(Restart::MergedNotices.into()),
             };
             let is_confirmed = doubtful.iter().all(|it| wider.unviolated.contains(it))
-                && wider.bounds.is_empty()
+                && wider
+                    .bounds
+                    .iter()
+                    .all(|it| Some(it) == in_flight::bound(&self.task.program, &findings).as_ref())
                 && wider.cutoffs.is_subset(&findings.cutoffs);
             match wider.limit() {
                 Some(limit) if wider.violations.is_empty() => {
