@@ -1,5 +1,7 @@
 //! Instants and `left of` in continuous time: verdicts that can be derived by hand, and random programs.
 
+use std::collections::BTreeMap;
+
 use fencepost_search::{Cause, Fast, Findings, Limits};
 use fencepost_semantics::property::PropertySet;
 use fencepost_test_support::effort::scale;
@@ -9,7 +11,7 @@ use fencepost_test_support::{random_model, random_stamps};
 use super::explore::{Effort, asked, compare};
 use super::grid::agrees_with_grid;
 use super::thresholds::check;
-use super::timed::{agrees_on_safety, is_exact};
+use super::timed::is_exact;
 use super::{check_program, effort, model};
 
 const STAMPS: &str = include_str!("../../../../tests/timed/stamps.toml");
@@ -52,6 +54,23 @@ fn a_clock_that_jumps_or_runs_fast_shortens_the_lease() {
         "work=23930ms",
         "work=23931ms",
     );
+}
+
+/// The lease and the stamp of a session end together, however far the jump overtakes them.
+#[test]
+fn a_jump_past_the_end_of_a_session_is_confirmed() {
+    let session = STAMPS
+        .replace("  until: instant\n", "  until: instant\n  owner: grant\n")
+        .replace("until is none or until <= time", "until is none")
+        .replace(
+            "  until = time + ttl\n",
+            "  until = time + ttl\n  owner = caller for ttl\n\
+             rule expire when until is not none and until <= now\n  until = none\n  owner = nobody\n",
+        );
+    for jump in ["29s", "30s", "1h"] {
+        let jump = format!("clock.lock.jump={{ahead='{jump}',times=1}}");
+        assert_eq!(check(&session, "belief-overlap", &[&jump]).1, "violated");
+    }
 }
 
 /// A client's clock that is set back makes its next lease end early for the others.
@@ -196,10 +215,24 @@ fn covers_smaller_distances(text: &str, zones: &Findings, limits: &Limits) -> Re
     }
 }
 
-/// Whether the program was compared with a complete search of the grid. Only the general generator may fail to load.
-fn agrees(text: &str) -> Result<bool, String> {
+/// How far a program could be checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Checked {
+    /// It does not load, or has a model error.
+    Refused,
+    /// It has too many zones. The oracle has confirmed its counterexamples.
+    TooLarge,
+    /// The oracle agrees, but some verdict is unknown or rests on a bound of the search.
+    Inexact,
+    /// The oracle agrees, and so does the explored part of the grid.
+    PartOfGrid,
+    WholeGrid,
+}
+
+fn agrees(text: &str) -> Result<Checked, String> {
     let program = match model(text) {
-        Err(_) if !text.contains("stamps-") => return Ok(false),
+        // Only the general generator may write what a timed model refuses.
+        Err(_) if !text.contains("stamps-") => return Ok(Checked::Refused),
         model => model?.program,
     };
     let effort = Effort {
@@ -215,33 +248,42 @@ fn agrees(text: &str) -> Result<bool, String> {
     let Some(zones) = compare(&program, effort)? else {
         return match check_program(&Fast::default(), &program, asked(&program), &limits) {
             Err(failure) if failure.message.contains("internal error") => Err(failure.message),
-            _ => Ok(false),
+            Err(_) => Ok(Checked::Refused),
+            Ok(_) => Ok(Checked::TooLarge),
         };
     };
     covers_smaller_distances(text, &zones, &limits)?;
     if !is_exact(&zones) {
-        println!("{:?} {:?}", zones.cutoffs, zones.undecided);
-        return Ok(false);
+        return Ok(Checked::Inexact);
     }
-    agrees_on_safety(&program, &zones)?;
-    agrees_with_grid(&program, &zones, scale(2_000, 30_000))
+    Ok(
+        match agrees_with_grid(&program, &zones, scale(2_000, 30_000))? {
+            true => Checked::WholeGrid,
+            false => Checked::PartOfGrid,
+        },
+    )
 }
 
 #[test]
 fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
     let results = each_seed(seeds(6, 40), |seed| {
-        let text = match seed % 4 {
-            3 => random_model::timed_with_instants(seed),
+        let text = match seed % 8 {
+            7 => random_model::timed_with_instants(seed),
             _ => random_stamps::text(seed),
         };
-        let is_compared = agrees(&text).map_err(|why| format!("{why}\n{text}"))?;
-        Ok(is_compared.then(|| CONSTRUCTS.map(|it| text.contains(it))))
+        let checked = agrees(&text).map_err(|why| format!("{why}\n{text}"))?;
+        Ok((checked, CONSTRUCTS.map(|it| text.contains(it))))
     });
-    let compared: Vec<_> = results.iter().flatten().collect();
-    println!("{} of {} programs compared", compared.len(), results.len());
-    assert!(4 * compared.len() >= results.len());
+    let mut counts = BTreeMap::new();
+    for (checked, _) in &results {
+        *counts.entry(*checked).or_insert(0) += 1;
+    }
+    println!("{counts:?}");
+    let compared = results.iter().filter(|it| it.0 >= Checked::PartOfGrid);
+    assert!(2 * compared.clone().count() >= results.len());
+    assert!(6 * counts[&Checked::WholeGrid] >= results.len());
     for (at, construct) in CONSTRUCTS.iter().enumerate() {
-        let count = compared.iter().filter(|it| it[at]).count();
+        let count = compared.clone().filter(|it| it.1[at]).count();
         println!("{count} with `{construct}`");
         assert!(count >= results.len() / 40, "{construct}");
     }

@@ -23,7 +23,7 @@ pub(super) fn is_exact(findings: &Findings) -> bool {
 }
 
 /// Only a search without liveness is reduced by symmetry. It must find the same violations.
-pub(super) fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String> {
+fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String> {
     let safety: PropertySet = all.asked.iter().filter(|it| !it.is_about_loops()).collect();
     let limits = Limits {
         states: Some(scale(2_000, 10_000)),

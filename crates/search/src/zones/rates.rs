@@ -13,7 +13,7 @@ use super::dbm::Window;
 pub(super) enum Rates {
     /// Each timer runs at any rate in its clock's range.
     Any,
-    /// Each clock runs at this rate. That leaves out executions, so it proves nothing.
+    /// Each clock runs at this rate, and leases see whole jumps. That leaves out executions, so it proves nothing.
     Fixed(Vec<Rate>),
     /// Time is measured on this clock, so that its timers keep their lengths. Each other timer runs at any rate that
     /// it can have relative to that clock.

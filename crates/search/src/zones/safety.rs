@@ -72,11 +72,14 @@ impl Goal<'_> {
                 Answer::Undecided => {}
                 answer => return answer,
             }
-            // A path may need one clock at two rates. Fixed rates can refute the property, but not prove it.
+            // A path may need one clock at two rates, or a part of a jump. Fixed rates can refute the property, but
+            // not prove it.
+            let mut jumps = automaton.program().adversary.clocks.jumps.iter();
+            let can_jump = jumps.any(|it| it.ahead > 0);
             let choices = witness::clock_choices(automaton, spurious.as_slice());
             for (_, clocks) in choices
                 .iter()
-                .filter(|_| choices.len() > 1 && loops == Loops::All)
+                .filter(|_| (choices.len() > 1 || can_jump) && loops == Loops::All)
             {
                 // Fixed rates tell the clocks apart.
                 if automaton.symmetry.is_some() {

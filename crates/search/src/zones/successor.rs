@@ -67,8 +67,13 @@ impl Abstraction {
             .iter()
             .enumerate()
             .filter(|it| it.1.site.is_half_open());
-        leases.try_fold(zone, |zone, (clock, _)| {
-            Zone::below(zone, clock, windows[clock].max?)
+        leases.try_fold(zone, |zone, (clock, timer)| {
+            let end = match &self.rates {
+                // A lease that a whole jump has overtaken expires before anything else happens.
+                Rates::Fixed(rates) => timer.bounds(rates).1,
+                _ => windows[clock].max?,
+            };
+            Zone::below(zone, clock, end)
         })
     }
 
