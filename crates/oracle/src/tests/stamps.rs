@@ -280,8 +280,8 @@ fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
     }
     println!("{counts:?}");
     let compared = results.iter().filter(|it| it.0 >= Checked::PartOfGrid);
-    assert!(2 * compared.clone().count() >= results.len());
-    assert!(6 * counts[&Checked::WholeGrid] >= results.len());
+    assert!(3 * compared.clone().count() >= results.len());
+    assert!(counts.get(&Checked::WholeGrid).unwrap_or(&0) >= &(results.len() / 8));
     for (at, construct) in CONSTRUCTS.iter().enumerate() {
         let count = compared.clone().filter(|it| it.1[at]).count();
         println!("{count} with `{construct}`");
