@@ -78,24 +78,15 @@ impl GrantTracking {
         lock: LockId,
         asked: PropertySet,
     ) -> Option<GrantTracking> {
-        let checks_writes =
-            asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection);
+        let checks_writes = checks_writes(asked);
         let checks_releases =
             asked.iter().any(Property::reads_ledger) && uses.can_release_newer_grant(lock);
         if !(checks_writes || checks_releases || asked.contains(Property::TokenOrder)) {
             return None;
         }
-        let writes = |code| checks_writes && program.guards_of_writes(code).contains(&lock);
         let client = |id| {
             let can_be_late = checks_releases && program.can_release_missed_grant(id, lock);
-            let needs_grant =
-                |code| writes(code) || can_be_late && program.cleared_by(code).contains(&lock);
-            TrackedClient {
-                can_be_late,
-                shows_tokens: asked.contains(Property::TokenOrder)
-                    && program.codes_of(id).any(|it| program.shows_token(it, lock)),
-                ..TrackedClient::of(program, uses, id, lock, &needs_grant)
-            }
+            TrackedClient::of(program, uses, id, lock, asked, can_be_late)
         };
         let clients: Vec<TrackedClient> = (0..).take(program.clients.len()).map(client).collect();
         let guarded: Vec<DataId> = (0..)
@@ -140,8 +131,13 @@ impl TrackedClient {
         uses: &Uses<'_>,
         id: ClientId,
         lock: LockId,
-        needs_grant: &dyn Fn(CodeId) -> bool,
+        asked: PropertySet,
+        can_be_late: bool,
     ) -> TrackedClient {
+        let needs_grant = |code| {
+            checks_writes(asked) && program.guards_of_writes(code).contains(&lock)
+                || can_be_late && program.cleared_by(code).contains(&lock)
+        };
         let is_needed = program.codes_of(id).any(needs_grant);
         let is_inherited = is_needed && !program.has_one_grant_user(id, lock);
         let track = |agent: Agent| {
@@ -159,8 +155,9 @@ impl TrackedClient {
         TrackedClient {
             is_granted: uses.can_be_granted(id, lock) || program.sharing.is_implicit(),
             agents: Agent::all_of(program, id).filter_map(track).collect(),
-            can_be_late: false,
-            shows_tokens: false,
+            can_be_late,
+            shows_tokens: asked.contains(Property::TokenOrder)
+                && program.codes_of(id).any(|it| program.shows_token(it, lock)),
             forgets_at_want: program.may_forget_grant(id, lock)
                 && !program.annotations().keeps_grants,
             is_dead: match program.grant_dies_at_want(id, lock) {
@@ -173,6 +170,10 @@ impl TrackedClient {
             has_handlers: is_needed && !Agent::Handler(id).codes(program).is_empty(),
         }
     }
+}
+
+fn checks_writes(asked: PropertySet) -> bool {
+    asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection)
 }
 
 fn operations(program: &Program, is_kind: impl Fn(CodeId) -> bool) -> BTreeSet<(ServiceId, u8)> {
