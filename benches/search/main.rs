@@ -20,10 +20,6 @@ use process::Run;
 
 type Fallible<T> = Result<T, Box<dyn std::error::Error>>;
 
-// All engines in Rust use the same allocator as the command.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 const ROUNDS: usize = 3;
 
 fn main() -> Fallible<()> {

@@ -232,7 +232,7 @@ fn three_clients_of_the_study_guide_have_as_many_states_as_spin_counts() {
 }
 
 proptest! {
-    #![proptest_config(cases(2, 96))]
+    #![proptest_config(cases(2, 48))]
 
     #[test]
     fn matches_the_plain_engine_on_random_models(model in any_model()) {

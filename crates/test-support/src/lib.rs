@@ -13,3 +13,7 @@ pub mod random_property;
 pub mod random_sharing;
 pub mod random_stamps;
 pub mod rng;
+
+// Tests and benchmarks use the command's allocator, with which the interpreter is about a quarter faster.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
