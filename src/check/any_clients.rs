@@ -40,6 +40,8 @@ pub(crate) struct AnyClients {
 struct Open {
     /// The numbers of clients that need an ordinary search are below this.
     end: usize,
+    /// Whether every proof so far is vacuous. More clients may reach what the property is about.
+    is_vacuous: bool,
     /// `None` if the abstraction gave a proof.
     failure: Option<AbstractionFailure>,
     proved: Vec<usize>,
@@ -96,14 +98,16 @@ pub(super) fn extend<E>(
             AbstractionFailure::Unsupported("clients that are not identical".to_owned(), place)
         }
     };
+    let end = MOST_CLIENTS.max(configured) + 1;
     let open = asked.into_iter().map(|id| {
         let is_proved = all.views.proved.contains(query.carrier(id));
         let bounds = all.views.bounds.iter().map(ToString::to_string);
         let open = Open {
             end: match is_proved {
                 true => all.views.from,
-                false => MOST_CLIENTS.max(configured) + 1,
+                false => end,
             },
+            is_vacuous: check.properties[&id].vacuity().is_some(),
             failure: (!is_proved).then(|| failure.clone()),
             proved: vec![configured],
             stopped: None,
@@ -112,7 +116,7 @@ pub(super) fn extend<E>(
         (id, open)
     });
     let mut open: IndexMap<_, _> = open.collect();
-    let end = open.values().map(|it| it.end).fold(0, usize::max);
+
     for count in (1..end).filter(|it| *it != configured && is_uniform) {
         search_with(count, check, family, &mut open, &mut all, search)?;
     }
@@ -147,7 +151,9 @@ fn search_with<E>(
     search: &mut Searcher<'_, E>,
 ) -> Result<(), E> {
     // A search that was too large for fewer clients is too large for more.
-    let needs_it = |it: &Open| count < it.end && it.stopped.as_ref().is_none_or(|it| it.0 == 1);
+    let needs_it = |it: &Open| {
+        (count < it.end || it.is_vacuous) && it.stopped.as_ref().is_none_or(|it| it.0 == 1)
+    };
     let asked = open.iter().filter(|(_, it)| needs_it(it));
     let asked: Vec<_> = asked.map(|(id, _)| *id).collect();
     if asked.is_empty() {
@@ -188,6 +194,10 @@ fn search_with<E>(
             Verdict::Proved | Verdict::ProvedWithin(_) => {
                 open[&id].proved.push(count);
                 open[&id].bounds.extend(row.search.bounds());
+                if open[&id].is_vacuous && row.vacuity().is_none() {
+                    open[&id].is_vacuous = false;
+                    check.properties[&id].search = row.search;
+                }
             }
             Verdict::Unknown(why) => {
                 open[&id].stopped.get_or_insert((count, why.to_string()));

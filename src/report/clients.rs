@@ -15,6 +15,15 @@ pub(super) fn scope(row: &PropertyResult) -> Option<String> {
     })
 }
 
+/// The heading of the verdicts with this scope, with what their proofs assume.
+pub(super) fn heading(check: &CheckResult, scope: &str) -> String {
+    let all = check.any_clients.as_ref().filter(|_| scope == ANY);
+    match all.map_or(&[][..], |it| &it.views.assumptions) {
+        [] => format!("For {scope}:"),
+        assumed => printable(&format!("For {scope}, if {}:", assumed.join(" and "))),
+    }
+}
+
 /// The largest number of clients up to which an undecided property is proved.
 pub(super) fn largest_proved(row: &PropertyResult) -> Option<usize> {
     let ClientScope::Undecided { proved, .. } = row.clients.as_ref()? else {

@@ -55,7 +55,10 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
 
     groups.sort_by(|one, _, other, _| other.cmp(one));
     let groups = groups.into_iter().map(|(scope, lines)| match scope {
-        Some(scope) => format!("For {scope}:\n{lines}"),
+        Some(scope) => format!(
+            "{}\n{lines}",
+            wrapped(&clients::heading(check, &scope), "", "")
+        ),
         None => lines,
     });
     groups.collect::<String>() + &not_asked(check, columns, verbose)

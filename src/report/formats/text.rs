@@ -302,17 +302,19 @@ fn never_taken(check: &CheckResult, verbose: bool) -> String {
     if lines.is_empty() {
         return String::new();
     }
+    let clients = counted(check.plan.model.program.clients.len(), "client");
+    let heading = match check.any_clients {
+        Some(_) => format!("Never taken with {clients}"),
+        None => "Never taken in any schedule".to_owned(),
+    };
     if !verbose {
         return format!(
-            "Never taken in any schedule: code on {} (--verbose shows where).\n",
+            "{heading}: code on {} (--verbose shows where).\n",
             counted(lines.len(), "line")
         );
     }
     let lines = lines.iter().map(|line| wrapped(line, "  ", "    ") + "\n");
-    format!(
-        "Never taken in any schedule:\n{}",
-        lines.collect::<String>()
-    )
+    format!("{heading}:\n{}", lines.collect::<String>())
 }
 
 fn search_summary(check: &CheckResult) -> String {
