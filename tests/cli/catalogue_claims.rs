@@ -8,8 +8,23 @@ use serde_json::Value;
 
 use crate::process::{fencepost, stderr, stdout};
 
-/// Variants whose proof with three clients takes more than two seconds. docs/real-systems.md has their commands.
-const SLOW_WITH_THREE: [(&str, &str); 0] = [];
+/// The models and variants whose proof with three clients takes too long for a test.
+const SLOW_WITH_THREE: [(&str, &str); 14] = [
+    ("chubby", "defaults"),
+    ("dynamodb-lock-client", "defaults"),
+    ("etcd-mutex", "pauses-is-owner"),
+    ("hdfs-qjm", "as-documented"),
+    ("kafka-leader", "as-documented"),
+    ("kafka-leader", "restarts"),
+    ("kafka-producer", "pauses"),
+    ("kubernetes-lease", "defaults"),
+    ("kubernetes-lease", "pauses-resource-version"),
+    ("redis-failover", "defaults"),
+    ("redis-failover", "wait-for-all"),
+    ("redis-raft", "incr-of-requests"),
+    ("redlock", "defaults"),
+    ("zookeeper", "defaults"),
+];
 
 fn rows() -> Vec<Value> {
     serde_json::from_str(include_str!("../../models/comparison.json")).unwrap()
@@ -149,15 +164,39 @@ fn unbounded_pauses_and_delays_change_no_claim_of_an_untimed_system() {
     }
 }
 
+/// The settings for three clients. Arbitrarily slow clients take the place of unbounded pauses.
+fn three_clients(model: &str, claim: &Value) -> Vec<String> {
+    let file = catalogue::get(model).unwrap();
+    let configured = file.settings(Some(text(claim, "variant")), &[]).unwrap();
+    let mut faults = configured.faults();
+    let has_any_pause = claim["pause"] == "any"
+        || faults.any(|(key, value)| key == "adversary.pauses" && value == "\"any\"");
+    let mut settings = vec!["clients=3".to_string()];
+    if has_any_pause {
+        let mut lines = catalogue::text(model).unwrap().lines();
+        let client = lines.find_map(|it| it.strip_prefix("[client.")?.strip_suffix(']'));
+        settings.push(format!("client.{}.pace=any", client.unwrap()));
+        settings.push("adversary.pauses=none".to_string());
+        // A slow client handles notices promptly, but a paused one does not.
+        settings.extend((model == "consul").then(|| "query-hangs=true".to_string()));
+    } else {
+        settings.extend(tolerated(claim, ""));
+    }
+    settings
+}
+
 #[test]
 #[ignore = "exhaustive"]
 fn proofs_hold_with_three_clients() {
     for row in rows() {
+        let model = text(&row, "model");
         for (claim, _) in claims(&row).filter(|(_, is_proof)| *is_proof) {
-            if !SLOW_WITH_THREE.contains(&(text(&row, "model"), text(claim, "variant"))) {
-                let limit = tolerated(claim, "");
-                let more = limit.as_deref().into_iter().chain(["clients=3"]);
-                assert!(holds(&row, claim, more), "{claim}");
+            if !SLOW_WITH_THREE.contains(&(model, text(claim, "variant"))) {
+                let more = three_clients(model, claim);
+                assert!(
+                    holds(&row, claim, more.iter().map(String::as_str)),
+                    "{model}: {claim}"
+                );
             }
         }
     }

@@ -13,7 +13,7 @@ const COMPARISON: &str = include_str!("../../../models/comparison.json");
 const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
     entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
-    rounded down to 100 ms. It assumes exact clocks, and instant requests unless it names a delay. Each entry links \
+    rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry links \
     to the verdicts; hover over it for the command that checks it, usually with two clients \
     ([three clients and longer work](../docs/real-systems.md#three-clients-and-longer-work)). The causes are those \
     that the models include, and each file's header lists what it leaves out.\n\n\
@@ -61,9 +61,8 @@ pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error>
         let Some(model) = models.iter().find(|it| it.name == row.model) else {
             continue;
         };
-        let claims = |claims: &[Claim]| match claims {
-            [] => "Not established".to_string(),
-            _ => Vec::from_iter(claims.iter().map(|it| entry(model, it))).join("<br>"),
+        let claims = |claims: &[Claim]| {
+            Vec::from_iter(claims.iter().map(|it| entry(model, it))).join("<br>")
         };
         let _ = writeln!(
             text,
