@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 /// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
 const NEIGHBOURS: i64 = 12;
 
-/// How many counterexamples are followed to their edge before an interval is halved.
-const MAX_GUESSES: usize = 4;
+/// After this many counterexamples that fall short of the edge, checks go further beyond each new one.
+const EXACT_GUESSES: u32 = 3;
 
 /// The result at one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,9 +50,8 @@ pub(super) struct Bisection<'a, E> {
     /// Whether a violation persists at all larger values.
     pub is_monotone: bool,
     pub check: &'a mut dyn FnMut(i64) -> Result<Verdict, E>,
-    /// Whether the latest counterexample seems to carry over to a value; `None` if there is none. It is much cheaper
-    /// than a check.
-    pub seems_violated: &'a dyn Fn(i64) -> Option<bool>,
+    /// Whether the latest counterexample seems to carry over to a value. This is much cheaper than a check.
+    pub seems_violated: &'a dyn Fn(i64) -> bool,
     pub points: BTreeMap<i64, Verdict>,
 }
 
@@ -99,50 +98,52 @@ impl<E> Bisection<'_, E> {
         }
     }
 
-    /// Narrows an interval. The edge is often where the latest counterexample stops working, so that comes first.
+    /// Narrows an interval. The edge is at or a little beyond the value at which the latest counterexample stops
+    /// working, so checks begin there.
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
-        let ends = [low, high];
-        for _ in 0..MAX_GUESSES {
-            for value in self.guess(low, high).into_iter().flatten() {
-                if value <= low || high <= value {
-                    continue;
-                }
-                let Some(value) = self.probe(value, low, high)? else {
-                    continue;
-                };
-                if self.points[&value] == self.points[&low] {
-                    low = value;
-                } else {
-                    high = value;
-                }
+        let (ends, range) = (low..=high, self.range);
+        for guesses in 1_u32.. {
+            let Some((violated, safe)) = self.guess(low, high) else {
+                break;
+            };
+            let growth = 8_i64.saturating_pow(guesses.saturating_sub(EXACT_GUESSES));
+            let steps = growth.min((violated - safe).abs() / range.resolution / 2);
+            let steps = steps.max(((violated - safe).abs() > range.resolution).into());
+            let target = violated + (safe - violated).signum() * steps * range.resolution;
+            let Some(value) = self.probe(target, low, high)? else {
+                break;
+            };
+            if self.points[&value] == self.points[&low] {
+                low = value;
+            } else {
+                high = value;
             }
         }
-        let points: Vec<_> = self
-            .points
-            .range(ends[0]..=ends[1])
-            .map(|it| *it.0)
-            .collect();
+        let points: Vec<_> = self.points.range(ends).map(|it| *it.0).collect();
         points
             .windows(2)
             .try_for_each(|it| self.bisect(it[0], it[1]))
     }
 
-    /// The last value of an interval that seems violated, and the next one towards its safe end.
-    fn guess(&self, low: i64, high: i64) -> Option<[i64; 2]> {
-        let (mut violated, mut safe) = match (self.points[&low], self.points[&high]) {
+    /// The last value of an interval that seems violated, and the interval's safe end.
+    fn guess(&self, low: i64, high: i64) -> Option<(i64, i64)> {
+        let (mut violated, safe) = match (self.points[&low], self.points[&high]) {
             (Verdict::Violated, Verdict::Safe) => (low, high),
             (Verdict::Safe, Verdict::Violated) => (high, low),
             _ => return None,
         };
-        (self.seems_violated)(violated)?.then_some(())?;
+        let is_open = high - low > self.range.resolution;
+        (is_open && (self.seems_violated)(violated) && !(self.seems_violated)(safe))
+            .then_some(())?;
+        let mut beyond = safe;
         loop {
-            let middle = self.range.floor(i64::midpoint(violated, safe));
-            if middle <= violated.min(safe) {
-                return Some([violated, safe]);
+            let middle = self.range.floor(i64::midpoint(violated, beyond));
+            if middle <= violated.min(beyond) {
+                return Some((violated, safe));
             }
-            match (self.seems_violated)(middle)? {
+            match (self.seems_violated)(middle) {
                 true => violated = middle,
-                false => safe = middle,
+                false => beyond = middle,
             }
         }
     }
@@ -194,7 +195,7 @@ mod tests {
             is_monotone,
             check: &mut |value| Ok::<_, ()>(verdict(value)),
             // Right at some values, and wrong at others.
-            seems_violated: &|value| (start != 0).then(|| verdict(value - start % 100) == Violated),
+            seems_violated: &|value| start != 0 && verdict(value - start % 100) == Violated,
             points: BTreeMap::new(),
         };
         assert_eq!(search.run(), Ok(()));

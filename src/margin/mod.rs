@@ -57,11 +57,8 @@ impl<'a> Plan<'a> {
         let sketch = RefCell::new(None::<Arc<Sketch>>);
         let mut search = |plan: CheckPlan| search(plan.refuting(sketch.borrow().clone()));
         let seems_violated = |value| {
-            let (sketch, plan) = (
-                sketch.borrow().clone()?,
-                self.check_at(value).ok().flatten(),
-            );
-            Some(plan.is_some_and(|it| sketch.fits(&it.model.program)))
+            let fits = |it: &Arc<Sketch>| matches!(self.check_at(value), Ok(Some(plan)) if it.fits(&plan.model.program));
+            sketch.borrow().as_ref().is_some_and(fits)
         };
         let mut check = |value| {
             if is_stopped {

@@ -87,10 +87,7 @@ fn refine_by_clocks<'a>(
     reachable: &Reach,
 ) -> Vec<(Acceptance<'a>, Component)> {
     for clock in rates::drifting(automaton.program()) {
-        let abstraction = Abstraction {
-            loops: Loops::All,
-            rates: Rates::RelativeTo(clock),
-        };
+        let abstraction = Abstraction::with_rates(Loops::All, Rates::RelativeTo(clock));
         let reach = Reach::complete(automaton, abstraction, Join::Hull, &|id, _| {
             reachable.has_taken(id)
         });

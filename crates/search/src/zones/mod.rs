@@ -100,12 +100,7 @@ impl Engine for Zones {
             if let Some(class) = automaton.inexact_ranks {
                 return Err(Restart::InexactRanks(class).into());
             }
-            strategy.fills_links |= automaton
-                .product
-                .cutoffs
-                .met()
-                .into_iter()
-                .any(|it| it == Cutoff::InFlightBound);
+            strategy.fills_links |= automaton.product.cutoffs.contains(Cutoff::InFlightBound);
             findings.statistics.states += reach.zones;
             findings.statistics.transitions += reach.taken().count();
             match result {

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
-use fencepost_semantics::interpreter::timed::{Site, Timer};
 use smallvec::SmallVec;
 
 use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
@@ -19,24 +18,15 @@ pub(super) enum Join {
     Union,
 }
 
-/// Which waiting locations come first. Breadth-first order reaches the fixed point in the fewest steps. The others find
-/// violations sooner, because most need little concurrency.
-#[derive(Clone, Copy)]
-pub(super) enum Priority {
-    BreadthFirst,
-    /// New locations with few timers.
-    FewTimers,
-    /// All locations with few messages in flight.
-    FewMessages,
-}
-
 /// The zones that have been reached so far.
 pub(super) struct Reach {
     pub(super) abstraction: Abstraction,
     join: Join,
     /// Each zone, and whether it waits to be explored.
     stored: HashMap<LocationId, SmallVec<[(Zone, bool); 1]>, foldhash::fast::FixedState>,
-    pub(super) priority: Priority,
+    /// Whether new locations with few timers come first. That finds violations sooner, because most need little
+    /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
+    pub(super) prefers_few_timers: bool,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
     taken: Vec<bool>,
@@ -49,7 +39,7 @@ impl Reach {
             abstraction,
             join,
             stored: HashMap::default(),
-            priority: Priority::BreadthFirst,
+            prefers_few_timers: false,
             waiting: BTreeMap::new(),
             taken: Vec::new(),
             zones: 0,
@@ -106,11 +96,9 @@ impl Reach {
             stored.iter().for_each(|it| zone.join(&it.0));
         }
         if stored.iter().all(|it| !it.1) {
-            let is_message = |it: &&Timer| matches!(it.site, Site::Message(_));
-            let key = match self.priority {
-                Priority::FewTimers if stored.is_empty() => zone.clocks(),
-                Priority::FewMessages => automaton.timers(at).iter().filter(is_message).count(),
-                _ => usize::MAX,
+            let key = match self.prefers_few_timers && stored.is_empty() {
+                true => zone.clocks(),
+                false => usize::MAX,
             };
             self.waiting.entry(key).or_default().push_back(at);
         }

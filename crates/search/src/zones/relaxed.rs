@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::PropertySet;
 
@@ -37,42 +37,60 @@ impl Relaxation {
         }
     }
 
-    /// A complete search that meets no violation, error or cutoff. Otherwise, the properties that it fails on. With
-    /// `fills_links`, the bound on messages in flight is known to apply anyway.
-    pub(super) fn prove(
+    /// A search that has not begun; `None` if the relaxation does not apply.
+    pub(super) fn start(
         self,
         program: &Arc<Program>,
         asked: PropertySet,
         symmetric: &Interchangeable,
-        fills_links: bool,
-    ) -> Result<(Automaton, Reach), PropertySet> {
+    ) -> Option<Relaxed> {
         // User properties can read timers, and beliefs in either polarity.
         if asked.is_empty() || program.properties.selected.is_some() {
-            return Err(asked);
+            return None;
         }
         // The monitors are those of the original program.
         let mut product = Product::new(program, asked);
-        product.world.program = Arc::new(self.apply(program).ok_or(asked)?);
+        product.world.program = Arc::new(self.apply(program)?);
         let mut automaton = Automaton::new(product, symmetric);
         automaton.is_relaxed = true;
-        let mut reach =
-            Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
-        let expected = Cutoffs::default();
-        if fills_links && self == Relaxation::Unpaced {
-            expected.note(Cutoff::InFlightBound);
-        }
-        while let Some(at) = reach.next(&mut automaton, &|_, _| true) {
+        let reach = Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
+        Some(Relaxed { automaton, reach })
+    }
+}
+
+/// The search of a relaxation.
+pub(super) struct Relaxed {
+    pub(super) automaton: Automaton,
+    pub(super) reach: Reach,
+}
+
+impl Relaxed {
+    /// Continues up to a number of zones, and returns whether the search is complete, and so a proof. At a violation,
+    /// an error or a cutoff other than the `expected` ones, it returns the properties that it fails on.
+    pub(super) fn advance(
+        &mut self,
+        zones: usize,
+        expected: &[Cutoff],
+    ) -> Result<bool, PropertySet> {
+        let Relaxed { automaton, reach } = self;
+        while reach.zones < zones {
+            let Some(at) = reach.next(automaton, &|_, _| true) else {
+                return Ok(true);
+            };
             let violated = automaton.states.remainder(at).violated;
             if !violated.is_empty() {
                 return Err(violated);
             }
-            let is_inexact = automaton.inexact_ranks.is_some()
-                || automaton.product.cutoffs.bits() & !expected.bits() != 0;
-            if is_inexact || is_error(&automaton, at) {
-                return Err(asked);
+            let is_cut = automaton
+                .product
+                .cutoffs
+                .met()
+                .any(|it| !expected.contains(&it));
+            if is_cut || automaton.inexact_ranks.is_some() || is_error(automaton, at) {
+                return Err(automaton.product.asked);
             }
         }
-        Ok((automaton, reach))
+        Ok(false)
     }
 }
 
@@ -84,24 +102,25 @@ mod tests {
     use fencepost_test_support::{catalogue, random_model};
 
     use super::Relaxation::{Unpaced, Untimed};
+    use super::*;
     use crate::cancel::Deadline;
     use crate::zones::symmetry::interchangeable;
     use crate::{Checked, Limits, Reference, Task, check};
+
+    fn proves(relaxation: Relaxation, program: &Arc<Program>, property: Property) -> bool {
+        let search = relaxation.start(
+            program,
+            [property].into_iter().collect(),
+            &interchangeable(program),
+        );
+        search.is_some_and(|mut it| it.advance(usize::MAX, &[]) == Ok(true))
+    }
 
     #[test]
     fn only_properties_that_need_no_timing_are_proved() {
         let file = ModelFile::parse("consul", catalogue::text("consul")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
-        let is_proved = |property| {
-            Untimed
-                .prove(
-                    &program,
-                    [property].into_iter().collect(),
-                    &interchangeable(&program),
-                    false,
-                )
-                .is_ok()
-        };
+        let is_proved = |property| proves(Untimed, &program, property);
         assert!(is_proved(Property::GrantOverlap));
         assert!(!is_proved(Property::BeliefOverlap));
     }
@@ -110,12 +129,7 @@ mod tests {
     fn timers_still_count_at_any_pace() {
         let file = ModelFile::parse("redis-single", catalogue::text("redis-single")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
-        let is_proved = |property| {
-            let asked = [property].into_iter().collect();
-            Unpaced
-                .prove(&program, asked, &interchangeable(&program), false)
-                .is_ok()
-        };
+        let is_proved = |property| proves(Unpaced, &program, property);
         assert!(is_proved(Property::BeliefOverlap));
         assert!(!is_proved(Property::LostUpdate));
     }
@@ -144,13 +158,10 @@ mod tests {
                 return Ok(0);
             };
             let deadline = Deadline::new(&limits, std::time::Instant::now());
-            let symmetric = interchangeable(&program);
-            let is_proved = |it: &&Property| {
-                let asked = [**it].into_iter().collect();
-                [Untimed, Unpaced].iter().any(|it| {
-                    deadline.run(|| it.prove(&program, asked, &symmetric, false).is_ok())
-                        == Ok(true)
-                })
+            let is_proved = |property: &&Property| {
+                [Untimed, Unpaced]
+                    .iter()
+                    .any(|it| deadline.run(|| proves(*it, &program, **property)) == Ok(true))
             };
             match findings.violations.keys().find(is_proved) {
                 Some(property) => Err(format!("{property:?}\n{text}")),

@@ -137,10 +137,7 @@ fn find_round(
             labels.extend(edges.into_iter().map(|it| Label::of(automaton, it)));
         }
     }
-    let exact = Abstraction {
-        loops: Loops::None,
-        rates: Rates::Fixed(clocks.rates.clone()),
-    };
+    let exact = Abstraction::with_rates(Loops::None, Rates::Fixed(clocks.rates.clone()));
     // The extra clock is the time since the start.
     let mut paths = Paths::default();
     let mut waiting =

@@ -7,17 +7,18 @@ use std::sync::Arc;
 
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::trap;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, INITIAL, LocationId};
+use super::automaton::{Automaton, LocationId};
 use super::components::{Facts, Known};
 use super::error::is_error;
 use super::guided::Distances;
-use super::reach::{Join, Priority, Reach};
-use super::relaxed::Relaxation;
+use super::reach::{Join, Reach};
+use super::relaxed::{Relaxation, Relaxed};
 use super::safety::Goal;
 use super::scout::Scout;
 use super::sketch::Sketch;
@@ -35,7 +36,7 @@ const COUNTED_FAULTS: u32 = 6;
 /// and whenever the number has doubled.
 pub(crate) const FIRST_PROBE: usize = 1_000;
 
-/// From this many zones on, a round has a [`Scout`], and relaxations are worth a try in more cases.
+/// From this many zones on, a round has a [`Scout`]. From twice as many, a relaxation may take turns with it.
 const LARGE: usize = 8_000;
 
 /// What a round takes over from the previous one.
@@ -72,6 +73,8 @@ pub(super) struct Round<'a> {
     pub(super) is_complete: bool,
     facts: Facts,
     scout: Option<Scout>,
+    /// The search of a relaxation that takes turns with the over-approximation.
+    rival: Option<Relaxed>,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
@@ -90,6 +93,7 @@ impl<'a> Round<'a> {
             is_complete: false,
             facts: Facts::new(),
             scout: None,
+            rival: None,
             suspects: BTreeMap::new(),
             strategy,
             findings,
@@ -98,8 +102,11 @@ impl<'a> Round<'a> {
 
     /// The properties that it leaves open need another round.
     pub(super) fn run(&mut self) -> Result<(), Failure> {
-        let initial = self.reach.abstraction.initial(&mut self.automaton, 0);
-        self.reach.add(&self.automaton, INITIAL, initial);
+        self.reach = Reach::from_initial(
+            &mut self.automaton,
+            self.reach.abstraction.clone(),
+            Join::Hull,
+        );
         if self.approximate()?.is_break() {
             return Ok(());
         }
@@ -208,36 +215,44 @@ impl<'a> Round<'a> {
         let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
         let mut pauses = program.adversary.pauses.iter();
         let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
-        for (relaxation, is_promising) in [
-            // With message delays, the untimed automaton is usually larger than one whose timing works.
-            (
-                Relaxation::Untimed,
-                program.network.is_instant()
-                    || has_failed && !is_pace_free && !self.strategy.fills_links,
-            ),
-            (Relaxation::Unpaced, is_pace_free && is_settled),
+        let (zones, fills_links) = (self.reach.zones, self.strategy.fills_links);
+        // With message delays, the untimed automaton is usually larger than one whose timing works.
+        let untimed = program.network.is_instant() || has_failed && !is_pace_free && !fills_links;
+        // With bounded pauses, either automaton can be the smaller one.
+        let unpaced = match is_pace_free {
+            true => is_settled.then_some(usize::MAX),
+            false => (is_settled && has_failed && zones >= 2 * LARGE).then_some(4 * zones),
+        };
+        for (relaxation, budget) in [
+            (Relaxation::Untimed, untimed.then_some(usize::MAX)),
+            (Relaxation::Unpaced, unpaced),
         ] {
             let failures = self
                 .strategy
                 .failures
                 .entry(relaxation)
                 .or_insert(PropertySet::EMPTY);
-            if !is_promising || failures.iter().any(|it| safety.contains(it)) {
+            let Some(budget) = budget.filter(|_| !failures.iter().any(|it| safety.contains(it)))
+            else {
                 continue;
-            }
-            match relaxation.prove(
-                &program,
-                safety,
-                &self.strategy.symmetric,
-                self.strategy.fills_links,
-            ) {
-                Ok(search) => {
+            };
+            let is_unpaced = relaxation == Relaxation::Unpaced;
+            let search = self.rival.take_if(|_| is_unpaced);
+            let Some(mut search) =
+                search.or_else(|| relaxation.start(&program, safety, &self.strategy.symmetric))
+            else {
+                continue;
+            };
+            let expected = (is_unpaced && fills_links).then_some(Cutoff::InFlightBound);
+            match search.advance(budget, expected.as_slice()) {
+                Ok(true) => {
                     self.findings.statistics.states += self.reach.zones;
                     self.findings.statistics.transitions += self.reach.taken().count();
-                    (self.automaton, self.reach) = search;
+                    (self.automaton, self.reach) = (search.automaton, search.reach);
                     self.record_coverage();
                     return true;
                 }
+                Ok(false) => self.rival = Some(search),
                 Err(failed) => *failures = failures.union(failed),
             }
         }
@@ -255,11 +270,7 @@ impl<'a> Round<'a> {
                 Loops::WithoutFaults
             };
             self.reach.abstraction = Abstraction::new(loops);
-            self.reach.priority = if faults > 0 {
-                Priority::FewTimers
-            } else {
-                Priority::BreadthFirst
-            };
+            self.reach.prefers_few_timers = faults > 0;
             let mut changed = BTreeSet::new();
             while let Some(at) = self.reach.next(&mut self.automaton, &|_, edge| {
                 edge.faults == 0 || loops == Loops::All

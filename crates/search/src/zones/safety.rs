@@ -85,10 +85,7 @@ impl Goal<'_> {
                 if automaton.symmetry.is_some() {
                     return Answer::Undecided;
                 }
-                let fixed = Abstraction {
-                    loops,
-                    rates: Rates::Fixed(clocks.rates.clone()),
-                };
+                let fixed = Abstraction::with_rates(loops, Rates::Fixed(clocks.rates.clone()));
                 if let found @ Answer::Found(..) =
                     self.attempt(automaton, fixed, order, budget, &mut None)
                 {
@@ -111,10 +108,7 @@ impl Goal<'_> {
         let mut last: Option<Reach> = None;
         for join in [Join::Hull, Join::Union] {
             for clock in rates::drifting(automaton.program()) {
-                let abstraction = Abstraction {
-                    loops: Loops::All,
-                    rates: Rates::RelativeTo(clock),
-                };
+                let abstraction = Abstraction::with_rates(Loops::All, Rates::RelativeTo(clock));
                 let reach = Reach::complete(automaton, abstraction, join, &|id, edge| {
                     self.distances.is_finite(edge.to)
                         && last.as_ref().is_none_or(|it| it.has_taken(id))

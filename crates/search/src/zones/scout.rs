@@ -1,6 +1,7 @@
 //! Looks ahead for violations while the over-approximation is still busy with the executions that have fewer faults.
 //!
-//! It follows all faults at once, and prefers few messages in flight. It only finds counterexamples.
+//! It follows all faults at once, but delivers each message before anything else happens, which leaves about as many
+//! locations as an instant network has. It only finds counterexamples.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +11,7 @@ use super::Answer;
 use super::acceleration::Loops;
 use super::automaton::{Automaton, LocationId};
 use super::guided::Distances;
-use super::reach::{Join, Priority, Reach};
+use super::reach::{Join, Reach};
 use super::safety::Goal;
 use super::successor::Abstraction;
 use super::witness::Witness;
@@ -23,7 +24,7 @@ pub(super) struct Scout {
 impl Scout {
     pub(super) fn new(automaton: &mut Automaton) -> Scout {
         let mut reach = Reach::from_initial(automaton, Abstraction::new(Loops::All), Join::Hull);
-        reach.priority = Priority::FewMessages;
+        reach.abstraction.delivers_first = true;
         Scout {
             reach,
             suspects: BTreeMap::new(),

@@ -3,11 +3,12 @@
 use std::borrow::Cow;
 use std::rc::Rc;
 
+use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
+use super::automaton::{Action, Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::dbm::{Window, Zone};
 use super::rates::Rates;
 
@@ -16,6 +17,8 @@ use super::rates::Rates;
 pub(super) struct Abstraction {
     pub(super) loops: Loops,
     pub(super) rates: Rates,
+    /// Whether a message that can arrive is all that happens. That leaves out executions, so it proves nothing.
+    pub(super) delivers_first: bool,
 }
 
 impl Abstraction {
@@ -23,6 +26,14 @@ impl Abstraction {
         Abstraction {
             loops,
             rates: Rates::Any,
+            delivers_first: false,
+        }
+    }
+
+    pub(super) fn with_rates(loops: Loops, rates: Rates) -> Abstraction {
+        Abstraction {
+            rates,
+            ..Abstraction::new(loops)
         }
     }
 
@@ -120,7 +131,16 @@ impl Abstraction {
         automaton.note_growth();
         // Following an edge may execute actions of other locations, so all of this one's come first.
         let mut enabled = SmallVec::<[_; 16]>::new();
-        for action in 0..automaton.actions(at).len() {
+        let actions = automaton.actions(at);
+        let is_delivery = |it: &Action| {
+            matches!(it.event, Event::Deliver { .. })
+                && it.guard.is_some()
+                && self.enable(automaton, at, it.guard, zone).is_some()
+        };
+        let first = self
+            .delivers_first
+            .then(|| actions.iter().position(is_delivery));
+        for action in first.flatten().map_or(0..actions.len(), |it| it..it + 1) {
             let guard = automaton.actions(at)[action].guard;
             if let Some(zone) = self.enable(automaton, at, guard, zone) {
                 enabled.push((automaton.take(at, action), zone));

@@ -109,10 +109,7 @@ impl Accelerated<'_> {
     ) -> Option<(Vec<EdgeId>, Vec<usize>)> {
         let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
         let insertable = self.insertable(automaton);
-        let exact = Abstraction {
-            loops: Loops::None,
-            rates: Rates::Fixed(clocks.rates.clone()),
-        };
+        let exact = Abstraction::with_rates(Loops::None, Rates::Fixed(clocks.rates.clone()));
         // The extra clock is absolute time.
         let absolute = Window::until(earliest[self.path.len()]);
         let (mut paths, mut positions) = (Paths::default(), vec![0]);
