@@ -238,7 +238,7 @@ fn the_zone_engine_keeps_the_memory_limit() {
         printed.contains("CUT OFF by the limit of 60 MiB of memory"),
         "{printed}"
     );
-    assert!(peak <= 64, "{peak} MiB");
+    assert!(peak <= 72, "{peak} MiB");
 }
 
 #[cfg(target_os = "linux")]

@@ -161,7 +161,7 @@ impl<'a> Round<'a> {
                 )
             })?;
         }
-        if self.reach.zones >= LARGE && self.suspects.is_empty() && self.violated().is_empty() {
+        if self.reach.zones >= LARGE && self.suspects.is_empty() {
             self.look_ahead(faults);
         }
         let (asked, violated) = (self.automaton.product.asked, self.violated());
@@ -183,28 +183,37 @@ impl<'a> Round<'a> {
         Ok(Break(()))
     }
 
-    /// Gives the scout a share of the work. No violation has fewer faults than these.
+    /// Gives the scout a share of the work, and more after each success. No violation has fewer faults than these.
     fn look_ahead(&mut self, faults: u32) {
-        let automaton = &mut self.automaton;
-        let safety = Vec::from_iter(
-            automaton
-                .product
-                .asked
-                .iter()
-                .filter(|it| !it.is_about_loops()),
-        );
-        if safety.is_empty() {
-            return;
-        }
-        let mut scout = self.scout.take().unwrap_or_else(|| Scout::new(automaton));
-        scout.advance(automaton, self.reach.zones);
-        for property in safety {
-            if let Some(witness) = scout.refute(&mut self.automaton, property) {
+        let mut steps = self.reach.zones;
+        loop {
+            let open = Vec::from_iter(
+                self.findings
+                    .open()
+                    .iter()
+                    .filter(|it| !it.is_about_loops()),
+            );
+            if open.is_empty() {
+                return;
+            }
+            let scout = self
+                .scout
+                .get_or_insert_with(|| Scout::new(&mut self.automaton));
+            scout.advance(&mut self.automaton, steps);
+            let found = open
+                .into_iter()
+                .filter_map(|it| Some((it, scout.refute(&mut self.automaton, it)?)));
+            let found = Vec::from_iter(found);
+            let is_done = found.is_empty() || self.strategy.needs_one;
+            for (property, witness) in found {
                 let is_cheapest = witness.faults <= faults;
                 self.record_path(property, witness, is_cheapest);
             }
+            if is_done {
+                return;
+            }
+            steps *= 2;
         }
-        self.scout = Some(scout);
     }
 
     /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
@@ -215,16 +224,22 @@ impl<'a> Round<'a> {
         let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
         let mut pauses = program.adversary.pauses.iter();
         let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
-        let (zones, fills_links) = (self.reach.zones, self.strategy.fills_links);
+        let (zones, cutoffs) = (self.reach.zones, &self.automaton.product.cutoffs);
+        let fills_links = self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound);
         // With message delays, the untimed automaton is usually larger than one whose timing works.
-        let untimed = program.network.is_instant() || has_failed && !is_pace_free && !fills_links;
+        let untimed = match program.network.is_instant() {
+            true => Some(usize::MAX),
+            false => {
+                (is_settled && has_failed && !is_pace_free && !fills_links).then_some(2 * LARGE)
+            }
+        };
         // With bounded pauses, either automaton can be the smaller one.
         let unpaced = match is_pace_free {
             true => is_settled.then_some(usize::MAX),
             false => (is_settled && has_failed && zones >= 2 * LARGE).then_some(4 * zones),
         };
         for (relaxation, budget) in [
-            (Relaxation::Untimed, untimed.then_some(usize::MAX)),
+            (Relaxation::Untimed, untimed),
             (Relaxation::Unpaced, unpaced),
         ] {
             let failures = self
@@ -252,7 +267,8 @@ impl<'a> Round<'a> {
                     self.record_coverage();
                     return true;
                 }
-                Ok(false) => self.rival = Some(search),
+                Ok(false) if is_unpaced => self.rival = Some(search),
+                Ok(false) => *failures = failures.union(safety),
                 Err(failed) => *failures = failures.union(failed),
             }
         }
