@@ -1,6 +1,6 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
-//! `cargo bench --bench timed -- [question] [two] [three] [scale] [margins]` selects tables; without arguments it prints all.
+//! `cargo bench --bench timed -- [question] [two] [three] [scale]` selects tables; without arguments it prints all.
 
 #![allow(
     clippy::print_stdout,
@@ -16,14 +16,14 @@ use serde_json::Value;
 
 type Fallible<T> = Result<T, Box<dyn Error>>;
 
-/// The models of the smaller tables, each with the service that stores its data.
-const SYSTEMS: [(&str, &str); 6] = [
-    ("redis-single", "store"),
-    ("redlock", "store"),
-    ("etcd-mutex", "store"),
-    ("zookeeper", "store"),
-    ("kubernetes-lease", "objects"),
-    ("consul", "store"),
+/// The models of the smaller tables.
+const SYSTEMS: [&str; 6] = [
+    "redis-single",
+    "redlock",
+    "etcd-mutex",
+    "zookeeper",
+    "kubernetes-lease",
+    "consul",
 ];
 
 /// Requests take 1 to 50 ms, a pause reaches 8 s, and clocks drift by 1%.
@@ -51,9 +51,6 @@ fn main() -> Fallible<()> {
     }
     if is_selected("scale") {
         scale()?;
-    }
-    if is_selected("margins") {
-        margins()?;
     }
     Ok(())
 }
@@ -167,7 +164,7 @@ fn sizes(clients: usize) -> Fallible<()> {
     println!(
         "\n| {clients} clients | Pauses | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|"
     );
-    for (system, _) in SYSTEMS {
+    for system in SYSTEMS {
         for pauses in ["none", "any"] {
             let run = safety(system, clients, &[&format!("adversary.pauses={pauses}")])?;
             println!(
@@ -183,7 +180,7 @@ fn sizes(clients: usize) -> Fallible<()> {
 
 fn scale() -> Fallible<()> {
     println!("\n| Model | From | To | Ratio of zones | Ratio of time |\n|---|---|---|--:|--:|");
-    let steps = SYSTEMS.map(|it| (it.0, "time.step=100ms", "time.step=1ms"));
+    let steps = SYSTEMS.map(|it| (it, "time.step=100ms", "time.step=1ms"));
     for (system, from, to) in steps
         .into_iter()
         .chain([("redis-single", "ttl=30s", "ttl=1h")])
@@ -194,34 +191,6 @@ fn scale() -> Fallible<()> {
             "| `{system}` | `{from}` | `{to}` | {:.2} | {:.2} |",
             zones(&after)? / zones(&before)?,
             after.seconds / before.seconds
-        );
-    }
-    Ok(())
-}
-
-/// The table of docs/time.md.
-fn margins() -> Fallible<()> {
-    println!(
-        "\n| Model | One pause | Delay of each message to and from the storage |\n|---|---|---|"
-    );
-    for (system, store) in SYSTEMS {
-        let margin = |key: &str| -> Fallible<String> {
-            let options = [
-                "--property",
-                "lost-update",
-                "--resolution",
-                "100ms",
-                "--to",
-                "32s",
-                "--timeout",
-                "60",
-            ];
-            run(&[&["margin", system, key], &options[..]].concat())?.edges()
-        };
-        println!(
-            "| `{system}` | {} | {} |",
-            margin("pause")?,
-            margin(&format!("network.{store}.delay"))?
         );
     }
     Ok(())

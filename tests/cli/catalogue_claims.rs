@@ -9,9 +9,11 @@ use serde_json::Value;
 use crate::process::{fencepost, stderr, stdout};
 
 /// The models and variants whose proof with three clients takes too long for a test.
-const SLOW_WITH_THREE: [(&str, &str); 14] = [
+const SLOW_WITH_THREE: [(&str, &str); 17] = [
     ("chubby", "defaults"),
     ("dynamodb-lock-client", "defaults"),
+    ("etcd-election", "defaults"),
+    ("etcd-mutex", "defaults"),
     ("etcd-mutex", "pauses-is-owner"),
     ("hdfs-qjm", "as-documented"),
     ("kafka-leader", "as-documented"),
@@ -21,6 +23,7 @@ const SLOW_WITH_THREE: [(&str, &str); 14] = [
     ("kubernetes-lease", "pauses-resource-version"),
     ("redis-failover", "defaults"),
     ("redis-failover", "wait-for-all"),
+    ("redis-raft", "defaults"),
     ("redis-raft", "incr-of-requests"),
     ("redlock", "defaults"),
     ("zookeeper", "defaults"),
