@@ -9,18 +9,16 @@ use serde_json::Value;
 use crate::process::{fencepost, stderr, stdout};
 
 /// The models and variants whose proof with three clients takes too long for a test.
-const SLOW_WITH_THREE: [(&str, &str); 17] = [
+const SLOW_WITH_THREE: [(&str, &str); 15] = [
     ("chubby", "defaults"),
     ("dynamodb-lock-client", "defaults"),
     ("etcd-election", "defaults"),
     ("etcd-mutex", "defaults"),
-    ("etcd-mutex", "pauses-is-owner"),
     ("hdfs-qjm", "as-documented"),
     ("kafka-leader", "as-documented"),
     ("kafka-leader", "restarts"),
     ("kafka-producer", "pauses"),
     ("kubernetes-lease", "defaults"),
-    ("kubernetes-lease", "pauses-resource-version"),
     ("redis-failover", "defaults"),
     ("redis-failover", "wait-for-all"),
     ("redis-raft", "defaults"),
@@ -190,11 +188,19 @@ fn three_clients(model: &str, claim: &Value) -> Vec<String> {
 
 #[test]
 #[ignore = "exhaustive"]
-fn proofs_hold_with_three_clients() {
+fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
     for row in rows() {
         let model = text(&row, "model");
         for (claim, _) in claims(&row).filter(|(_, is_proof)| *is_proof) {
-            if !SLOW_WITH_THREE.contains(&(model, text(claim, "variant"))) {
+            if let Some(slow) = claim["any_clients"].as_array() {
+                let limit = tolerated(claim, "");
+                let slow = slow.iter().map(|it| it.as_str().unwrap());
+                let more = limit.as_deref().into_iter().chain(slow);
+                assert!(
+                    holds(&row, claim, more.chain(["clients=any"])),
+                    "{model}: {claim}"
+                );
+            } else if !SLOW_WITH_THREE.contains(&(model, text(claim, "variant"))) {
                 let more = three_clients(model, claim);
                 assert!(
                     holds(&row, claim, more.iter().map(String::as_str)),

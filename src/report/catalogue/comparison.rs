@@ -14,7 +14,8 @@ const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
     entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
     rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry links \
-    to the verdicts; hover over it for the command that checks it, usually with two clients \
+    to the verdicts; hover over it for the command that checks it, with two clients unless it says \
+    [any number](../docs/clients.md) \
     ([three clients and longer work](../docs/real-systems.md#three-clients-and-longer-work)). The causes are those \
     that the models include, and each file's header lists what it leaves out.\n\n\
     | System | What breaks it | Pause that it tolerates | Fix |\n|---|---|---|---|\n";
@@ -53,6 +54,8 @@ struct Claim {
     /// Overrides of the variant, as for `--set`.
     #[serde(default)]
     set: Vec<String>,
+    /// Present if the proof holds for any number of clients, with the settings that put slow clients in place of pauses.
+    any_clients: Option<Vec<String>>,
 }
 
 pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error> {
@@ -121,12 +124,20 @@ fn entry(model: &ModelFile, claim: &Claim) -> String {
     };
     let settings = Vec::from_iter(claim.set.iter().cloned().chain(setting));
     let set = options(&settings).replace('"', "&quot;");
+    let (clients, scope) = match claim.any_clients.as_deref() {
+        Some([]) => (" --clients any".to_owned(), ", for any number of clients"),
+        Some(slow) => (
+            options(slow) + " --clients any",
+            ", for any number of slow clients",
+        ),
+        None => (String::new(), ""),
+    };
     let variant = model.variant(&claim.variant).ok();
     let kind = variant
         .and_then(|it| it.kind)
         .filter(|it| !it.is_available());
     format!(
-        "{limit}{text} ([`{variant}`]({model}.md \"fencepost check {model} --variant {variant} --property {property}{set}\"){kind})",
+        "{limit}{text} ([`{variant}`]({model}.md \"fencepost check {model} --variant {variant} --property {property}{set}{clients}\"){kind}{scope})",
         text = cell(&claim.text),
         model = model.name,
         variant = claim.variant,
