@@ -29,14 +29,20 @@ pub(crate) struct Analysis {
 impl Analysis {
     pub(crate) fn of_model(document: Recovered, directory: Option<Directory>) -> Analysis {
         let outline = Outline::of_model(&document.root, directory.as_ref());
-        let (file, errors) = match draft::load(&document, directory) {
-            Ok(file) => (Some(file), Vec::new()),
-            Err(errors) => (None, errors),
-        };
-        let model = file.as_ref().and_then(|file| {
-            let variant = || file.model(Some(&file.variants.first()?.name), &[]).ok();
-            file.model(None, &[]).ok().or_else(variant)
+        let loaded = draft::load(&document, directory).and_then(|file| {
+            // The model may leave `time.step` to its variants.
+            let model = file
+                .model(None, &[])
+                .or_else(|errors| match file.variants.first() {
+                    Some(variant) => file.model(Some(&variant.name), &[]),
+                    None => Err(errors),
+                })?;
+            Ok((file, model))
         });
+        let (file, model, errors) = match loaded {
+            Ok((file, model)) => (Some(file), Some(model), Vec::new()),
+            Err(errors) => (None, None, errors),
+        };
         Analysis {
             text: Arc::clone(document.root.place.text()),
             root: Some(document.root),

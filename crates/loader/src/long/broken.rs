@@ -118,7 +118,9 @@ impl Broken {
         // Skipped code may use a name, also by way of a procedure.
         let title = &found.diagnostic.title;
         let is_unused = title.starts_with("nothing ") || title.ends_with(" never read");
+        let subject = title.strip_prefix('`').and_then(|it| it.split('`').next());
         (is_service || !self.lacks_service)
+            && subject.is_none_or(|it| !self.names.contains(it))
             && !is_unused
             && !underlined.is_empty()
             && !self.spans.iter().any(is_skipped)

@@ -86,7 +86,13 @@ impl Site<'_> {
                 vec![Edit::new(end..end, format!(" {it}"))]
             }),
             _ => {
-                let lead = ["did you mean", "needs spaces:", "write"].into_iter();
+                let lead = [
+                    "did you mean",
+                    "needs spaces:",
+                    "a comment begins with",
+                    "write",
+                ]
+                .into_iter();
                 let rest = lead.filter_map(|it| help.split_once(it)).next();
                 let codes = rest
                     .map_or("", |(_, rest)| rest)

@@ -123,37 +123,37 @@ fn missing_quotes_are_one_error() {
     );
 }
 
-/// Every line of the sample, and every fifth of the catalogue, in turn gets a syntax error, which must be the only error.
+/// Every line of the sample, and a fifth of those in the catalogue, in turn gets a syntax error, which must be the only error.
 #[test]
 fn a_syntax_error_causes_no_further_errors() {
     let mut client = Client::new();
-    let mut tried = 0;
+    let (mut tried, mut failures) = (0, Vec::new());
     let models = catalogue::entries().iter().map(|(_, text)| &**text);
     for (number, model) in [MODEL].into_iter().chain(models).enumerate() {
         let model = model.split("\n[[variant]]").next().unwrap();
         client.open(URI, model);
         if !client.errors().is_empty() {
-            continue; // It leaves a setting to its variants.
+            continue; // It has a warning, or leaves a setting to its variants.
         }
         let (mut is_code, mut start) = (false, 0);
-        for (index, line) in model.split_inclusive('\n').enumerate() {
+        for line in model.split_inclusive('\n') {
             let code = line.split('#').next().unwrap().trim_end();
             is_code ^= line.contains("'''");
             if is_code
                 && !code.is_empty()
                 && !line.contains("'''")
-                && (number == 0 || index % 5 == 0)
+                && (number == 0 || code.len() % 5 == 0)
             {
                 let (before, after) = model.split_at(start + code.len());
                 client.open(URI, &format!("{before} ){after}"));
                 let found = client.errors();
-                assert_eq!(found.len(), 1, "{line}{found:?}");
+                failures.extend((found.len() != 1).then(|| format!("{line}{found:?}")));
                 tried += 1;
             }
             start += line.len();
         }
     }
-    assert!(tried > 100);
+    assert!(tried > 100 && failures.is_empty(), "{failures:#?}");
 }
 
 #[test]
@@ -162,6 +162,15 @@ fn a_warning_of_the_loader_is_shown() {
     let found = errors(&timed.replace("wait any", "wait any\n    wait 3 # é"));
     assert!(
         matches!(&found[..], [only] if only.starts_with("3: `3` has no unit")),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn durations_without_a_step_are_an_error_as_in_the_command() {
+    let found = Client::with(&changed("lease-time = 5", "lease-time = \"5s\"")).diagnostics();
+    assert!(
+        found[0]["message"].as_str().unwrap().contains("step"),
         "{found:?}"
     );
 }

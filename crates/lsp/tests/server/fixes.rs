@@ -34,6 +34,7 @@ fn a_fix_restores_the_model() {
         ("if not store", "if !store", "Write `not`"),
         ("owner is caller and", "owner = caller and", "Write `is`"),
         ("grant    #", "grant;    #", "Remove `;`"),
+        ("# der", "// der", "Write `#`"),
         ("  loop", "  loop:", "Remove `:`"),
         ("raise last", "raise last;", "Remove `;`"),
         ("fencing = \"on\"\n", "", "Add `fencing = \"on\"`"),
@@ -96,6 +97,11 @@ fn a_fix_adds_the_line_that_the_help_quotes() {
             changed("raise last", "raise last\n  n = 0\n  n = n + 1"),
             "Declare `n: 0..9`",
             "  newest: job\n  n: 0..9\n",
+        ),
+        (
+            changed("raise last", "last += 1"),
+            "Write `raise last`",
+            "\n  raise last\n",
         ),
         (
             changed("use   ", "servers = 3\nuse"),
