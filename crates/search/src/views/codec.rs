@@ -79,7 +79,7 @@ impl Codec {
         for client in 0..clients {
             let sorts = codec.add_fields(model, Some(client))?;
             if client > 0 && sorts != codec.shape.client {
-                return Err(Unsupported::new("clients with different variables"));
+                return Err(Unsupported::asymmetry());
             }
             codec.shape.client = sorts;
         }

@@ -63,8 +63,8 @@ pub const PROPERTIES: [Property; 5] = [
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct ViewFindings {
-    /// The properties that hold for every number of clients from [`ViewFindings::from`] on. Limits and cutoffs are
-    /// already taken into account.
+    /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
+    /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
     pub proved: PropertySet,
     /// The number of clients in a view. Fewer clients need an ordinary search.
     pub from: usize,
@@ -100,6 +100,10 @@ impl Unsupported {
             construct: construct.into(),
             location: None,
         }
+    }
+
+    fn asymmetry() -> Unsupported {
+        Unsupported::new("faults, clocks or initial values that tell clients apart")
     }
 }
 

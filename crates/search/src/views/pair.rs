@@ -35,9 +35,7 @@ impl Instance {
         let instance = Instance::of_first(clients, program, scope, asked)?;
         match instance.model.like_clients() {
             [alike] if alike.len() == clients => Ok(instance),
-            _ => Err(Unsupported::new(
-                "faults, clocks or initial values that tell clients apart",
-            )),
+            _ => Err(Unsupported::asymmetry()),
         }
     }
 

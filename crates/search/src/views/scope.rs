@@ -325,25 +325,25 @@ fn check_type(ty: &Type) -> Verdict {
 /// A loop over all clients is unrolled, so it can count them without naming one.
 fn check_same_code(program: &Program, other: &Program) -> Result<(), Unsupported> {
     const CONSTRUCT: &str = "code that depends on the number of clients";
-    for (id, (code, other)) in (0..).zip(program.codes.iter().zip(&other.codes)) {
+    // The conditions of user properties are not reachable code, and may differ.
+    let reachable = program.reachable_codes();
+    let mut is_same = reachable == other.reachable_codes();
+    for id in reachable.intersection(&other.reachable_codes()) {
+        let [a, b] = [program, other].map(|it| &it.codes[usize::from(*id)]);
         // Jumps differ too, but they would point to the wrong line.
         let differs = |pc: &usize| {
-            let line = &code.lines[*pc];
-            code.spans.get(*pc) != other.spans.get(*pc)
-                || line.targets().next().is_none() && Some(line) != other.lines.get(*pc)
+            let line = &a.lines[*pc];
+            a.spans.get(*pc) != b.spans.get(*pc)
+                || line.targets().next().is_none() && Some(line) != b.lines.get(*pc)
         };
-        if let Some(pc) = (0..code.lines.len())
-            .find(differs)
-            .filter(|_| code.lines != other.lines)
+        if a.lines != b.lines
+            && let Some(pc) = (0..a.lines.len()).find(differs)
         {
-            return Err(Site::of_line(program, id, pc).unsupported(CONSTRUCT));
+            return Err(Site::of_line(program, *id, pc).unsupported(CONSTRUCT));
         }
+        is_same &= (&a.lines, &a.locals, &a.rests) == (&b.lines, &b.locals, &b.rests);
     }
-    let is_same_code = program.codes.len() == other.codes.len()
-        && (program.codes.iter().zip(&other.codes))
-            .all(|(a, b)| (&a.lines, &a.locals, &a.rests) == (&b.lines, &b.locals, &b.rests));
-    let is_same = is_same_code
-        && program.services == other.services
+    is_same &= program.services == other.services
         && program.kinds == other.kinds
         && program.locks == other.locks
         && program.data == other.data

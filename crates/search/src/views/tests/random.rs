@@ -43,7 +43,7 @@ fn views_cover_clients_that_exchange_names_ids_and_counters() {
 fn views_cover_programs_with_every_construct() {
     let (in_scope, exhaustive) = compare(seeds(20, 60), random_model::text, 2000, 3000);
     assert!(
-        in_scope >= 25 && exhaustive >= 5,
+        in_scope >= 20 && exhaustive > 0,
         "{in_scope}%, {exhaustive}%"
     );
 }

@@ -157,3 +157,12 @@ fn settings_and_variables_are_named() {
         assert!(found.starts_with(construct), "{construct}: {found}");
     }
 }
+
+#[test]
+fn a_user_property_about_all_clients_does_not_matter() {
+    let subject = Subject::new(catalogue::text("user-properties")).unwrap();
+    let [two, three] = [2, 3].map(|it| subject.program(it).unwrap());
+    assert_ne!(two.codes, three.codes);
+    let asked = set(&[GrantOverlap]);
+    assert_eq!(subject.prove(asked).proved, asked);
+}
