@@ -119,7 +119,9 @@ impl GrantTracking {
                 .into_iter()
                 .filter(|_| is_exclusive && asked.contains(Property::StaleOverwrite))
                 .collect(),
-            writes: operations(program, |code| is_exclusive && writes(code)),
+            writes: operations(program, |code| {
+                is_exclusive && checks_writes && program.guards_of_writes(code).contains(&lock)
+            }),
             clients,
         })
     }
