@@ -13,10 +13,6 @@ use fencepost_search::fast::Reductions;
 use fencepost_search::stateright_bfs::StaterightBfs;
 use fencepost_search::{Limits, Reference, Task};
 
-// All engines use the same allocator as the binary.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
 fn main() {
     divan::main();
 }
