@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use fencepost_language::document::harmless;
 use fencepost_language::resolve::type_name;
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::{Property, PropertyId};
 use gen_lsp_types::{self as lsp, Contents, Hover, MarkupContent, MarkupKind};
 
 use crate::analysis::Analysis;
@@ -114,7 +114,7 @@ pub(super) fn property(analysis: &Analysis, id: PropertyId) -> Option<String> {
             property?.violation().to_owned(),
         ),
     };
-    let word = if id.built_in().is_some_and(|it| it.is_note()) {
+    let word = if id.built_in().is_some_and(Property::is_note) {
         "Reached"
     } else {
         "Violated"

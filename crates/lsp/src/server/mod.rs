@@ -146,7 +146,7 @@ impl Server {
             }
             "textDocument/didChange" => self.change(from_value(params)?),
             "textDocument/didSave" | "workspace/didChangeWatchedFiles" => {
-                self.workspace.forget_dependants()
+                self.workspace.forget_dependants();
             }
             "textDocument/didClose" => {
                 let uri = from_value::<lsp::DidCloseTextDocumentParams>(params)?
