@@ -165,6 +165,7 @@ impl<E> Bisection<'_, E> {
             let verdict = (self.check)(candidate)?;
             if verdict != Verdict::Invalid {
                 self.points.insert(candidate, verdict);
+                self.infer_unknown();
                 return Ok(Some(candidate));
             }
         }
@@ -174,6 +175,20 @@ impl<E> Bisection<'_, E> {
         let nearest = self.range.around(value, low, high).next();
         self.points.extend(nearest.map(|it| (it, Verdict::Invalid)));
         Ok(nearest)
+    }
+
+    /// For a monotone key, a violation decides all larger values, and a proof all smaller ones.
+    fn infer_unknown(&mut self) {
+        fn extend<'v>(verdicts: impl Iterator<Item = &'v mut Verdict>, lasting: Verdict) {
+            let covered = verdicts.skip_while(|it| **it != lasting);
+            for verdict in covered.filter(|it| **it == Verdict::Unknown) {
+                *verdict = lasting;
+            }
+        }
+        if self.is_monotone {
+            extend(self.points.values_mut(), Verdict::Violated);
+            extend(self.points.values_mut().rev(), Verdict::Safe);
+        }
     }
 }
 
@@ -246,6 +261,19 @@ mod tests {
         for start in [50, 600, 9_000] {
             assert_eq!(changes(start, true, verdict), [(490, 500), (690, 700)]);
         }
+    }
+
+    #[test]
+    fn monotonicity_decides_unknown_values() {
+        let verdict = |it| match it {
+            100..300 | 700..2_000 => Unknown,
+            ..500 => Safe,
+            _ => Violated,
+        };
+        for start in [50, 200, 1_000, 9_000] {
+            assert_eq!(changes(start, true, verdict), [(490, 500)]);
+        }
+        assert!(changes(1_000, false, verdict).contains(&(690, 700)));
     }
 
     #[test]

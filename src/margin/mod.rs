@@ -136,9 +136,8 @@ impl Margin<'_> {
         if self.all_checks().any(|it| it.error.is_some()) {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
-            || self
-                .all_checks()
-                .any(|it| Verdict::of(it) == Verdict::Unknown)
+            || self.values(Verdict::Unknown).next().is_some()
+            || self.as_configured.as_ref().map(Verdict::of) == Some(Verdict::Unknown)
         {
             Conclusion::Unknown
         } else {
@@ -199,11 +198,20 @@ impl Margin<'_> {
     /// The check to show in full: a model error, else the violation at the edge nearest to the start, else an
     /// unknown, else the largest safe value.
     fn shown(&self) -> Option<(i64, &[CheckResult])> {
-        let nearest = |verdict, to: i64| self.values(verdict).min_by_key(|it| it.abs_diff(to));
+        // A verdict that follows from monotonicity has no check to show.
+        let is_direct = |value: &i64| {
+            let check = self.checks.get(value);
+            check.is_none_or(|it| Verdict::of(it) == self.points[value])
+        };
+        let nearest = |verdict, to: i64| {
+            let values = self.values(verdict).filter(is_direct);
+            values.min_by_key(|it| it.abs_diff(to))
+        };
         let safe = nearest(Verdict::Safe, self.range.start).unwrap_or(self.range.start);
         let value = self
-            .values(Verdict::Unknown)
-            .find(|it| self.checks[it].error.is_some())
+            .checks
+            .iter()
+            .find_map(|(value, check)| check.error.is_some().then_some(*value))
             .or_else(|| nearest(Verdict::Violated, safe))
             .or_else(|| nearest(Verdict::Unknown, safe))
             .or_else(|| self.values(Verdict::Safe).max())?;
