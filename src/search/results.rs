@@ -225,6 +225,7 @@ fn parse_entry(text: &str) -> Option<(Property, Undecided)> {
     let all = [
         Undecided::Unconfirmed,
         Undecided::ClockRanges,
+        Undecided::PartialJumps,
         Undecided::NoTimes,
         Undecided::UnlistedRates,
         Undecided::Confirming,
@@ -255,6 +256,7 @@ mod tests {
         });
         let reasons = [
             Undecided::Unconfirmed,
+            Undecided::PartialJumps,
             Undecided::NoTimes,
             Undecided::UnlistedRates,
             Undecided::NotRebuilt,

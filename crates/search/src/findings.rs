@@ -78,6 +78,8 @@ pub enum Undecided {
     Unconfirmed,
     /// The extremes of the clocks' offsets and jumps are safe, but the values between them may not be.
     ClockRanges,
+    /// Whole jumps of the clocks violate nothing, but the search that covers smaller ones reaches a violation.
+    PartialJumps,
     /// Likewise, a path to a violation of safety.
     NoTimes,
     /// Either of these, in a model whose clocks drift or jump.
@@ -115,6 +117,9 @@ impl Undecided {
             }
             Undecided::ClockRanges => {
                 "no violation occurs at the extremes of the clocks' offsets and jumps, but one between them cannot be excluded; list the offsets to check, as in `offset = [0, \"1s\", \"2s\"]`, or try smaller jumps"
+            }
+            Undecided::PartialJumps => {
+                "no violation occurs with whole clock jumps, but the proof for smaller ones fails, perhaps only because it lets each timer and comparison see a different part of a jump; try fewer or smaller jumps, or durations further from the threshold"
             }
             Undecided::NotRebuilt => {
                 "a violation was found, but the search was stopped before its path could be rebuilt; raise the limit"

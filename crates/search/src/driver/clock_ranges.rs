@@ -29,15 +29,18 @@ impl Engine for ZonesWithClockRanges {
         if let Some(limit) = covered.limit() {
             findings.merge(Findings::stopped(wider.asked, limit));
         }
+        let mut clocks = pass.program.adversary.clocks.all.iter();
+        let cause = match clocks.any(|it| it.apart.is_some_and(|apart| apart > 0)) {
+            true => Undecided::ClockRanges,
+            false => Undecided::PartialJumps,
+        };
         let doubtful = wider.asked.iter();
         let doubtful = doubtful
             .filter(|it| !covered.unviolated.contains(*it) || covered.undecided.contains_key(it));
-        findings
-            .undecided
-            .extend(doubtful.map(|it| (it, Undecided::ClockRanges)));
+        findings.undecided.extend(doubtful.map(|it| (it, cause)));
         let unviolated = findings.unviolated.iter();
         findings.unviolated = unviolated
-            .filter(|it| findings.undecided.get(it) != Some(&Undecided::ClockRanges))
+            .filter(|it| findings.undecided.get(it) != Some(&cause))
             .collect();
         findings.cutoffs.extend(covered.cutoffs);
         findings.statistics.states += covered.statistics.states;

@@ -74,8 +74,7 @@ impl Goal<'_> {
             }
             // A path may need one clock at two rates, or a part of a jump. Fixed rates can refute the property, but
             // not prove it.
-            let mut jumps = automaton.program().adversary.clocks.jumps.iter();
-            let can_jump = jumps.any(|it| it.ahead > 0);
+            let can_jump = !automaton.program().adversary.clocks.jumps.is_empty();
             let choices = witness::clock_choices(automaton, spurious.as_slice());
             for (_, clocks) in choices
                 .iter()
