@@ -64,6 +64,8 @@ fn invalid_drifts_name_the_cause() {
             &["below 100%"],
         );
     }
+    let line = format!("check {DRIFT} --set drift=100%");
+    shows(&line, 2, &["not `100%`"]);
     shows(
         "check --set drift=100ppm",
         2,
@@ -259,4 +261,67 @@ fn a_time_without_a_unit_is_a_warning() {
     );
     assert_eq!(json(&check)["runs"][0]["warnings"][0]["line"], 20);
     assert!(!shows(&format!("check {GAP}"), 0, &[]).contains("warning"));
+}
+
+/// Runs [`shows`] on a model of one client with this code and a `limit` of 5 s. The model is the first argument.
+#[track_caller]
+fn client_shows(code: &str, line: &str, exit_code: i32, parts: &[&str]) -> String {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("client.toml");
+    let text = format!(
+        "format = 4\nname = 'client'\ntime.step = '10ms'\nparameter.limit = '5s'\n\
+         service.idle.code = \"operation ping\\n  return\"\n\
+         [client.worker]\ncopies = 1\ncode = '''\n{code}\n'''\n"
+    );
+    std::fs::write(&path, text).unwrap();
+    let (command, rest) = line.split_once(' ').unwrap_or((line, ""));
+    let line = format!("{command} {} {rest} --property assertions", path.display());
+    shows(&line, exit_code, parts)
+}
+
+#[test]
+fn a_number_beside_a_duration_is_a_warning() {
+    let check = |time: &str, parts: &[&str]| {
+        let code = format!("d = limit\nwait {time}\nassert d > 0");
+        client_shows(&code, "check", 0, parts)
+    };
+    for time in ["1s + 2", "2 + limit", "min(limit, 2)", "3 * (d - 2)"] {
+        check(
+            time,
+            &["`2` has no unit, so it counts steps and means 20 ms"],
+        );
+    }
+    for time in ["limit * 2", "d / 2", "limit + 0", "limit * (1 + 2)"] {
+        assert!(!check(time, &[]).contains("warning"), "{time}");
+    }
+}
+
+#[test]
+fn a_rounding_that_recurs_in_a_line_is_reported_once() {
+    let code = "d = limit\nwait d / 3..d / 3\nassert d > 0";
+    let text = client_shows(code, "check", 0, &[]);
+    assert_eq!(text.matches("is rounded").count(), 1, "{text}");
+}
+
+#[test]
+fn a_margin_ends_at_four_times_the_longest_stated_duration() {
+    for (next, end) in [
+        ("d * 2 if d * 2 < 1s else 1s", "ends at 20 s"),
+        ("min(d * 2, 8s)", "ends at 32 s"),
+    ] {
+        let code = format!("d = 100ms\nloop\n  wait d\n  d = {next}\n  assert limit >= 0");
+        client_shows(&code, "margin limit", 0, &[end]);
+    }
+}
+
+#[test]
+fn a_jump_back_after_a_wait_is_confirmed() {
+    // The wait ends 5 s after the reading on the local clock, so only jumps after it can undo it.
+    let code = "first: t = now\nwait limit\nlast: assert t < now";
+    let jumps = |times| format!("check --set clock.jump={{back='3s',times={times}}}");
+    client_shows(code, &jumps(2), 1, &["2 clock jumps"]);
+    // This is safe, but a proof lets the wait see all of the jump and the comparison none of it.
+    let code = "first: t = now\nwait limit\nlast: assert now < t + 6s";
+    let text = client_shows(code, &jumps(1), 3, &["a different part of a jump"]);
+    assert!(!text.contains("list the offsets"));
 }

@@ -38,7 +38,10 @@ pub(crate) fn worded(
         match remark.kind {
             RemarkKind::Rounded(to) => {
                 let to = to.map_or("the nanosecond".to_string(), duration::format);
-                rounded.push(format!("{text} (line {line}) is rounded to {to}"));
+                let phrase = format!("{text} (line {line}) is rounded to {to}");
+                if !rounded.contains(&phrase) {
+                    rounded.push(phrase);
+                }
             }
             RemarkKind::Steps(nanos) => warnings.push(Warning {
                 origin: source.origin().to_string(),

@@ -111,10 +111,7 @@ impl Tunable {
         let (max, scale) = match timing {
             _ if is_drift => (99 * PERCENT, 10 * PERCENT),
             _ if is_fraction => (10_000 * PERCENT, 25 * PERCENT),
-            Some(timing) if is_duration => (
-                MAX_DURATION,
-                timing.durations.iter().copied().fold(timing.step, i64::max),
-            ),
+            Some(timing) if is_duration => (MAX_DURATION, timing.longest_stated.max(timing.step)),
             _ => ((*quantity.range.end()).into(), values.largest_number()),
         };
         Ok(Tunable {

@@ -180,8 +180,12 @@ impl Node {
 
     /// A description for error messages: "the word `ten`".
     pub fn described(&self) -> String {
+        let is_proportion = |text: &str| {
+            text.ends_with(['%', 'm']) && Fraction::parse(text.trim_start_matches('-')).is_some()
+        };
         match &self.value {
             Value::Text(text) if text.trim().is_empty() => "an empty string".into(),
+            Value::Text(text) if is_proportion(text) => quoted(text),
             Value::Text(text) if text.contains(char::is_whitespace) => {
                 format!("the words {}", quoted(text))
             }

@@ -18,6 +18,8 @@ pub struct Timing {
     pub step: Nanos,
     /// The distinct durations of the program. The first is 0.
     pub durations: Vec<Nanos>,
+    /// The longest of them that the model states, without the results of arithmetic on variables.
+    pub longest_stated: Nanos,
     /// The capacity of a link without `under-way`. A thread can take any number of steps at one instant, so none
     /// follows from the delay.
     pub in_flight: u8,
@@ -35,6 +37,7 @@ impl Timing {
     pub fn new(step: Nanos, durations: Vec<Nanos>) -> Timing {
         Timing {
             step,
+            longest_stated: durations.iter().copied().max().unwrap_or(0),
             durations,
             in_flight: IN_FLIGHT[0],
             pause_gaps: Vec::new(),

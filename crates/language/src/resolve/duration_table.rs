@@ -3,7 +3,7 @@
 //! Lowering needs final indexes, but only lowering finds the durations. So the model is resolved repeatedly, each time
 //! with the durations that the previous attempt lacked.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 
 use super::diagnostics::Diagnostics;
@@ -26,6 +26,7 @@ pub(super) struct DurationTable {
     /// Those that a variable may hold. The others are only operands of waits, timers and leases.
     storable: RefCell<BTreeSet<Nanos>>,
     remarks: RefCell<BTreeSet<Remark>>,
+    longest_stated: Cell<Nanos>,
 }
 
 /// A place in code whose duration is not what it says.
@@ -70,6 +71,12 @@ impl DurationTable {
         self.storable.borrow().clone()
     }
 
+    /// Counts a duration towards [`Timing::longest_stated`].
+    pub(super) fn note_stated(&self, nanos: Nanos) {
+        self.longest_stated
+            .set(self.longest_stated.get().max(nanos));
+    }
+
     pub(super) fn remark(&self, kind: RemarkKind, source: Option<u16>, span: &Span) {
         let span = (span.start, span.end);
         let remark = source.map(|source| Remark { source, span, kind });
@@ -104,15 +111,18 @@ pub fn resolve_timed(
             missing: RefCell::default(),
             storable: RefCell::new(storable.clone()),
             remarks: RefCell::default(),
+            longest_stated: Cell::new(declared.durations.iter().copied().max().unwrap_or(0)),
         };
         let (decl, properties) = reindexed(decl, properties, declared, &table);
         let result = super::resolve_once(&decl, &properties, Some(&table));
         let missing = table.missing.into_inner();
         let assumed = std::mem::replace(&mut storable, table.storable.into_inner());
         if missing.is_empty() && assumed == storable {
-            return result
-                .map(|it| (with_numeric_durations(it), table.remarks.into_inner()))
-                .map_err(once_per_parameter);
+            let mut program = with_numeric_durations(result.map_err(once_per_parameter)?);
+            if let Some(timing) = &mut program.timing {
+                timing.longest_stated = table.longest_stated.get();
+            }
+            return Ok((program, table.remarks.into_inner()));
         }
         known.extend(missing);
     }

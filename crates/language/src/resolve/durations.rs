@@ -3,7 +3,7 @@
 //! Code that the parameters make unreachable is exempt, so one program can serve tick and timed variants.
 
 use super::constant::dimensions;
-use super::constant::{self, NotConstant, Value};
+use super::constant::{self, NotConstant, Parameters, Value};
 use super::duration_table::RemarkKind;
 use super::lower::{Lower, Typed};
 use super::number::to_id;
@@ -53,6 +53,7 @@ impl Lower<'_, '_> {
             Some(false) if !is_expected => return None,
             Some(_) => {}
         }
+        self.note_steps(expr, &parameters);
         let folded = match constant::evaluate(expr, &parameters, &mut self.env.used) {
             Ok(value) if is_expected || value.is_duration() => {
                 dimensions::as_duration((expr, &value), &parameters).map(|exact| {
@@ -77,6 +78,27 @@ impl Lower<'_, '_> {
     }
 
     pub(super) fn constant_duration(&mut self, nanos: Nanos, span: &Span, usage: Usage) -> Typed {
+        self.note_stated(nanos);
+        self.computed_duration(nanos, span, usage)
+    }
+
+    pub(super) fn note_stated(&self, nanos: Nanos) {
+        if let Some(table) = self.env.durations.filter(|_| !self.dead) {
+            table.note_stated(nanos);
+        }
+    }
+
+    /// Remarks on each number that an expression combines with a duration, as in `ttl + 2`.
+    pub(super) fn note_steps(&self, expr: &SpannedExpr, parameters: &Parameters<'_>) {
+        if let Some(table) = self.env.durations.filter(|_| !self.dead) {
+            for (span, nanos) in dimensions::operands_in_steps(expr, parameters) {
+                table.remark(RemarkKind::Steps(nanos), self.report.source, &span);
+            }
+        }
+    }
+
+    /// A duration that the model does not state: an entry of a table of results.
+    pub(super) fn computed_duration(&mut self, nanos: Nanos, span: &Span, usage: Usage) -> Typed {
         let index = match duration::checked(nanos) {
             _ if self.dead => Some(0),
             Ok(nanos) => self.env.durations.and_then(|table| match usage {

@@ -11,6 +11,7 @@ use super::duration_table::RemarkKind;
 use super::durations::{Usage, constant_index};
 use super::lower::{Lower, Typed};
 use super::types::{self, Ty, number};
+use crate::document::amount::Amount;
 use crate::document::duration;
 use crate::document::wording::quoted;
 use crate::program::timing::{MAX_DURATIONS, Nanos};
@@ -27,6 +28,13 @@ struct Function<'a, 'p> {
 
 impl Function<'_, '_> {
     fn at(&self, value: Constant) -> Result<Value, NotConstant> {
+        self.with_variable(value, |parameters| {
+            constant::evaluate(self.expr, parameters, &mut BTreeSet::new())
+        })
+    }
+
+    /// Calls `then` with the parameters, among which the variable has this value.
+    fn with_variable<T>(&self, value: Constant, then: impl FnOnce(&Parameters<'_>) -> T) -> T {
         let bound = Parameter {
             name: self.variable.to_string(),
             value,
@@ -34,8 +42,7 @@ impl Function<'_, '_> {
             place: u32::MAX,
             used: true,
         };
-        let parameters = [&[&bound], &self.parameters[..]].concat();
-        constant::evaluate(self.expr, &parameters, &mut BTreeSet::new())
+        then(&[&[&bound], &self.parameters[..]].concat())
     }
 }
 
@@ -78,6 +85,11 @@ impl Lower<'_, '_> {
             variable,
             parameters,
         };
+        let example = match input.is_duration() {
+            true => Constant::of_duration(1),
+            false => Constant::Number(1),
+        };
+        function.with_variable(example, |parameters| self.note_steps(expr, parameters));
         let result = match input.ty {
             _ if input.is_duration() => self.table_of_durations(&function, input.expr, usage),
             _ if is_sum
@@ -113,6 +125,12 @@ impl Lower<'_, '_> {
         found: &mut BTreeMap<&'e str, &'e SpannedExpr>,
     ) -> Option<()> {
         if dimensions::must_be_folded(expr, parameters, &mut self.env.used).is_some() {
+            let value = constant::evaluate(expr, parameters, &mut BTreeSet::new());
+            if let Ok(Value::Amount(Amount::Duration(nanos))) = value
+                && let Ok(nanos) = duration::checked(nanos.rounded())
+            {
+                self.note_stated(nanos);
+            }
             return Some(());
         }
         let (one, other) = match &expr.node {
@@ -167,7 +185,7 @@ impl Lower<'_, '_> {
         }
         let mut cases = Vec::new();
         for (nanos, result) in results {
-            let [when, then] = [nanos, result].map(|it| self.constant_duration(it, span, usage));
+            let [when, then] = [nanos, result].map(|it| self.computed_duration(it, span, usage));
             cases.push((when.expr, then.expr));
         }
         let expr = lookup(&input, cases, Expr::Value(Literal::None));
@@ -201,7 +219,7 @@ impl Lower<'_, '_> {
                 {
                     table.remark(RemarkKind::Rounded(None), self.report.source, span);
                 }
-                self.constant_duration(exact.rounded(), span, usage)
+                self.computed_duration(exact.rounded(), span, usage)
             } else {
                 let result = constant::as_number(function.expr, &value);
                 let result = result.map_err(|it| {

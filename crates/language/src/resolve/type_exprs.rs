@@ -365,6 +365,7 @@ pub(super) fn initial_value(
             .map(|position| Literal::Choice(to_id(position))),
         _ if is_duration(ty) => {
             let nanos = constant_duration(env, owner, expr, report)?;
+            env.durations?.note_stated(nanos);
             Some(Literal::Number(env.durations?.storable(nanos)?.into()))
         }
         (_, Type::Number { low, high, .. }) => {

@@ -11,7 +11,7 @@ use crate::document::fraction::Fraction;
 use crate::document::wording::quoted;
 use crate::program::timing::{Nanos, STEP_KEY};
 use crate::resolve::declaration::{Constant, Parameter};
-use crate::syntax::ast::{Expr, Span, SpannedExpr};
+use crate::syntax::ast::{BinaryOp, Expr, Span, SpannedExpr};
 
 fn named<'p>(name: &str, parameters: &Parameters<'p>) -> Option<&'p Parameter> {
     parameters.iter().copied().find(|it| it.name == name)
@@ -118,4 +118,38 @@ pub(super) fn alike(
         false => as_amount(operand.0, operand.1),
     };
     Ok([converted(left)?, converted(right)?])
+}
+
+/// The non-zero operands that [`alike`] converts to durations for arithmetic, with those durations. Comparisons are
+/// left out: `if work > 1` is how code that also serves tick variants asks for more than a step.
+pub(in crate::resolve) fn operands_in_steps(
+    expr: &SpannedExpr,
+    parameters: &Parameters<'_>,
+) -> Vec<(Span, Nanos)> {
+    let of = |part: &SpannedExpr| operands_in_steps(part, parameters);
+    let value = |part: &SpannedExpr| evaluate(part, parameters, &mut BTreeSet::new()).ok();
+    let (left, right, operator) = match (&expr.node, extremum(expr)) {
+        (Expr::Minus(inner) | Expr::Not(inner), _) => return of(inner),
+        (Expr::Choose(yes, condition, no), _) => {
+            let is_met = value(condition) == Some(Value::YesNo(true));
+            return [of(condition), of(if is_met { yes } else { no })].concat();
+        }
+        (Expr::Binary(left, operator, right), _) => (&**left, &**right, Some(operator.node)),
+        (_, Some((left, right, _))) => (left, right, None),
+        _ => return Vec::new(),
+    };
+    let converted = |part: &SpannedExpr, other: &SpannedExpr| {
+        let number = value(part).filter(|it| !it.is_duration())?;
+        value(other).filter(Value::is_duration)?;
+        let nanos = as_duration((part, &number), parameters).ok()?.rounded();
+        (nanos != 0).then(|| (part.span.clone(), nanos))
+    };
+    let own = match operator {
+        None | Some(BinaryOp::Plus | BinaryOp::Minus) => {
+            converted(left, right).or_else(|| converted(right, left))
+        }
+        Some(BinaryOp::Over) => converted(left, right),
+        _ => None,
+    };
+    [of(left), of(right), Vec::from_iter(own)].concat()
 }
