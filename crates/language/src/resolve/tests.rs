@@ -577,10 +577,7 @@ fn collections_choices_and_several_locks_resolve() {
     assert_eq!(program.services[0].state[0].initial, Literal::Choice(1));
     assert_eq!(
         program.services[0].state[3].ty,
-        Type::Instant {
-            past: 11,
-            ahead: 11
-        }
+        Type::Instant { past: 5, ahead: 5 }
     );
     assert_eq!(program.services[0].faults[0].budget, Some(1));
     assert_eq!(
