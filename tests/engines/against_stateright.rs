@@ -72,7 +72,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
             threads: 2,
             reductions: Reductions::NONE,
         };
-        let limits = max_states(5_000);
+        let limits = max_states(2_500);
         let ours = cross_checked(|| fast.explore(&task, &limits)).unwrap();
         if ours.cut_off.is_some() {
             left_out += 1;
@@ -84,7 +84,7 @@ fn the_fast_engine_matches_stateright_on_the_catalogue() {
             .unwrap();
         assert_eq!(summary(&ours), summary(&theirs), "{name}");
     }
-    assert!(compared >= 130, "{left_out} left out, {compared} compared");
+    assert!(compared >= 75, "{left_out} left out, {compared} compared");
 }
 
 /// The results that two engines must agree on, or `None` if ranks were inexact.

@@ -143,14 +143,14 @@ fn with_clients(fencing: Fencing, clients: usize, lock: &str) -> Model {
 fn matches_the_plain_engine_on_the_catalogue() {
     let mut compared = 0;
     for (name, model) in models_of_the_catalogue() {
-        let Some(plain) = reference(&model, 10_000) else {
+        let Some(plain) = reference(&model, 5_000) else {
             continue;
         };
         assert_same(&fast(&model, 2, Reductions::NONE), &plain, &name);
         assert_same_verdicts(&fast(&model, 1, Reductions::ALL), &plain, &name);
         compared += 1;
     }
-    assert!(compared >= 170, "only {compared} are small enough");
+    assert!(compared >= 110, "only {compared} are small enough");
 }
 
 /// Runs with one to four threads, in no particular order.

@@ -12,18 +12,19 @@ use fencepost::report::{TraceFormat, files, json};
 
 use crate::runs::{checked, hostile, invocation, long_run};
 
-/// Checks the schema itself, and then what is read from standard input against it.
+/// Checks the schema itself, and then each element of the array on standard input against it.
 const VALIDATOR: &str = "\
 import json, sys
 from jsonschema import Draft202012Validator as Validator
 schema = json.load(open(sys.argv[1]))
 Validator.check_schema(schema)
-errors = [f'{list(e.absolute_path)}: {e.message[:200]}' for e in Validator(schema).iter_errors(json.load(sys.stdin))]
+errors = [f'document {i}, {list(e.absolute_path)}: {e.message[:200]}'
+          for i, it in enumerate(json.load(sys.stdin)) for e in Validator(schema).iter_errors(it)]
 sys.exit('\\n'.join(errors[:5]) or 0)
 ";
 
-/// The validator's errors for this text.
-fn validation_errors(schema: &str, text: &str) -> String {
+/// The validator's errors for these documents.
+fn validation_errors(schema: &str, documents: &[&str]) -> String {
     let schema = Path::new(env!("CARGO_MANIFEST_DIR"))
         .join("docs")
         .join(schema);
@@ -36,7 +37,7 @@ fn validation_errors(schema: &str, text: &str) -> String {
         .expect("python3: apt-get install python3-jsonschema");
     let mut input = python.stdin.take().expect("a pipe");
     input
-        .write_all(text.as_bytes())
+        .write_all(format!("[{}]", documents.join(",")).as_bytes())
         .expect("the validator reads");
     drop(input);
     let output = python.wait_with_output().expect("the validator ends");
@@ -67,21 +68,21 @@ fn long() -> impl Iterator<Item = Run> {
 #[test]
 #[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
 fn traces_match_their_schema() {
-    for file in files::in_form(TraceFormat::Json, &runs(), &invocation()).expect("JSON") {
-        assert_eq!(
-            validation_errors("trace.schema.json", &file.content),
-            "",
-            "{}",
-            file.name
-        );
-    }
+    let files = files::in_form(TraceFormat::Json, &runs(), &invocation()).expect("JSON");
+    let (names, traces): (Vec<_>, Vec<_>) = files.iter().map(|it| (&it.name, &*it.content)).unzip();
+    assert!(traces.len() > 10);
+    assert_eq!(
+        validation_errors("trace.schema.json", &traces),
+        "",
+        "{names:?}"
+    );
 }
 
 #[test]
 #[ignore = "needs python3-jsonschema: apt-get install python3-jsonschema"]
 fn reports_match_their_schema() {
     let report = json::report(&runs(), Conclusion::Fails, &invocation()).expect("JSON");
-    assert_eq!(validation_errors("report.schema.json", &report), "");
+    assert_eq!(validation_errors("report.schema.json", &[&report]), "");
 }
 
 #[test]
@@ -92,7 +93,7 @@ fn the_schemas_reject_missing_keys() {
         ("report.schema.json", "{\"format\": 1}"),
     ] {
         assert!(
-            validation_errors(schema, text).contains("required"),
+            validation_errors(schema, &[text]).contains("required"),
             "{schema}"
         );
     }

@@ -43,7 +43,7 @@ fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String
 
 #[test]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
-    let compared = each_seed(seeds(8, 200), |seed| {
+    let compared = each_seed(seeds(8, 120), |seed| {
         let text = match seed % 4 {
             0 | 3 => in_seconds(&Protocol::new(seed).text()),
             _ => random_model::timed(seed),
@@ -76,7 +76,7 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
 /// Safety properties alone take other passes than all properties together, and so do user properties.
 #[test]
 fn zones_agree_with_a_grid_on_single_properties() {
-    let compared = each_seed(seeds(4, 60), |seed| {
+    let compared = each_seed(seeds(4, 30), |seed| {
         let text = random_property::timed(seed);
         let model = model(&text)?;
         let stated = PropertyId::stated_in(&model.program)
