@@ -133,7 +133,7 @@ fn a_timed_leader_with_a_long_loop_passes_in_an_older_file() {
     let older = current
         .replace("format  = 4", "")
         .replace("\nkind    =", "\n# kind =")
-        .replace("loop indefinitely", "loop");
+        .replace(" indefinitely", "");
     let output = check_text(
         &older,
         &["--variant", "defaults", "--property", "stuck-lock"],

@@ -297,7 +297,9 @@ fn the_help_examples_run() {
     let help = stdout(&fencepost(&["check", "--help"]));
     let examples = help
         .lines()
-        .filter_map(|line| line.trim().strip_prefix("fencepost check"));
+        .filter_map(|line| line.trim().strip_prefix("fencepost check"))
+        // It never ends, and has tests of its own.
+        .filter(|line| !line.contains("--watch"));
     let mut tried = 0;
     for example in examples {
         // The description follows two spaces.

@@ -279,8 +279,8 @@ fn the_slots_of_a_lease_can_be_looked_up() {
     assert_eq!(
         names,
         [
-            "promise lock.owner0 lock[2] to B",
-            "promise lock.owner0 lock[2] to B: left"
+            "promise lock.owner0 lock[3] to B",
+            "promise lock.owner0 lock[3] to B: left"
         ]
     );
     assert_eq!(monitors.asked(), Property::ALL.into_iter().collect());
@@ -403,7 +403,7 @@ fn slots_have_a_range_an_owner_and_a_type() {
             .map(|slot| (slot.most, slot.owner, slot.meaning))
     };
     assert_eq!(
-        slot("promise lock.owner0 lock[2] to A: left"),
+        slot("promise lock.owner0 lock[3] to A: left"),
         Some((10, Owner::ServerOfClient(0, 2, 0), SlotType::Plain))
     );
     assert_eq!(
