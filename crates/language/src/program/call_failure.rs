@@ -2,7 +2,7 @@
 
 use crate::program::{Call, Place, ReplyMode, Type};
 
-/// Why a call has too few positive answers. The discriminants are the positions of the words in [`Failure::ty`].
+/// Why a call has too few positive answers. The discriminants are the positions of the words in `Failure::ty`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Failure {

@@ -20,7 +20,7 @@ pub enum TimeEvent {
     Delay(Nanos),
     /// The timer at this position of [`State::timers`] ends.
     Expiry(usize),
-    /// The round of busy loops that has just ended [repeats](super::repetition) for this long.
+    /// The round of busy loops that has just ended repeats for this long.
     Repeat(Nanos),
 }
 
