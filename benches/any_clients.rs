@@ -6,18 +6,23 @@
     reason = "a program that prints its measurements"
 )]
 
-use std::error::Error;
-use std::process::Command;
+mod command;
 
-use fencepost_test_support::process::measure;
 use serde_json::Value;
 
-type Fallible<T> = Result<T, Box<dyn Error>>;
+use command::{Fallible, Fencepost, Run};
+
+#[derive(clap::Parser)]
+struct Options {
+    #[command(flatten)]
+    fencepost: Fencepost,
+}
 
 fn main() -> Fallible<()> {
+    let Options { fencepost } = command::options();
     println!("| Model | Variant | Property | Views | Time (s) | Time / 2 clients | Peak MB |");
     println!("|---|---|---|--:|--:|--:|--:|");
-    row("study-guide", "fenced-reads", None, &[])?;
+    row(&fencepost, "study-guide", "fenced-reads", None, &[])?;
     let systems: Vec<Value> = serde_json::from_str(include_str!("../models/comparison.json"))?;
     for system in &systems {
         let fixes = system["fixes"].as_array().into_iter().flatten();
@@ -26,6 +31,7 @@ fn main() -> Fallible<()> {
                 continue;
             };
             row(
+                &fencepost,
                 system["model"].as_str().ok_or("no model")?,
                 fix["variant"].as_str().ok_or("no variant")?,
                 Some(fix["property"].as_str().unwrap_or("lost-update")),
@@ -37,23 +43,29 @@ fn main() -> Fallible<()> {
 }
 
 /// Without a property, all are checked.
-fn row(model: &str, variant: &str, property: Option<&str>, settings: &[Value]) -> Fallible<()> {
+fn row(
+    fencepost: &Fencepost,
+    model: &str,
+    variant: &str,
+    property: Option<&str>,
+    settings: &[Value],
+) -> Fallible<()> {
     let run = |clients| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
-        command.args(["check", model, "--variant", variant, "--clients", clients]);
+        let mut command =
+            fencepost.command(["check", model, "--variant", variant, "--clients", clients]);
         command.args(["--threads", "1", "--format", "json"]);
         command.args(property.iter().flat_map(|it| ["--property", it]));
         let settings = settings.iter().filter_map(Value::as_str);
         command.args(settings.flat_map(|it| ["--set", it]));
-        measure(&mut [command])
+        Run::of(&mut [command])
     };
     let (two, any) = (run("2")?, run("any")?);
-    let report: Value = serde_json::from_str(&any.output)?;
-    if report["exit_code"] != 0 {
+    let report = any.json()?;
+    if any.exit_code != 0 {
         return Err(format!("{model}, {variant} is not proved for any number of clients").into());
     }
     println!(
-        "| `{model}` | `{variant}`{} | {} | {} | {:.1} | {:.0} | {} |",
+        "| `{model}` | `{variant}`{} | {} | {} | {:.1} | {:.0} | {:.0} |",
         if settings.is_empty() {
             ""
         } else {
@@ -63,7 +75,7 @@ fn row(model: &str, variant: &str, property: Option<&str>, settings: &[Value]) -
         report["runs"][0]["views"],
         any.seconds,
         any.seconds / two.seconds,
-        any.bytes / 1_000_000
+        any.megabytes()
     );
     Ok(())
 }

@@ -8,15 +8,14 @@
     reason = "a program that prints its measurements"
 )]
 
-use std::error::Error;
+mod command;
+
 use std::io::{BufWriter, Write};
 use std::path::Path;
-use std::process::Command;
 
 use fencepost_audit::{Event, Op};
-use serde_json::Value;
 
-type Fallible<T> = Result<T, Box<dyn Error>>;
+use command::{Fallible, Fencepost, Run};
 
 const CLIENTS: u32 = 16;
 const MS: i64 = 1_000_000;
@@ -26,16 +25,21 @@ const OPS: [Op; 5] = [Op::Acquire, Op::Read, Op::Renew, Op::Write, Op::Release];
 /// One write in this many is based on a replaced version.
 const LOST: u32 = 1_000;
 
+#[derive(clap::Parser)]
+struct Options {
+    /// The number of events of each history
+    #[arg(default_values_t = [1_000_000, 10_000_000])]
+    events: Vec<u32>,
+    #[command(flatten)]
+    fencepost: Fencepost,
+}
+
 fn main() -> Fallible<()> {
-    let words = std::env::args().skip(1).filter(|it| !it.starts_with('-'));
-    let mut sizes: Vec<u32> = words.map(|it| it.parse()).collect::<Result<_, _>>()?;
-    if sizes.is_empty() {
-        sizes = vec![1_000_000, 10_000_000];
-    }
+    let options: Options = command::options();
     println!("| Events | Time (s) | Peak MB | Time ratio | Memory ratio |\n|--:|--:|--:|--:|--:|");
     let mut first = None;
-    for events in sizes {
-        let (seconds, megabytes) = measure(events)?;
+    for events in options.events {
+        let (seconds, megabytes) = measure(&options.fencepost, events)?;
         let (base_seconds, base_megabytes) = *first.get_or_insert((seconds, megabytes));
         let (time, memory) = (seconds / base_seconds, megabytes / base_megabytes);
         println!("| {events} | {seconds:.2} | {megabytes:.0} | {time:.1} | {memory:.1} |");
@@ -44,25 +48,24 @@ fn main() -> Fallible<()> {
 }
 
 /// The seconds and the peak megabytes of one audit, whose result is checked.
-fn measure(events: u32) -> Fallible<(f64, f64)> {
+fn measure(fencepost: &Fencepost, events: u32) -> Fallible<(f64, f64)> {
     let directory = tempfile::tempdir()?;
     let grants = events / u32::try_from(OPS.len())?;
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
-    command.args(["audit", "--skew", "5ms", "--format", "json"]);
+    let mut command = fencepost.command(["audit", "--skew", "5ms", "--format", "json"]);
     for client in 0..CLIENTS {
         let path = directory.path().join(format!("{client}.jsonl"));
         write_log(&path, client, grants)?;
         command.arg(path);
     }
-    let measured = fencepost_test_support::process::measure(&mut [command])?;
-    let report: Value = serde_json::from_str(&measured.output)?;
+    let run = Run::of(&mut [command])?;
+    let report = run.json()?;
     for result in report["properties"].as_array().ok_or("no properties")? {
         let is_seeded = result["name"] == "lost-update";
         if result["violations"] != if is_seeded { grants / LOST } else { 0 } {
             return Err(format!("unexpected result: {result}").into());
         }
     }
-    Ok((measured.seconds, measured.bytes as f64 / 1e6))
+    Ok((run.seconds, run.megabytes()))
 }
 
 /// The log of one of the clients that take turns at one lock, each on its own host.

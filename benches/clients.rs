@@ -7,44 +7,38 @@
     reason = "a program that prints its measurements"
 )]
 
+mod command;
+
 use std::collections::BTreeMap;
-use std::error::Error;
-use std::process::Command;
-use std::time::Instant;
 
-use serde_json::Value;
-
-type Fallible<T> = Result<T, Box<dyn Error>>;
+use command::{Fallible, Fencepost, Run};
 
 const WORKERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/harness/tests/workers");
 const REPETITIONS: usize = 20;
 
+#[derive(clap::Parser)]
+struct Options {
+    /// The tables to print
+    #[arg(value_parser = ["speed", "repeat"], default_values = ["speed", "repeat"])]
+    tables: Vec<String>,
+    #[command(flatten)]
+    fencepost: Fencepost,
+}
+
 fn main() -> Fallible<()> {
-    let words: Vec<_> = std::env::args()
-        .skip(1)
-        .filter(|it| !it.starts_with('-'))
-        .collect();
-    let is_selected = |table: &str| words.is_empty() || words.iter().any(|it| it == table);
-    if is_selected("speed") {
-        speed()?;
-    }
-    if is_selected("repeat") {
-        repeat()?;
-    }
-    Ok(())
+    let Options { tables, fencepost } = command::options();
+    tables.iter().try_for_each(|table| match table.as_str() {
+        "speed" => speed(&fencepost),
+        _ => repeat(&fencepost),
+    })
 }
 
 /// Runs all single faults of the short workload.
-fn test(options: &str, worker: &[&str]) -> Fallible<Value> {
-    let output = Command::new(env!("CARGO_BIN_EXE_fencepost"))
-        .args(["test", "--workload", "short", "--format", "json"])
-        .args(options.split(' '))
-        .args(["--", "python3"])
-        .args(worker)
-        .current_dir(WORKERS)
-        .output()?;
-    serde_json::from_slice(&output.stdout)
-        .map_err(|_| String::from_utf8_lossy(&output.stderr).into())
+fn test(fencepost: &Fencepost, options: &str, worker: &[&str]) -> Fallible<Run> {
+    let mut command = fencepost.command(["test", "--workload", "short", "--format", "json"]);
+    command.args(options.split(' ')).args(["--", "python3"]);
+    command.args(worker).current_dir(WORKERS);
+    Run::of(&mut [command])
 }
 
 /// The user and system time of all children that have ended.
@@ -59,15 +53,15 @@ fn processor_seconds() -> Fallible<f64> {
     Ok(ticks.sum::<Result<f64, _>>()? / 100.0)
 }
 
-fn speed() -> Fallible<()> {
+fn speed(fencepost: &Fencepost) -> Fallible<()> {
     println!(
         "| Options | Schedules | Seconds | Processor seconds | Speed-up |\n|---|--:|--:|--:|--:|"
     );
     let mut first = None;
     for options in ["--threads 2", "--threads 1 --fork", "--threads 2 --fork"] {
-        let (start, used) = (Instant::now(), processor_seconds()?);
-        let schedules = test(options, &["plain_lock.py"])?["schedules"]["run"].take();
-        let seconds = start.elapsed().as_secs_f64();
+        let used = processor_seconds()?;
+        let run = test(fencepost, options, &["plain_lock.py"])?;
+        let (schedules, seconds) = (run.json()?["schedules"]["run"].take(), run.seconds);
         let used = processor_seconds()? - used;
         let ratio = *first.get_or_insert(seconds) / seconds;
         println!("| `{options}` | {schedules} | {seconds:.1} | {used:.1} | {ratio:.1} |");
@@ -76,10 +70,10 @@ fn speed() -> Fallible<()> {
 }
 
 /// Repeats the fenced worker, with more threads than cores as its load. All runs should share one row.
-fn repeat() -> Fallible<()> {
+fn repeat(fencepost: &Fencepost) -> Fallible<()> {
     let mut results = BTreeMap::<String, usize>::new();
     for _ in 0..REPETITIONS {
-        let report = test("--threads 8 --fork", &["fenced.py", "reads"])?;
+        let report = test(fencepost, "--threads 8 --fork", &["fenced.py", "reads"])?.json()?;
         let (status, schedules) = (&report["status"], &report["schedules"]);
         let row = format!("{status} | {} | {}", schedules["run"], schedules["digest"]);
         *results.entry(row.replace('"', "")).or_default() += 1;

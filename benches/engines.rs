@@ -1,6 +1,6 @@
 //! Divan benchmarks of the engines on sub-second models: `cargo bench --bench engines`.
 //!
-//! `search.rs` covers large models and peak memory.
+//! The `search` benchmark measures the command on large models.
 
 #![allow(missing_docs, reason = "each function is one benchmark")]
 

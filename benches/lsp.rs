@@ -8,25 +8,32 @@
     reason = "a program that prints its measurements"
 )]
 
-use std::error::Error;
+mod command;
+
 use std::io::BufReader;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Instant;
 
 use fencepost_test_support::catalogue;
 use lsp_server::{Message, Notification, Request};
 use serde_json::json;
 
-type Fallible<T> = Result<T, Box<dyn Error>>;
+use command::{Fallible, Fencepost};
 
 const CHANGES: usize = 21;
 const URI: &str = "untitled:model.toml";
 
+#[derive(clap::Parser)]
+struct Options {
+    /// Names from the catalogue
+    models: Vec<String>,
+    #[command(flatten)]
+    fencepost: Fencepost,
+}
+
 fn main() -> Fallible<()> {
-    let mut names: Vec<String> = std::env::args()
-        .skip(1)
-        .filter(|it| !it.starts_with('-'))
-        .collect();
+    let options: Options = command::options();
+    let mut names = options.models;
     if names.is_empty() {
         let sizes: [fn(&str) -> usize; 2] = [str::len, |it| it.matches("[[variant]]").count()];
         let largest = sizes.map(|size| catalogue::entries().iter().max_by_key(|it| size(&it.1)));
@@ -45,7 +52,7 @@ fn main() -> Fallible<()> {
             ("unknown name", valid.replacen("= nobody", "= nobdy", 1)),
         ];
         for (case, text) in cases {
-            let times = measure(&text, text == valid)
+            let times = measure(&options.fencepost, &text, text == valid)
                 .map_err(|error| format!("{name}, {case}: {error}"))?;
             let (median, slowest) = (times[CHANGES / 2], times[CHANGES - 1]);
             println!(
@@ -58,10 +65,9 @@ fn main() -> Fallible<()> {
 }
 
 /// The sorted milliseconds of the changes. Only a valid text may give no error.
-fn measure(text: &str, is_valid: bool) -> Fallible<Vec<f64>> {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
-    let mut server = command
-        .arg("lsp")
+fn measure(fencepost: &Fencepost, text: &str, is_valid: bool) -> Fallible<Vec<f64>> {
+    let mut server = fencepost
+        .command(["lsp"])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()?;

@@ -1,79 +1,37 @@
-//! The catalogue configurations that are measured.
+//! The measured configurations, as arguments of `fencepost check`.
+//!
+//! They set `copies` instead of `--clients`, so that older versions accept them.
 
-use std::fmt;
-
-use fencepost::catalogue;
-use fencepost_loader::{Model, ModelFile, Override};
-use fencepost_semantics::property::{Property, PropertySet};
-
-use crate::Fallible;
-
-/// Searched for the two properties of [`safety`].
-pub(crate) const SAFETY: [&str; 10] = [
-    "redis-single as-documented ttl=200",
-    "redis-single as-documented ttl=400",
-    "redis-single as-documented ttl=10 client.worker.copies=3",
-    "redlock as-specified client.worker.copies=3",
-    "etcd-mutex pauses ttl=12",
-    "zookeeper pauses session=12",
-    "chubby pauses lease=4 client.worker.copies=3",
-    "kubernetes-lease pauses lease-duration=60 renew-deadline=40 retry-period=2",
-    "kubernetes-lease as-documented lease-duration=6 client.candidate.copies=3",
-    "kubernetes-lease pauses lease-duration=6 client.candidate.copies=3",
+/// One to five million states when searched for safety.
+pub(crate) const SAFETY: [&str; 8] = [
+    "redis-single --variant as-documented --set ttl=120",
+    "redis-single --variant as-documented --set ttl=10 --set client.worker.copies=3",
+    "redlock --variant as-specified --set client.worker.copies=3",
+    "etcd-mutex --variant pauses --set ttl=12",
+    "zookeeper --variant pauses --set session=12",
+    "chubby --variant pauses --set lease=4 --set client.worker.copies=3",
+    "kubernetes-lease --variant pauses --set lease-duration=45 --set renew-deadline=30 --set retry-period=2",
+    "kubernetes-lease --variant as-documented --set lease-duration=6 --set client.candidate.copies=3",
 ];
 
-/// Also searched for all properties.
+/// More than five million states, so that the executable and the model take little of the memory.
+pub(crate) const LARGE: [&str; 5] = [
+    "redis-single --variant as-documented --set ttl=200",
+    "redis-single --variant as-documented --set ttl=14 --set client.worker.copies=3",
+    "etcd-mutex --variant pauses --set ttl=18",
+    "zookeeper --variant pauses --set session=21",
+    "kubernetes-lease --variant pauses --set lease-duration=6 --set client.candidate.copies=3",
+];
+
+/// Millions of states with the monitors of all properties.
 pub(crate) const ALL_PROPERTIES: [&str; 3] = [
-    "redis-single as-documented ttl=40",
-    "etcd-mutex pauses ttl=6",
-    "kubernetes-lease pauses lease-duration=15 renew-deadline=10 retry-period=2",
+    "redis-single --variant as-documented --set ttl=40",
+    "etcd-mutex --variant pauses --set ttl=6",
+    "kubernetes-lease --variant pauses --set lease-duration=15 --set renew-deadline=10 --set retry-period=2",
 ];
 
-pub(crate) fn safety() -> PropertySet {
-    [Property::GrantOverlap, Property::DoubleGrant]
-        .into_iter()
-        .collect()
-}
-
-/// The first variant of each system, and one with pauses.
-pub(crate) fn with_three_clients() -> Fallible<Vec<String>> {
-    let mut all = Vec::new();
-    let is_system = |file: &ModelFile| {
-        file.origin
-            .starts_with(&format!("models/{}.toml", file.name))
-            && !file.is_short()
-    };
-    for file in catalogue::models().into_iter().filter(is_system) {
-        let program = file
-            .program(None, &[])
-            .map_err(|errors| errors[0].to_string())?;
-        let (variant, kind) = (&file.variants[0].name, &program.kinds[0].name);
-        all.push(format!("{} {variant} client.{kind}.copies=3", file.name));
-    }
-    all.push("kubernetes-lease pauses client.candidate.copies=3".to_string());
-    Ok(all)
-}
-
-/// A model, a variant and settings, separated by spaces.
-#[derive(Clone, Copy)]
-pub(crate) struct Configuration<'a>(pub(crate) &'a str);
-
-impl Configuration<'_> {
-    pub(crate) fn load(self) -> Fallible<Model> {
-        let mut words = self.0.split(' ');
-        let file = words
-            .next()
-            .and_then(catalogue::get)
-            .ok_or("unknown model")?;
-        let variant = words.next();
-        let settings: Result<Vec<_>, _> = words.map(Override::parse).collect();
-        let model = file.model(variant, &settings.map_err(|error| error.to_string())?);
-        Ok(model.map_err(|errors| errors[0].to_string())?)
-    }
-}
-
-impl fmt::Display for Configuration<'_> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "`{}`", self.0)
-    }
-}
+/// Millions of states are cheaper than the counterexample.
+pub(crate) const VIOLATED: [&str; 2] = [
+    "redis-single --variant as-documented --set ttl=100 --set client.worker.copies=3 --property lost-update",
+    "kubernetes-lease --variant pauses --set lease-duration=60 --set client.candidate.copies=3 --property belief-overlap",
+];

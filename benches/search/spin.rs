@@ -3,12 +3,10 @@
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use fencepost_promela::{Head, promela};
 use tempfile::TempDir;
 
-use crate::Fallible;
-use crate::models::{Configuration, safety};
-use crate::process::{Run, measure};
+use crate::check::SAFETY;
+use crate::command::{Fallible, Fencepost, Run};
 
 const BUILD: [&str; 2] = [
     "spin -o2 -a model.pml",
@@ -26,10 +24,10 @@ pub(crate) struct Verifier {
 
 impl Verifier {
     /// The hash table and the stack are sized for this model, by a first run that is not measured.
-    pub(crate) fn build(model: Configuration, states: u64) -> Fallible<Verifier> {
+    pub(crate) fn build(fencepost: &Fencepost, model: &str, states: u64) -> Fallible<Verifier> {
         let directory = TempDir::new()?;
-        let text = promela(&model.load()?.program, safety(), &Head::default())?;
-        std::fs::write(directory.path().join("model.pml"), text)?;
+        let export = fencepost.run(&format!("export {model} {SAFETY} --format promela"))?;
+        std::fs::write(directory.path().join("model.pml"), export.output)?;
         let begin = Instant::now();
         for line in BUILD {
             let words: Vec<_> = line.split(' ').collect();
@@ -49,7 +47,7 @@ impl Verifier {
             depth: 4 * states,
             width: states.ilog2() + 2,
         };
-        let (_, output) = verifier.search()?;
+        let output = verifier.search()?.0.output;
         let depth = output
             .split("depth reached ")
             .nth(1)
@@ -58,14 +56,20 @@ impl Verifier {
         Ok(verifier)
     }
 
-    pub(crate) fn run(&self) -> Fallible<Run> {
-        Ok(self.search()?.0)
-    }
-
-    fn search(&self) -> Fallible<(Run, String)> {
+    /// Also returns the number of states.
+    pub(crate) fn search(&self) -> Fallible<(Run, u64)> {
         let mut command = Command::new(self.directory.path().join("pan"));
         let sizes = [format!("-m{}", self.depth), format!("-w{}", self.width)];
         command.arg("-n").args(sizes).current_dir(&self.directory);
-        measure(&mut [command])
+        let run = Run::of(&mut [command])?;
+        let mut lines = run.output.lines();
+        let states = lines.find_map(|line| line.trim().strip_suffix(" states, stored"));
+        match states.filter(|_| !run.output.contains("Search not completed")) {
+            Some(states) => {
+                let states = states.parse()?;
+                Ok((run, states))
+            }
+            None => Err(format!("SPIN did not complete: {}", run.output).into()),
+        }
     }
 }

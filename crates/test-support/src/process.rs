@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 pub struct Measured {
     /// Elapsed time.
     pub seconds: f64,
-    /// Peak resident memory, summed over the processes.
+    /// The largest peak of resident memory among the processes.
     pub bytes: usize,
     pub statuses: Vec<ExitStatus>,
     /// The standard output of all.
@@ -34,7 +34,7 @@ pub fn measure(commands: &mut [Command]) -> io::Result<Measured> {
     file.read_to_string(&mut output)?;
     Ok(Measured {
         seconds,
-        bytes: children.iter().map(|it| it.1).sum(),
+        bytes: children.iter().map(|it| it.1).max().unwrap_or(0),
         statuses: children.iter().filter_map(|it| it.2).collect(),
         output,
     })

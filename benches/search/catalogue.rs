@@ -1,0 +1,104 @@
+//! The tables that cover the catalogue's systems, with reductions and on two threads.
+
+use fencepost_semantics::property::Property;
+use serde_json::Value;
+
+use crate::Options;
+use crate::command::{Fallible, Fencepost, Run};
+use crate::table::{self, count, median, range};
+
+pub(crate) fn systems(options: &Options) -> Fallible<()> {
+    let names = variants_by_system(&options.fencepost)?.into_iter();
+    let models = options.select(names.map(|it| it.0));
+    let times = table::print(&["Time (s)", "Peak MB"], &models, |model| {
+        let line = format!("check {model} --threads 2");
+        let rounds = options.repeat(|| options.fencepost.run(&line))?;
+        if let Some(run) = rounds.iter().find(|it| it.exit_code != 0) {
+            return Err(format!("exit code {} after {:.1} s", run.exit_code, run.seconds).into());
+        }
+        let seconds = median(&rounds, |it| it.seconds);
+        let megabytes = median(&rounds, Run::megabytes);
+        Ok((format!("{seconds:.1} | {megabytes:.0}"), seconds))
+    })?;
+    println!(
+        "\nThe slowest system takes {:.1} s, and all together {:.0} s.",
+        range(&times).1,
+        times.iter().sum::<f64>()
+    );
+    Ok(())
+}
+
+pub(crate) fn three_clients(options: &Options) -> Fallible<()> {
+    let (fencepost, timeout) = (&options.fencepost, options.timeout);
+    let mut all = Vec::new();
+    for (system, variants) in variants_by_system(fencepost)? {
+        all.extend(variants.iter().map(|it| format!("{system} --variant {it}")));
+    }
+    let mut models = options.select(all);
+    // A model that does not load keeps its row, which shows the error.
+    models.retain(|it| !probe(fencepost, it).is_ok_and(|it| it["time_unit"].is_string()));
+    let columns = ["States", "Time (s)", "Peak MB"];
+    let decided = table::print(&columns, &models, |model| {
+        let safety = safety_options(&probe(fencepost, model)?)?;
+        let run = fencepost.run(&format!(
+            "check {model} --clients 3 {safety} --threads 2 --timeout {timeout} --format json"
+        ))?;
+        let report = &run.json()?["runs"][0];
+        let properties = report["properties"].as_array().ok_or("no verdicts")?;
+        let is_decided = properties.iter().all(|it| it["verdict"] != "unknown");
+        let note = match (is_decided, report["cut_off"].is_null()) {
+            (true, _) => "",
+            (false, true) => ", unknown",
+            (false, false) => ", cut off",
+        };
+        let states = count(report["states"].as_u64().ok_or("no state count")?);
+        let cells = format!(
+            "{states}{note} | {:.1} | {:.0}",
+            run.seconds,
+            run.megabytes()
+        );
+        Ok((cells, is_decided))
+    })?;
+    let finished = decided.iter().filter(|it| **it).count();
+    println!(
+        "\n{finished} of {} variants ({:.1}%) are decided within {timeout} s each.",
+        decided.len(),
+        100.0 * finished as f64 / decided.len() as f64
+    );
+    Ok(())
+}
+
+/// The systems in the catalogue of the measured executable, without the study guide.
+fn variants_by_system(fencepost: &Fencepost) -> Fallible<Vec<(String, Vec<String>)>> {
+    let catalogue = fencepost.run("models --format json")?.json()?;
+    let mut systems = Vec::new();
+    for model in catalogue["models"].as_array().ok_or("no models")? {
+        let name = model["name"].as_str().ok_or("no name")?;
+        if model["path"] == format!("models/{name}.toml") && name != "study-guide" {
+            let variants = model["variants"].as_array().into_iter().flatten();
+            let variants = variants.filter_map(|it| it["name"].as_str().map(str::to_owned));
+            systems.push((name.to_owned(), variants.collect()));
+        }
+    }
+    Ok(systems)
+}
+
+/// The report of a check that stops at once. It lists the properties that apply, and has a unit if the model is timed.
+fn probe(fencepost: &Fencepost, model: &str) -> Fallible<Value> {
+    let line = format!("check {model} --clients 3 --threads 1 --max-states 1 --format json");
+    Ok(fencepost.run(&line)?.json()?["runs"][0].take())
+}
+
+/// The options that select a report's built-in safety properties.
+fn safety_options(report: &Value) -> Fallible<String> {
+    let properties = report["properties"].as_array().into_iter().flatten();
+    let options: Vec<_> = properties
+        .filter_map(|it| Property::from_name(it["name"].as_str()?))
+        .filter(|it| !it.is_about_loops() && !it.is_note())
+        .map(|it| format!("--property {}", it.name()))
+        .collect();
+    if options.is_empty() {
+        return Err("no built-in safety property applies".into());
+    }
+    Ok(options.join(" "))
+}

@@ -1,0 +1,52 @@
+//! Markdown tables with one row per model.
+
+use crate::command::Fallible;
+
+/// Prints each row when it is known, and returns the rows' figures. `row` gives the cells after the model's, and the
+/// figure. A row that fails does not stop the later ones.
+pub(crate) fn print<T>(
+    columns: &[&str],
+    models: &[String],
+    row: impl Fn(&str) -> Fallible<(String, T)>,
+) -> Fallible<Vec<T>> {
+    if models.is_empty() {
+        return Err("no model of this table matches `--only`".into());
+    }
+    let rule = "--:|".repeat(columns.len());
+    println!("\n| Model | {} |\n|---|{rule}", columns.join(" | "));
+    let mut figures = Vec::new();
+    for model in models {
+        match row(model) {
+            Ok((cells, figure)) => {
+                println!("| `{model}` | {cells} |");
+                figures.push(figure);
+            }
+            Err(error) => println!("| `{model}` | {} |", error.to_string().replace('\n', " ")),
+        }
+    }
+    match models.len() - figures.len() {
+        0 => Ok(figures),
+        failed => Err(format!("{failed} of {} rows failed", models.len()).into()),
+    }
+}
+
+/// The median of a figure over the rounds. For a ratio, that is the median of the rounds' ratios.
+pub(crate) fn median<T>(rounds: &[T], figure: impl Fn(&T) -> f64) -> f64 {
+    let mut values: Vec<_> = rounds.iter().map(figure).collect();
+    values.sort_by(f64::total_cmp);
+    values[(values.len() - 1) / 2].midpoint(values[values.len() / 2])
+}
+
+/// The least and the greatest figure.
+pub(crate) fn range(figures: &[f64]) -> (f64, f64) {
+    let extreme = |pick: fn(f64, f64) -> f64| figures.iter().copied().fold(f64::NAN, pick);
+    (extreme(f64::min), extreme(f64::max))
+}
+
+/// A count with thousands separators.
+pub(crate) fn count(number: u64) -> String {
+    match number {
+        0..1000 => number.to_string(),
+        _ => format!("{},{:03}", count(number / 1000), number % 1000),
+    }
+}
