@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
-use std::net::{Ipv4Addr, TcpStream};
+use std::net::{Ipv4Addr, Shutdown, TcpStream};
 
 use super::ledger::DATA_KEY;
 use super::resp::{self, Command};
@@ -117,6 +117,15 @@ impl Peer {
     }
 }
 
+/// A process that another thread is starting holds a copy of every descriptor until its `exec`. Closing ours would then
+/// tell the peer only later, when the run has found it idle and moved on.
+impl Drop for Peer {
+    fn drop(&mut self) {
+        // This fails only if the connection has already ended.
+        let _ = self.stream.shutdown(Shutdown::Both);
+    }
+}
+
 pub(super) struct Connection {
     pub(super) id: usize,
     pub(super) worker: usize,
@@ -211,5 +220,26 @@ impl Connection {
         self.is_broken
             || self.client.has_closed && self.requests.is_empty()
             || self.server.as_ref().is_some_and(|it| it.has_closed) && self.reply.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+    use std::time::Duration;
+
+    use super::*;
+
+    #[test]
+    fn a_dropped_connection_ends_while_a_copy_of_its_descriptor_is_open() {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
+        let mut worker = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
+        let (accepted, _) = listener.accept().unwrap();
+        let _inherited = accepted.try_clone().unwrap();
+        drop(Connection::new(0, 0, 0, accepted).unwrap());
+        worker
+            .set_read_timeout(Some(Duration::from_secs(10)))
+            .unwrap();
+        assert_eq!(worker.read(&mut [0]).unwrap(), 0);
     }
 }
