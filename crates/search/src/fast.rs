@@ -87,15 +87,9 @@ impl Engine for Distributed<'_> {
             return self.engine.search(pass, limits);
         }
         let parallel = self.engine.parallel(pass);
-        let search =
-            |system: &_| parallel.search_together(system, limits, self.session, Goal::of(pass));
-        let mut findings = self.engine.compile_and(pass, search)?;
-        if !pass.builds_lassos {
-            // Only process 0 would know that it can skip their passes.
-            let unviolated = findings.unviolated.iter();
-            findings.unviolated = unviolated.filter(|it| !it.is_about_loops()).collect();
-        }
-        Ok(findings)
+        let goal = Goal::in_cluster(pass);
+        let search = |system: &_| parallel.search_together(system, limits, self.session, goal);
+        self.engine.compile_and(pass, search)
     }
 
     fn is_distributed(&self) -> bool {

@@ -1,9 +1,10 @@
-//! A thread-availability probe and a parallel map, for systems that limit threads or memory.
+//! A thread-availability probe and a parallel map, for systems that limit threads or memory, and short waits.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError, RwLock, mpsc};
+use std::sync::{Mutex, MutexGuard, PoisonError, RwLock, mpsc};
 use std::thread;
+use std::time::{Duration, Instant};
 
 use super::cancel::Deadline;
 use super::{Cause, Failure};
@@ -66,6 +67,27 @@ pub(crate) fn refused(count: usize) -> Failure {
          Use fewer threads (--threads), or raise the limit (`ulimit -a` shows it)."
     );
     Failure::new(Cause::Start, message)
+}
+
+/// How long a thread polls before it sleeps. Waking it takes about as long as a small level of a search.
+const BUSY_WAIT: Duration = Duration::from_millis(2);
+
+/// Repeats an attempt for a short time, and lets other threads run in between.
+pub(crate) fn poll<T>(mut attempt: impl FnMut() -> Option<T>) -> Option<T> {
+    let mut begin = None;
+    loop {
+        let result = attempt();
+        if result.is_some() || begin.get_or_insert_with(Instant::now).elapsed() > BUSY_WAIT {
+            return result;
+        }
+        thread::yield_now();
+    }
+}
+
+/// Takes a lock that will soon be free. A panic of its last holder is reported elsewhere.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    poll(|| mutex.try_lock().ok())
+        .unwrap_or_else(|| mutex.lock().unwrap_or_else(PoisonError::into_inner))
 }
 
 /// Order-preserving parallel map. Uses fewer threads if spawning fails.

@@ -2,7 +2,7 @@
 //! "Compact Hash Tables Using Bidirectional Linear Probing", 1984).
 //!
 //! Keys are hashed by a bijection, so membership is exact and growing is one sequential pass. The
-//! hash selects a shard and a home bucket of one cache line. An entry holds the remainder, its
+//! hash selects a home bucket of one cache line. An entry holds the remainder, its
 //! distance from home and a pending flag.
 //!
 //! ```text
@@ -17,7 +17,11 @@ use crate::Limit;
 #[derive(Debug)]
 pub(super) struct CompactSet {
     mix: Mix,
-    shards: Vec<Shard>,
+    pages: Pages,
+    shape: Shape,
+    len: usize,
+    /// Capacity before it must grow.
+    max: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,14 +35,7 @@ pub(super) enum Insertion {
 }
 
 /// The position of an entry, valid until the next insertion.
-pub(super) type Position = u32;
-
-/// A hashed key: its shard and the remaining bits.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Home {
-    shard: usize,
-    sub: u64,
-}
+pub(super) type Position = usize;
 
 /// An invertible hash function on `bits`-bit keys.
 #[derive(Clone, Copy, Debug)]
@@ -46,24 +43,13 @@ struct Mix {
     bits: u32,
 }
 
-#[derive(Debug)]
-struct Shard {
-    pages: Pages,
-    shape: Shape,
-    len: usize,
-    /// Capacity before it must grow.
-    max: usize,
-    /// Number of positions in earlier shards.
-    before: u32,
-}
-
-/// The bucket count and entry layout of a shard.
+/// The bucket count and entry layout of a set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Shape {
     /// There are `eighths << log` home buckets.
     eighths: u64,
     log: u32,
-    /// The home bucket of `sub` is `sub * eighths >> shift`.
+    /// The home bucket of `hash` is `hash * eighths >> shift`.
     shift: u32,
     /// Fixed-point reciprocal of `eighths`.
     inverse: u64,
@@ -73,11 +59,11 @@ struct Shape {
     rest: u32,
 }
 
-/// Log2 of the usual shard count. Shards grow at different times. They are few, so that they soon fill huge pages.
-const MIN_SHARD_BITS: u32 = 2;
+/// A hash is multiplied by [`Shape::eighths`], which is below 16.
+pub(super) const MAX_KEY_BITS: u32 = 60;
 
-/// The bits of a hash within its shard. They are multiplied by [`Shape::eighths`], which is below 16.
-const MAX_SUB_BITS: u32 = 60;
+/// How many keys ahead a set is prefetched.
+const LOOKAHEAD: usize = 16;
 
 const MIN_KEY_BITS: u32 = 16;
 
@@ -120,140 +106,120 @@ enum Probe {
     Full,
 }
 
+/// Visits each index below `len` with the result of `locate`, which runs ahead so that its prefetches overlap.
+#[inline(always)]
+pub(super) fn prefetching<T, H: Copy + Default, E>(
+    table: &mut T,
+    len: usize,
+    locate: impl Fn(&T, usize) -> H,
+    mut visit: impl FnMut(&mut T, usize, H) -> Result<(), E>,
+) -> Result<(), E> {
+    let mut ring = [H::default(); LOOKAHEAD];
+    for index in 0..len + LOOKAHEAD {
+        let located = ring[index % LOOKAHEAD];
+        if index < len {
+            ring[index % LOOKAHEAD] = locate(table, index);
+        }
+        if let Some(index) = index.checked_sub(LOOKAHEAD) {
+            visit(table, index, located)?;
+        }
+    }
+    Ok(())
+}
+
 impl CompactSet {
-    /// An empty set of `bits`-bit keys.
-    pub(super) fn new(bits: u32) -> CompactSet {
+    /// An empty set of `bits`-bit keys. Sets with different values of `stagger`, below 8, grow at different sizes.
+    pub(super) fn new(bits: u32, stagger: u64) -> CompactSet {
         let mix = Mix {
             bits: bits.max(MIN_KEY_BITS),
         };
-        let count = 1_u64 << (mix.bits - mix.sub_bits());
-        let shards = (0..count)
-            .map(|shard| Shard::small(Shape::smallest(8 + shard * 8 / count, mix.sub_bits())));
+        let shape = Shape::smallest(8 + stagger, mix.bits);
+        CompactSet::in_pages(mix, shape, Pages::small(shape.bytes()))
+    }
+
+    /// An empty set of other keys, with room for as many as this one has.
+    pub(super) fn empty_with(&self, bits: u32) -> Result<CompactSet, Limit> {
+        let CompactSet { mix, mut shape, .. } = CompactSet::new(bits, self.shape.eighths - 8);
+        while shape.max() < self.len {
+            shape = shape.larger();
+        }
+        Ok(CompactSet::in_pages(
+            mix,
+            shape,
+            Pages::zeroed(shape.bytes())?,
+        ))
+    }
+
+    fn in_pages(mix: Mix, shape: Shape, pages: Pages) -> CompactSet {
         CompactSet {
             mix,
-            shards: shards.collect(),
+            pages,
+            shape,
+            len: 0,
+            max: shape.max(),
         }
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.len
+    }
+
     pub(super) fn bytes(&self) -> usize {
-        self.shards.iter().map(|shard| shard.shape.bytes()).sum()
+        self.shape.bytes()
+    }
+
+    /// The bytes that the next insertion would allocate, if the set is full.
+    #[inline]
+    pub(super) fn growth(&self) -> Option<usize> {
+        (self.len >= self.max).then(|| self.shape.larger().bytes() - self.shape.bytes())
+    }
+
+    /// Returns the hash of a key, and prefetches its bucket.
+    #[inline]
+    pub(super) fn locate(&self, key: u64) -> u64 {
+        let hash = self.mix.mix(key);
+        prefetch_index(&*self.pages, BUCKET * self.shape.home(hash));
+        hash
     }
 
     #[inline]
-    pub(super) fn home(&self, key: u64) -> Home {
-        let (shard, sub) = self.mix.split(key);
-        Home { shard, sub }
-    }
-
-    /// The bytes that inserting at `home` would allocate, if its shard is full.
-    #[inline]
-    pub(super) fn growth(&self, home: Home) -> Option<usize> {
-        let shard = &self.shards[home.shard];
-        (shard.len >= shard.max).then(|| shard.shape.larger().bytes() - shard.shape.bytes())
-    }
-
-    #[inline]
-    pub(super) fn prefetch(&self, home: Home) {
-        let shard = &self.shards[home.shard];
-        prefetch_index(&*shard.pages, BUCKET * shard.shape.home(home.sub));
-    }
-
-    /// Inserts a key, or settles it unless `is_pending`.
-    #[inline]
-    pub(super) fn put(&mut self, home: Home, is_pending: bool) -> Result<Insertion, Limit> {
-        self.shards[home.shard].put(home.sub, is_pending)
-    }
-
-    /// Only valid after [`CompactSet::settle`].
-    #[inline]
-    pub(super) fn find(&self, Home { shard, sub }: Home) -> Option<Position> {
-        let shard = &self.shards[shard];
-        match shard.probe(shard.shape.query(sub)) {
-            Probe::At(bucket, place) => {
-                Some(shard.before + u32::try_from(bucket * shard.shape.places + place).ok()?)
-            }
+    pub(super) fn find(&self, hash: u64) -> Option<Position> {
+        match self.probe(self.shape.query(hash)) {
+            Probe::At(bucket, place) => Some(bucket * self.shape.places + place),
             Probe::Vacant(..) | Probe::Full => None,
         }
     }
 
-    /// Fixes all positions and returns their exclusive upper bound; `None` on overflow.
-    pub(super) fn settle(&mut self) -> Option<u32> {
-        let mut before = 0_u32;
-        for shard in &mut self.shards {
-            shard.before = before;
-            let positions = shard.shape.buckets() * shard.shape.places;
-            before = before.checked_add(u32::try_from(positions).ok()?)?;
-        }
-        Some(before)
+    /// The exclusive upper bound of the positions.
+    pub(super) fn positions(&self) -> usize {
+        self.shape.buckets() * self.shape.places
     }
 
     /// The key at a position, and its pending flag.
     #[inline]
     pub(super) fn key(&self, position: Position) -> Option<(u64, bool)> {
-        let at = self.shards.partition_point(|it| it.before <= position) - 1;
-        let shard = &self.shards[at];
-        let position = (position - shard.before) as usize;
-        let (bucket, place) = (position / shard.shape.places, position % shard.shape.places);
-        if place >= usize::from(shard.bucket(bucket)[0]) {
-            return None;
-        }
-        let (sub, is_pending) = shard.entry(bucket, place);
-        Some((self.mix.join(at, sub), is_pending))
+        let (bucket, place) = (position / self.shape.places, position % self.shape.places);
+        (place < usize::from(self.bucket(bucket)[0])).then(|| self.key_in(bucket, place))
     }
 
     /// All keys with their pending flags.
     pub(super) fn keys(&self) -> impl Iterator<Item = (u64, bool)> + '_ {
-        self.shards.iter().enumerate().flat_map(move |(at, shard)| {
-            shard
-                .entries()
-                .map(move |(sub, is_pending)| (self.mix.join(at, sub), is_pending))
+        (0..self.shape.buckets()).flat_map(move |bucket| {
+            let filled = usize::from(self.bucket(bucket)[0]);
+            (0..filled).map(move |place| self.key_in(bucket, place))
         })
     }
 
-    /// Maps every key to one of `bits` bits. Frees each shard once it is copied.
-    pub(super) fn map_keys(
-        self,
-        bits: u32,
-        change: impl Fn(u64) -> u64,
-    ) -> Result<CompactSet, Limit> {
-        let mut set = CompactSet::new(bits);
-        let len = self.shards.iter().map(|it| it.len).sum::<usize>() / set.shards.len();
-        for new in &mut set.shards {
-            let mut shape = new.shape;
-            while shape.max() < len {
-                shape = shape.larger();
-            }
-            *new = Shard::new(shape)?;
-        }
-        for (at, shard) in self.shards.into_iter().enumerate() {
-            for (sub, is_pending) in shard.entries() {
-                set.put(set.home(change(self.mix.join(at, sub))), is_pending)?;
-            }
-        }
-        Ok(set)
+    #[inline]
+    fn key_in(&self, bucket: usize, place: usize) -> (u64, bool) {
+        let (hash, is_pending) = self.entry(bucket, place);
+        (self.mix.unmix(hash), is_pending)
     }
 }
 
 impl Mix {
-    #[inline]
-    fn sub_bits(self) -> u32 {
-        MAX_SUB_BITS.min(self.bits - MIN_SHARD_BITS)
-    }
-
     fn mask(self) -> u64 {
         u64::MAX >> (u64::BITS - self.bits)
-    }
-
-    #[inline]
-    fn split(self, key: u64) -> (usize, u64) {
-        let mixed = self.mix(key);
-        let shift = self.sub_bits();
-        let shard = usize::try_from(mixed >> shift).unwrap_or(0);
-        (shard, mixed & ((1 << shift) - 1))
-    }
-
-    fn join(self, shard: usize, sub: u64) -> u64 {
-        self.unmix((shard as u64) << self.sub_bits() | sub)
     }
 
     #[inline]
@@ -329,8 +295,8 @@ impl Shape {
     }
 
     #[inline]
-    fn home(self, sub: u64) -> usize {
-        usize::try_from((sub * self.eighths) >> self.shift).unwrap_or(0)
+    fn home(self, hash: u64) -> usize {
+        usize::try_from((hash * self.eighths) >> self.shift).unwrap_or(0)
     }
 
     #[inline]
@@ -338,12 +304,12 @@ impl Shape {
         clippy::cast_possible_truncation,
         reason = "the lowest byte is what is wanted"
     )]
-    fn query(self, sub: u64) -> Query {
-        let at = (sub * self.eighths) & ((1 << self.shift) - 1);
+    fn query(self, hash: u64) -> Query {
+        let at = (hash * self.eighths) & ((1 << self.shift) - 1);
         let remainder =
             u64::try_from((u128::from(at) * u128::from(self.inverse)) >> 64).unwrap_or(0);
         Query {
-            home: self.home(sub),
+            home: self.home(hash),
             tag: remainder as u8,
             high: remainder >> TAG_BITS,
         }
@@ -351,7 +317,7 @@ impl Shape {
 
     /// Reconstructs a hash from its home bucket and remainder.
     #[inline]
-    fn sub(self, home: usize, remainder: u64) -> u64 {
+    fn hash(self, home: usize, remainder: u64) -> u64 {
         ((home as u64) << self.shift).div_ceil(self.eighths) + remainder
     }
 
@@ -364,28 +330,7 @@ impl Shape {
     }
 }
 
-impl Shard {
-    fn new(shape: Shape) -> Result<Shard, Limit> {
-        Ok(Shard {
-            pages: Pages::zeroed(shape.bytes())?,
-            max: shape.max(),
-            shape,
-            len: 0,
-            before: 0,
-        })
-    }
-
-    /// A shard small enough to allocate infallibly.
-    fn small(shape: Shape) -> Shard {
-        Shard {
-            pages: Pages::Heap(vec![0; shape.bytes()].into_boxed_slice()),
-            max: shape.max(),
-            shape,
-            len: 0,
-            before: 0,
-        }
-    }
-
+impl CompactSet {
     #[inline]
     fn bucket(&self, at: usize) -> &Bytes {
         let bytes = self.pages.get(at * BUCKET..);
@@ -440,13 +385,14 @@ impl Shard {
         None
     }
 
+    /// Inserts the key with this hash, or settles it unless `is_pending`.
     #[inline]
-    fn put(&mut self, sub: u64, is_pending: bool) -> Result<Insertion, Limit> {
+    pub(super) fn put(&mut self, hash: u64, is_pending: bool) -> Result<Insertion, Limit> {
         if self.len >= self.max {
             self.grow()?;
         }
         loop {
-            let query = self.shape.query(sub);
+            let query = self.shape.query(hash);
             match self.probe(query) {
                 Probe::At(bucket, place) => {
                     if self.rest(self.bucket(bucket), place) & 1 == 0 {
@@ -489,16 +435,17 @@ impl Shard {
 
     #[cold]
     fn grow(&mut self) -> Result<(), Limit> {
-        let mut larger = Shard::new(self.shape.larger())?;
+        let shape = self.shape.larger();
+        let mut larger = CompactSet::in_pages(self.mix, shape, Pages::zeroed(shape.bytes())?);
         for bucket in 0..self.shape.buckets() {
             for place in 0..usize::from(self.bucket(bucket)[0]) {
-                let (sub, is_pending) = self.entry(bucket, place);
-                let query = larger.shape.query(sub);
+                let (hash, is_pending) = self.entry(bucket, place);
+                let query = larger.shape.query(hash);
                 // The entries are distinct, and nearly all fit into their home bucket.
                 if usize::from(larger.bucket(query.home)[0]) < larger.shape.places {
                     larger.push(query.home, query.tag, query.rest(0, is_pending));
                 } else {
-                    larger.put(sub, is_pending)?;
+                    larger.put(hash, is_pending)?;
                 }
             }
         }
@@ -506,22 +453,15 @@ impl Shard {
         Ok(())
     }
 
-    /// An entry's hash within the shard, and its pending flag.
+    /// An entry's hash, and its pending flag.
     #[inline]
     fn entry(&self, bucket: usize, place: usize) -> (u64, bool) {
         let bytes = self.bucket(bucket);
         let rest = self.rest(bytes, place);
         let distance = usize::try_from(rest >> 1).unwrap_or(0) & MAX_DISTANCE;
         let remainder = (rest >> EXTRA) << TAG_BITS | u64::from(bytes[1 + place]);
-        let sub = self.shape.sub(bucket - distance, remainder);
-        (sub, rest & 1 == 1)
-    }
-
-    fn entries(&self) -> impl Iterator<Item = (u64, bool)> + '_ {
-        (0..self.shape.buckets()).flat_map(move |bucket| {
-            let filled = usize::from(self.bucket(bucket)[0]);
-            (0..filled).map(move |place| self.entry(bucket, place))
-        })
+        let hash = self.shape.hash(bucket - distance, remainder);
+        (hash, rest & 1 == 1)
     }
 }
 
@@ -549,9 +489,9 @@ mod tests {
     /// The set is full, so all combinations of adjacent tags occur.
     #[test]
     fn distinct_keys_never_collide() {
-        let mut set = CompactSet::new(MIN_KEY_BITS);
+        let mut set = CompactSet::new(MIN_KEY_BITS, 0);
         for key in 0..1 << MIN_KEY_BITS {
-            let home = set.home(key);
+            let home = set.locate(key);
             assert_eq!(set.put(home, false), Ok(Insertion::New));
         }
         let mut all: Vec<_> = set.keys().map(|(key, _)| key).collect();
@@ -561,8 +501,8 @@ mod tests {
 
     #[test]
     fn behaves_like_a_btree_map() {
-        for bits in [16, 23, 40, 46, 57, 62, 63, 64] {
-            let mut set = CompactSet::new(bits);
+        for bits in [16, 23, 40, 46, 55, 57, 59, MAX_KEY_BITS] {
+            let mut set = CompactSet::new(bits, u64::from(bits % 8));
             let mut all = BTreeMap::new();
             for (at, key) in keys(bits).enumerate() {
                 let is_pending = at % 3 == 0;
@@ -572,27 +512,21 @@ mod tests {
                     Some(true) => Insertion::Settled,
                     Some(_) => Insertion::Known,
                 };
-                let home = set.home(key);
+                let home = set.locate(key);
                 assert_eq!(set.put(home, is_pending), Ok(expected));
                 let pending = all.entry(key).or_insert(is_pending);
                 *pending &= is_pending;
             }
-            let end = set.settle().unwrap();
+            let end = set.positions();
             assert_eq!(set.keys().collect::<BTreeMap<_, _>>(), all);
             for (key, is_pending) in &all {
-                let position = set.find(set.home(*key)).unwrap();
+                let position = set.find(set.locate(*key)).unwrap();
                 assert!(position < end);
                 assert_eq!(set.key(position), Some((*key, *is_pending)));
             }
             for key in keys(bits).map(|key| key ^ 1) {
-                assert_eq!(set.find(set.home(key)).is_some(), all.contains_key(&key));
+                assert_eq!(set.find(set.locate(key)).is_some(), all.contains_key(&key));
             }
-            let more = set.map_keys(64, |key| key.rotate_left(7)).unwrap();
-            let turned: BTreeMap<_, _> = all
-                .iter()
-                .map(|(key, pending)| (key.rotate_left(7), *pending))
-                .collect();
-            assert_eq!(more.keys().collect::<BTreeMap<_, _>>(), turned);
         }
     }
 }

@@ -3,10 +3,11 @@
 //! This is Pearce's variant of Tarjan's algorithm, which needs one integer per state. Only unexplored edges of the DFS
 //! stack are stored.
 
+use std::sync::Arc;
+
 use prefetch_index::prefetch_index;
 
-use super::budget::Claim;
-use super::space::Space;
+use super::budget::{Budget, Claim};
 use crate::Limit;
 
 pub(super) trait Subgraph {
@@ -37,13 +38,18 @@ pub(super) struct Seen {
 pub(super) struct StateSet(Vec<u64>);
 
 impl StateSet {
+    /// An empty set of numbers below `end`.
+    pub(super) fn new(end: u32) -> StateSet {
+        StateSet(vec![0; end.div_ceil(64) as usize])
+    }
+
     #[inline]
     pub(super) fn contains(&self, state: u32) -> bool {
         self.0[state as usize / 64] >> (state % 64) & 1 == 1
     }
 
     #[inline]
-    fn insert(&mut self, state: u32) {
+    pub(super) fn insert(&mut self, state: u32) {
         self.0[state as usize / 64] |= 1 << (state % 64);
     }
 
@@ -96,20 +102,21 @@ struct Dfs<G> {
 const STRIDE: usize = 1 << 12;
 
 impl Components {
-    /// Finds the components that can be reached from `roots`.
+    /// Finds the components that can be reached from `roots`. States are numbers below `end`.
     pub(super) fn of(
-        space: &Space,
+        end: u32,
+        budget: &Arc<Budget>,
         graph: impl Subgraph,
         roots: impl Iterator<Item = u32>,
     ) -> Result<Components, Limit> {
-        let (states, budget) = (space.end() as usize, &space.job.budget);
+        let states = end as usize;
         let (mut claim, mut stacks) = (Claim::new(budget), Claim::new(budget));
         claim.add(states * size_of::<u32>() + states / 4)?;
         let mut dfs = Dfs {
             graph,
             found: Components {
                 component: vec![0; states],
-                accepting: StateSet(vec![0; states.div_ceil(64)]),
+                accepting: StateSet::new(end),
                 claim,
             },
             rank: 1,
@@ -117,7 +124,7 @@ impl Components {
             path: Vec::new(),
             edges: Vec::new(),
             open: Vec::new(),
-            completed: StateSet(vec![0; states.div_ceil(64)]),
+            completed: StateSet::new(end),
         };
         let mut steps = 0_usize;
         for root in roots {

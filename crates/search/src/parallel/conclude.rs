@@ -1,12 +1,12 @@
-//! After exploration: sums up the workers' results and builds the counterexamples.
+//! After exploration: sums up the result and builds the counterexamples.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_semantics::property::PropertySet;
 
 use super::cycles::{CycleVerdict, Family, LivenessMode};
-use super::dataflow::Summary;
+use super::edge_log::EdgeLog;
+use super::explore::Summary;
 use super::job::Job;
 use super::space::Space;
 use super::store::Store;
@@ -17,20 +17,19 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Statistics, Stop, Undecided};
 use crate::limits::Limit;
 use crate::reductions::Reductions;
-use crate::sequential::{Cost, guarded};
+use crate::sequential::guarded;
 use crate::threads;
 
 impl Job {
     pub(super) fn conclude(
         self: &Arc<Job>,
-        stores: Vec<Store>,
-        summaries: &[Summary],
-        mode: LivenessMode,
+        store: Store,
+        summary: &Summary,
+        edges: Option<EdgeLog>,
     ) -> Result<Findings, Failure> {
-        let mut findings = self.sum_up(summaries);
-        // A search that stops at a failed assumption is repeated, so its paths are of no use.
-        if self.until == Until::Complete || self.system.doubts() == 0 {
-            let build = || self.build_counterexamples(stores, summaries, mode, &mut findings);
+        let mut findings = self.sum_up(summary);
+        if !self.is_void() {
+            let build = || self.build_counterexamples(store, summary, edges, &mut findings);
             let built = guarded(build, Vec::new);
             built.map_err(|panicked| Failure::new(Cause::World, panicked.message))??;
         }
@@ -39,29 +38,29 @@ impl Job {
         Ok(findings)
     }
 
-    fn sum_up(&self, summaries: &[Summary]) -> Findings {
-        let count = |of: fn(&Summary) -> u64| -> usize {
-            usize::try_from(summaries.iter().map(of).sum::<u64>()).unwrap_or(usize::MAX)
-        };
-        // After an early stop, the number of stored states depends on the workers' timing.
-        let is_answered = summaries.iter().any(|it| it.is_answered);
-        let states = count(match is_answered {
-            true => |it| it.expanded,
-            false => |it| it.states,
+    /// Whether the search stops at a failed assumption of the compiler. It is then repeated, so its paths are of no use.
+    pub(super) fn is_void(&self) -> bool {
+        self.until != Until::Complete && self.system.doubts() != 0
+    }
+
+    fn sum_up(&self, summary: &Summary) -> Findings {
+        let count = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
+        // A search that stops early counts the states up to its last level.
+        let states = count(match summary.is_answered {
+            true => summary.expanded,
+            false => summary.states,
         });
-        let limit = summaries.iter().find_map(|it| it.cut_off);
-        let depths = summaries.iter().map(|it| it.depth as usize);
         Findings {
             asked: self.system.asked(),
-            stop: match limit.or_else(|| self.budget.too_many(states)) {
+            stop: match summary.cut_off.or_else(|| self.budget.too_many(states)) {
                 Some(limit) => Stop::Limit(limit),
-                None if is_answered => Stop::Answered,
+                None if summary.is_answered => Stop::Answered,
                 None => Stop::Complete,
             },
             statistics: Statistics {
                 states,
-                transitions: count(|it| it.transitions),
-                depth: depths.max().unwrap_or(0),
+                transitions: count(summary.transitions),
+                depth: summary.depth as usize,
                 is_reduced: self.reductions != Reductions::NONE,
                 ..Statistics::default()
             },
@@ -71,21 +70,25 @@ impl Job {
 
     fn build_counterexamples(
         self: &Arc<Job>,
-        stores: Vec<Store>,
-        summaries: &[Summary],
-        mode: LivenessMode,
+        store: Store,
+        summary: &Summary,
+        edges: Option<EdgeLog>,
         findings: &mut Findings,
     ) -> Result<(), Failure> {
-        let first = first(summaries, self.violable.len());
+        let (first, edges) = (
+            &summary.first,
+            edges.filter(|_| findings.stop == Stop::Complete),
+        );
         let build = |space: Space| {
             self.budget.deadline().for_counterexamples().run(|| {
-                paths::to_error(&space, summaries, self.threads).map_or(Ok(()), Err)?;
-                findings.violations = paths::to_violations(&space, &first, self.threads);
+                paths::to_error(&space, &summary.failed_states, self.threads)
+                    .map_or(Ok(()), Err)?;
+                findings.violations = paths::to_violations(&space, first, self.threads);
                 Ok(space)
             })
         };
         let too_many = Limit::States(findings.statistics.states);
-        let space = Space::new(self, stores).map_or(Err(too_many), build);
+        let space = Space::new(self, store).map_or(Err(too_many), build);
         let violated: PropertySet = first.keys().map(|bit| self.violable[*bit]).collect();
         let space = space.map_err(|it| findings.stop = Stop::Limit(it)).ok();
         let space = space.transpose()?;
@@ -97,7 +100,7 @@ impl Job {
         }
         if let Some(space) = space.filter(|_| findings.stop == Stop::Complete) {
             let deadline = self.budget.deadline().with_grace(GRACE);
-            match deadline.run(|| self.find_lassos(&space, mode, findings)) {
+            match deadline.run(|| self.find_lassos(&space, edges, findings)) {
                 Ok(result) => result?,
                 Err(limit) => findings.stop = Stop::Limit(limit),
             }
@@ -109,16 +112,26 @@ impl Job {
     fn find_lassos(
         &self,
         space: &Space,
-        mode: LivenessMode,
+        edges: Option<EdgeLog>,
         findings: &mut Findings,
     ) -> Result<(), Failure> {
-        let threads = self.threads.max(1);
+        let (threads, mode) = (self.threads, self.mode);
         let mut families = Family::all(self.system.loops());
+        if mode == LivenessMode::LeaveOpen {
+            findings.complete(
+                findings
+                    .asked
+                    .iter()
+                    .filter(|it| it.is_about_loops())
+                    .collect(),
+            );
+            return Ok(());
+        }
         if families.is_empty() {
             findings.complete(PropertySet::EMPTY);
             return Ok(());
         }
-        let recurrent = match graph::recurrent_states(space, threads) {
+        let recurrent = match graph::recurrent_states(space, edges) {
             Ok(recurrent) => recurrent,
             Err(limit) => {
                 findings.stop = Stop::Limit(limit);
@@ -181,15 +194,4 @@ impl Job {
         let message = "a property is violated, but its counterexample could not be rebuilt";
         Err(Failure::new(Cause::World, message))
     }
-}
-
-/// The cost of the cheapest violation of each property that has one, by the bit of the property.
-fn first(summaries: &[Summary], properties: usize) -> BTreeMap<usize, Cost> {
-    let of = |bit: usize| {
-        let costs = summaries
-            .iter()
-            .filter_map(|summary| summary.first.get(bit).copied().flatten());
-        costs.min().map(|cost| (bit, cost))
-    };
-    (0..properties).filter_map(of).collect()
 }

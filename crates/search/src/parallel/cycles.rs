@@ -21,8 +21,9 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Borrowed;
 use super::paths::{Goal, Path, to_goals};
-use super::space::{Finder, Space};
+use super::space::Space;
 use super::stored_successors::StoredSuccessors;
+use super::tree::Scratch;
 use crate::Limit;
 use crate::findings::Counterexample;
 use crate::result::Property;
@@ -200,14 +201,14 @@ impl<'a> Cycles<'a> {
         Ok(Cycles {
             space,
             condition,
-            found: Components::of(space, allowed, candidates.iter())?,
+            found: Components::of(space.end(), &space.job.budget, allowed, candidates.iter())?,
         })
     }
 
     fn verdict(&self, threads: usize, mode: LivenessMode) -> CycleVerdict {
         match mode {
             _ if self.found.accepting.is_empty() => CycleVerdict::None,
-            LivenessMode::RuleOut => CycleVerdict::Open,
+            LivenessMode::RuleOut | LivenessMode::LeaveOpen => CycleVerdict::Open,
             LivenessMode::FindLassos => self
                 .lasso(threads)
                 .map_or(CycleVerdict::Lost, CycleVerdict::Found),
@@ -283,7 +284,7 @@ impl<'a> Cycles<'a> {
 struct ConcreteSteps<'a> {
     cycles: &'a Cycles<'a>,
     expander: Borrowed<'a>,
-    finder: Finder,
+    scratch: Scratch,
 }
 
 impl ConcreteSteps<'_> {
@@ -291,14 +292,14 @@ impl ConcreteSteps<'_> {
         ConcreteSteps {
             cycles,
             expander: cycles.space.job.borrow_expander(),
-            finder: cycles.space.finder(),
+            scratch: Scratch::default(),
         }
     }
 
     fn component_of(&mut self, state: &[u64]) -> Option<u32> {
         let mut representative = state.to_vec();
         self.expander.canonicalise(&mut representative);
-        let number = self.cycles.space.find(&mut self.finder, &representative)?;
+        let number = self.cycles.space.find(&mut self.scratch, &representative)?;
         Some(self.cycles.found.component[number as usize]).filter(|component| *component != 0)
     }
 
@@ -335,4 +336,6 @@ pub(crate) enum LivenessMode {
     FindLassos,
     /// Only prove the absence of cycles; leave other properties open.
     RuleOut,
+    /// Do not look for cycles.
+    LeaveOpen,
 }

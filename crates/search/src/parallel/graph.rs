@@ -1,120 +1,236 @@
 //! Finds the states that can lie on the loop of a liveness violation. Usually they are few, and each acceptance
 //! condition is then checked on them alone.
 //!
-//! Cycle detection is sequential, and would spend most of its time recomputing successors. So all threads first list
-//! the transitions that some condition allows, at four bytes each. Blocks of states that do not fit into memory are left
-//! out, and their transitions are recomputed when they are needed.
+//! The [`EdgeLog`] becomes a graph whose nodes are numbered by cost, so most edges lead to nearby nodes. A loop has no
+//! fault, so its states need equally many faults, and the threads search ranges of fault counts independently. Without
+//! a log, one thread computes the transitions again.
 
-use std::sync::Mutex;
+use std::ops::Range;
 
-use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use prefetch_index::prefetch_index;
+use zerocopy::FromBytes;
 
-use super::budget::Claim;
+use super::budget::{Budget, Claim};
+use super::columns::BATCH;
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+use super::edge_log::{Block, EdgeLog, Repeatable};
+use super::huge_pages::Pages;
 use super::space::Space;
-use super::stored_successors::{Filter, StoredSuccessors};
+use super::stored_successors::StoredSuccessors;
 use crate::{Limit, threads};
 
-/// State numbers per block. Small in debug builds, so that tests have several blocks.
-const BLOCK: u32 = if cfg!(debug_assertions) {
-    1 << 8
-} else {
-    1 << 14
-};
-
-/// Small in debug builds, so that tests exceed it.
-const MAX_BYTES: usize = if cfg!(debug_assertions) {
-    1 << 18
-} else {
-    u32::MAX as usize
-};
-
 /// The states on a cycle of transitions that some acceptance condition allows.
-pub(super) fn recurrent_states(space: &Space, threads: usize) -> Result<StateSet, Limit> {
-    let graph = Graph::record(space, threads);
-    Components::of(space, graph, 0..space.end()).map(Components::into_accepting)
+pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<StateSet, Limit> {
+    let budget = &space.job.budget;
+    let Some(log) = log else {
+        let graph = Recomputed(StoredSuccessors::new(space), Repeatable::new(&space.job));
+        let components = Components::of(space.end(), budget, graph, 0..space.end());
+        return components.map(Components::into_accepting);
+    };
+    let ranges = ranges(&log.blocks, space.job.threads);
+    let graph = Graph::new(space, log)?;
+    let search = |nodes: Range<u32>| {
+        let (first, len) = (nodes.start, nodes.end - nodes.start);
+        // From the deepest nodes up, so that most edges lead to a component that is complete.
+        let components = Components::of(
+            len,
+            budget,
+            Part {
+                graph: &graph,
+                nodes,
+            },
+            (0..len).rev(),
+        );
+        components.map(|it| (first, it.into_accepting()))
+    };
+    let mut recurrent = StateSet::new(space.end());
+    for part in threads::each(ranges, search) {
+        let (first, nodes) = part?;
+        for node in nodes.iter() {
+            recurrent.insert(graph.states[(first + node) as usize]);
+        }
+    }
+    Ok(recurrent)
 }
 
-struct Graph<'a> {
-    space: &'a Space,
-    stored: StoredSuccessors<'a>,
-    blocks: Vec<Option<Block>>,
-    _claim: Option<Claim>,
+/// At most `count` ranges of nodes, which divide no fault count. They are as equal as that allows.
+fn ranges(blocks: &[Block], count: usize) -> Vec<Range<u32>> {
+    let nodes = |blocks: &[Block]| {
+        blocks
+            .iter()
+            .map(|it| narrow(it.sources.len()))
+            .sum::<u32>()
+    };
+    let share = nodes(blocks).div_ceil(narrow(count)).max(1);
+    let mut ranges: Vec<Range<u32>> = Vec::new();
+    let part = |range: &Range<u32>| range.start.midpoint(range.end) / share;
+    let (mut end, mut last_part) = (0, None);
+    for layer in blocks.chunk_by(|one, next| one.cost.faults == next.cost.faults) {
+        let range = end..end + nodes(layer);
+        end = range.end;
+        let is_same = last_part.replace(part(&range)) == last_part;
+        match ranges.last_mut().filter(|_| is_same) {
+            Some(last) => last.end = end,
+            None => ranges.push(range),
+        }
+    }
+    ranges
 }
 
-struct Block {
-    /// For each state the index of its first target, then the end of the last.
-    first: Box<[u32]>,
-    targets: Box<[u32]>,
+/// The log has fewer than 2^32 edges.
+fn narrow(count: usize) -> u32 {
+    u32::try_from(count).unwrap_or(u32::MAX)
 }
 
-impl<'a> Graph<'a> {
-    fn record(space: &'a Space, threads: usize) -> Graph<'a> {
-        let budget = &space.job.budget;
-        // The search for components needs memory too.
-        let max = MAX_BYTES.min(budget.spare() / 3);
-        let claim = Mutex::new((Claim::new(budget), max));
-        let blocks = space.end().div_ceil(BLOCK);
-        let record = |numbers: std::ops::Range<u32>| -> Vec<_> {
-            let mut stored = StoredSuccessors::new(space);
-            let blocks = numbers.map_while(|number| {
-                let block = Block::record(space, number, &mut stored)?;
-                let bytes = size_of_val(&*block.first) + size_of_val(&*block.targets);
-                let (claim, left) = &mut *claim.lock().ok()?;
-                *left = left.checked_sub(bytes)?;
-                claim.add(bytes).ok().map(|()| (number, block))
+/// The states with a recorded transition, and the transitions among them.
+struct Graph {
+    /// The state number of each node.
+    states: Vec<u32>,
+    edges: Edges,
+    _claim: Claim,
+}
+
+#[derive(Default)]
+struct Edges {
+    /// For each node, the end of its targets.
+    ends: Vec<u32>,
+    targets: Vec<u32>,
+}
+
+impl Graph {
+    fn new(space: &Space, EdgeLog { mut blocks, claims }: EdgeLog) -> Result<Graph, Limit> {
+        let (budget, share) = (
+            &space.job.budget,
+            blocks.len().div_ceil(space.job.threads).max(1),
+        );
+        let (mut claim, mut temporary) = (Claim::new(budget), Claim::new(budget));
+        let words = blocks.iter().map(|it| 2 * it.sources.len() + it.from.len());
+        claim.add(size_of::<u32>() * words.sum::<usize>())?;
+        let states = threads::each(blocks.chunks(share), |blocks| source_numbers(space, blocks));
+        let states = states.into_iter().collect::<Result<Vec<_>, _>>()?.concat();
+
+        // For each state number, its node plus one, or else zero.
+        let bytes = size_of::<u32>() * space.end() as usize;
+        temporary.add(bytes)?;
+        let mut pages = Pages::zeroed(bytes)?;
+        let nodes = <[u32]>::mut_from_bytes(&mut pages).expect("pages are aligned");
+        for (state, node) in states.iter().zip(1..) {
+            nodes[*state as usize] = node;
+        }
+
+        let firsts = (0..blocks.len()).step_by(share).rev();
+        let shares: Vec<_> = firsts.map(|first| blocks.split_off(first)).collect();
+        let parts = threads::each(shares.into_iter().rev(), |blocks| {
+            Edges::of(space, nodes, blocks)
+        });
+        drop((pages, claims));
+        let edges = parts.into_iter().reduce(|all, part| Ok(all?.join(part?)));
+        Ok(Graph {
+            states,
+            edges: edges.transpose()?.unwrap_or_default(),
+            _claim: claim,
+        })
+    }
+}
+
+fn is_in_time(budget: &Budget) -> Result<(), Limit> {
+    budget.is_over().map_or(Ok(()), Err)
+}
+
+fn source_numbers(space: &Space, blocks: &[Block]) -> Result<Vec<u32>, Limit> {
+    let mut numbers = Vec::with_capacity(blocks.iter().map(|it| it.sources.len()).sum());
+    let mut roots = Vec::new();
+    for block in blocks {
+        is_in_time(&space.job.budget)?;
+        block.sources.unpack(&mut roots);
+        let first = numbers.len();
+        space.numbers(&roots, |_, number| numbers.push(number));
+        assert_eq!(
+            numbers.len() - first,
+            roots.len(),
+            "expanded states are stored"
+        );
+    }
+    Ok(numbers)
+}
+
+impl Edges {
+    /// The edges of the nodes of some blocks.
+    fn of(space: &Space, nodes: &[u32], blocks: Vec<Block>) -> Result<Edges, Limit> {
+        let mut ends = Vec::with_capacity(blocks.iter().map(|it| it.sources.len()).sum());
+        let mut targets = Vec::with_capacity(blocks.iter().map(|it| it.from.len()).sum());
+        let (mut roots, mut edges) = (Vec::new(), Vec::new());
+        for block in blocks {
+            is_in_time(&space.job.budget)?;
+            block.targets.unpack(&mut roots);
+            edges.clear();
+            space.numbers(&roots, |index, state| {
+                prefetch_index(nodes, state as usize);
+                edges.push((block.from[index], state));
             });
-            blocks.collect()
-        };
-        let share = blocks.div_ceil(u32::try_from(threads).unwrap_or(1)).max(1);
-        let shares = (0..blocks).step_by(share as usize);
-        let shares = shares.map(|first| first..blocks.min(first + share));
-        let mut all: Vec<_> = (0..blocks).map(|_| None).collect();
-        for (number, block) in threads::each(shares, record).into_iter().flatten() {
-            all[number as usize] = Some(block);
+            assert_eq!(edges.len(), roots.len(), "successors are stored");
+            // A counting sort by source, which leaves out the targets that are no nodes.
+            let mut places = [0; BATCH];
+            let mut kept = 0;
+            for at in 0..edges.len() {
+                let (from, node) = (edges[at].0, nodes[edges[at].1 as usize]);
+                edges[kept] = (from, node.wrapping_sub(1));
+                kept += usize::from(node != 0);
+                places[usize::from(from)] += usize::from(node != 0);
+            }
+            let mut end = targets.len();
+            for place in &mut places[..block.sources.len()] {
+                (*place, end) = (end, end + *place);
+                ends.push(narrow(end));
+            }
+            targets.resize(end, 0);
+            for (from, to) in &edges[..kept] {
+                targets[places[usize::from(*from)]] = *to;
+                places[usize::from(*from)] += 1;
+            }
         }
-        Graph {
-            space,
-            stored: StoredSuccessors::new(space),
-            blocks: all,
-            _claim: claim.into_inner().ok().map(|it| it.0),
-        }
+        Ok(Edges { ends, targets })
     }
 
-    /// The recorded targets of a state; `None` if its block was left out.
+    /// Appends the edges of the next nodes.
+    fn join(mut self, next: Edges) -> Edges {
+        let before = narrow(self.targets.len());
+        self.ends.extend(next.ends.iter().map(|end| before + end));
+        self.targets.extend(next.targets);
+        self
+    }
+
     #[inline]
-    fn recorded(&self, state: u32) -> Option<&[u32]> {
-        let block = self.blocks[(state / BLOCK) as usize].as_ref()?;
-        let at = (state % BLOCK) as usize;
-        Some(&block.targets[block.first[at] as usize..block.first[at + 1] as usize])
+    fn targets(&self, node: u32) -> &[u32] {
+        let first = node.checked_sub(1).map_or(0, |it| self.ends[it as usize]);
+        &self.targets[first as usize..self.ends[node as usize] as usize]
     }
 }
 
-impl Subgraph for Graph<'_> {
+/// A range of the graph's nodes, numbered from zero.
+struct Part<'a> {
+    graph: &'a Graph,
+    nodes: Range<u32>,
+}
+
+impl Subgraph for Part<'_> {
     #[inline]
-    fn facts(&mut self, state: u32) -> Option<u64> {
-        let has_edges = self.recorded(state).is_none_or(|it| !it.is_empty());
-        has_edges.then_some(0)
+    fn facts(&mut self, _: u32) -> Option<u64> {
+        Some(0)
     }
 
     #[inline]
-    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
-        let mut push = |to| edges.push(Edge { to, marks: 0 });
-        match self.recorded(state) {
-            Some(targets) => targets.iter().copied().for_each(push),
-            None => repeatable(self.space, state..state + 1, &mut self.stored, |_, to| {
-                push(to);
-            }),
-        }
+    fn edges(&mut self, node: u32, edges: &mut Vec<Edge>) {
+        let targets = self.graph.edges.targets(self.nodes.start + node).iter();
+        edges.extend(targets.filter(|it| self.nodes.contains(it)).map(|it| Edge {
+            to: it - self.nodes.start,
+            marks: 0,
+        }));
     }
 
     #[inline]
-    fn prefetch(&self, state: u32) {
-        if let Some(block) = &self.blocks[(state / BLOCK) as usize] {
-            let at = (state % BLOCK) as usize;
-            prefetch_index(&block.first, at);
-        }
+    fn prefetch(&self, node: u32) {
+        prefetch_index(&self.graph.edges.ends, (self.nodes.start + node) as usize);
     }
 
     fn accepts(&self, _: Seen) -> bool {
@@ -122,72 +238,20 @@ impl Subgraph for Graph<'_> {
     }
 }
 
-impl Block {
-    /// `None` if it has too many transitions.
-    fn record(space: &Space, number: u32, stored: &mut StoredSuccessors<'_>) -> Option<Block> {
-        let begin = number * BLOCK;
-        let states = begin..space.end().min(begin.saturating_add(BLOCK));
-        let mut first = vec![0_u32; states.len() + 1];
-        let mut edges = Vec::new();
-        repeatable(space, states, stored, |from, to| {
-            edges.push((from - begin, to));
-        });
-        u32::try_from(edges.len()).ok()?;
-        // A counting sort by source.
-        edges
-            .iter()
-            .for_each(|(from, _)| first[*from as usize] += 1);
-        for at in 1..first.len() {
-            first[at] += first[at - 1];
-        }
-        let mut targets = vec![0; edges.len()];
-        for (from, to) in edges {
-            first[from as usize] -= 1;
-            targets[first[from as usize] as usize] = to;
-        }
-        Some(Block {
-            first: first.into(),
-            targets: targets.into(),
-        })
-    }
-}
+/// The same graph on state numbers.
+struct Recomputed<'a>(StoredSuccessors<'a>, Repeatable);
 
-/// Visits the source and target of the transitions that some acceptance condition allows.
-fn repeatable(
-    space: &Space,
-    states: std::ops::Range<u32>,
-    stored: &mut StoredSuccessors<'_>,
-    mut visit: impl FnMut(u32, u32),
-) {
-    let filter = Repeatable(space.job.system.loops());
-    stored.steps_where(states, &filter, |from, _, to| visit(from, to));
-}
-
-struct Repeatable<'a>(&'a [AcceptanceCondition]);
-
-impl Repeatable<'_> {
-    /// Whether a condition allows a state with these facts and a transition with these marks.
-    #[inline]
-    fn any(&self, facts: u64, marks: u32) -> bool {
-        let allows = |it: &AcceptanceCondition| {
-            (facts & (it.with | it.without) == it.with) & (marks & it.never == 0)
-        };
-        self.0.iter().fold(false, |any, it| any | allows(it))
-    }
-}
-
-impl Filter for Repeatable<'_> {
-    fn needs_facts(&self) -> bool {
-        self.0.iter().any(|it| it.with | it.without != 0)
+impl Subgraph for Recomputed<'_> {
+    fn facts(&mut self, _: u32) -> Option<u64> {
+        Some(0)
     }
 
-    #[inline]
-    fn allows_state(&self, facts: u64) -> bool {
-        self.any(facts, 0)
+    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
+        let push = |_, _, to| edges.push(Edge { to, marks: 0 });
+        self.0.steps_where([state], &self.1, push);
     }
 
-    #[inline]
-    fn allows(&self, facts: u64, kind: TransitionLabel) -> bool {
-        kind.faults == 0 && self.any(facts, kind.marks)
+    fn accepts(&self, _: Seen) -> bool {
+        true
     }
 }

@@ -2,22 +2,19 @@
 //! dominate random access to a large table.
 
 use std::ops::{Deref, DerefMut, Range};
+use std::sync::atomic::{AtomicU32, AtomicU64};
 
 use memmap2::MmapMut;
+use self_cell::{MutBorrow, self_cell};
+use zerocopy::{FromBytes, IntoBytes};
 
 use crate::Limit;
 
 #[derive(Debug)]
 pub(super) enum Pages {
-    Heap(Box<[u8]>),
+    Heap(Box<[u64]>, usize),
     /// An anonymous mapping, committed on first use, and the part of it that is used.
     Mapped(MmapMut, Range<usize>),
-}
-
-impl Default for Pages {
-    fn default() -> Pages {
-        Pages::Heap(Box::default())
-    }
 }
 
 /// Mappings return to the OS when freed. On the heap, a grown table would leave a hole too small to
@@ -27,9 +24,17 @@ const MMAP_THRESHOLD: usize = 1 << 16;
 const HUGE_PAGE: usize = 2 << 20;
 
 impl Pages {
+    /// Memory that is small enough to allocate infallibly. Like all pages, it is aligned for words.
+    pub(super) fn small(bytes: usize) -> Pages {
+        Pages::Heap(
+            vec![0; bytes.div_ceil(size_of::<u64>())].into_boxed_slice(),
+            bytes,
+        )
+    }
+
     pub(super) fn zeroed(bytes: usize) -> Result<Pages, Limit> {
         if bytes < MMAP_THRESHOLD {
-            return Ok(Pages::Heap(vec![0; bytes].into_boxed_slice()));
+            return Ok(Pages::small(bytes));
         }
         // Huge pages must be aligned. The rest after the last whole one gets small pages.
         let huge = bytes / HUGE_PAGE * HUGE_PAGE;
@@ -49,7 +54,7 @@ impl Deref for Pages {
     #[inline]
     fn deref(&self) -> &[u8] {
         match self {
-            Pages::Heap(bytes) => bytes,
+            Pages::Heap(words, len) => &words.as_bytes()[..*len],
             Pages::Mapped(map, used) => &map[used.clone()],
         }
     }
@@ -59,11 +64,43 @@ impl DerefMut for Pages {
     #[inline]
     fn deref_mut(&mut self) -> &mut [u8] {
         match self {
-            Pages::Heap(bytes) => bytes,
+            Pages::Heap(words, len) => &mut words.as_mut_bytes()[..*len],
             Pages::Mapped(map, used) => &mut map[used.clone()],
         }
     }
 }
+
+/// Declares a slice of atomics that owns its pages.
+macro_rules! atomics {
+    ($name:ident, $slice:ident, $atomic:ty) => {
+        type $slice<'a> = &'a [$atomic];
+
+        self_cell!(
+            pub(super) struct $name {
+                owner: MutBorrow<Pages>,
+                #[covariant]
+                dependent: $slice,
+            }
+        );
+
+        impl $name {
+            /// The pages must hold a whole number of values.
+            pub(super) fn of(pages: Pages) -> $name {
+                $name::new(MutBorrow::new(pages), |pages| {
+                    <[$atomic]>::mut_from_bytes(pages.borrow_mut()).expect("pages are aligned")
+                })
+            }
+
+            #[inline]
+            pub(super) fn get(&self) -> &[$atomic] {
+                self.borrow_dependent()
+            }
+        }
+    };
+}
+
+atomics!(Atomics32, Slice32, AtomicU32);
+atomics!(Atomics64, Slice64, AtomicU64);
 
 #[cfg(test)]
 mod tests {

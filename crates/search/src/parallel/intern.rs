@@ -1,33 +1,54 @@
-//! Interning of 64-bit words by linear probing, for tree compression. Indices are dense and stable.
+//! Lock-free interning of 64-bit words by linear probing, for tree compression. Only growing needs exclusive access.
+//!
+//! A thread reserves a range of indices. It writes a new word at its next index, and then publishes that index in the
+//! table with one compare-and-swap. So indices are stable, and dense except for the unused ends of those ranges.
+
+use std::fmt;
+use std::ops::Range;
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
+use std::sync::atomic::{AtomicU32, AtomicU64};
 
 use prefetch_index::prefetch_index;
 
-use super::huge_pages::Pages;
+use super::budget::Claim;
+use super::huge_pages::{Atomics32, Atomics64, Pages};
 use super::word::mix;
 use crate::Limit;
 
 /// The index of a word that is not interned.
 pub(super) const ABSENT: u32 = u32::MAX;
 
-#[derive(Debug, Default)]
 pub(super) struct Interner {
-    words: Pages,
-    len: usize,
+    words: Atomics64,
     /// An entry is 0 if empty. Otherwise the bits of `mask` hold an index plus one, and the others are from the hash.
-    table: Pages,
+    table: Atomics32,
     /// The table's size minus one. The size is a power of two.
     mask: u32,
+    /// The end of the reserved indices.
+    reserved: Counter,
 }
+
+/// Aligned so that writing it does not evict the fields that every lookup reads.
+#[derive(Default)]
+#[repr(align(128))]
+struct Counter(AtomicU32);
+
+/// An interner has no room for another word.
+#[derive(Debug)]
+pub(super) struct Full;
 
 /// An interner's memory, borrowed for a loop.
 #[derive(Clone, Copy)]
 struct View<'a> {
-    words: &'a [[u8; 8]],
-    table: &'a [[u8; 4]],
+    words: &'a [AtomicU64],
+    table: &'a [AtomicU32],
     mask: u32,
 }
 
-const MIN_CAPACITY: usize = 1 << 8;
+const MIN_MASK: u32 = (1 << 8) - 1;
+
+/// Indices per reservation. It divides the number of words of every table.
+const RESERVATION: u32 = 32;
 
 /// How many words a table of this size holds. Small tables are sparse, so that most lookups need one probe.
 fn max_len(capacity: usize) -> usize {
@@ -42,15 +63,21 @@ fn max_len(capacity: usize) -> usize {
 const MIN_PREFETCHED_CAPACITY: usize = 1 << 15;
 
 impl Interner {
-    pub(super) fn len(&self) -> usize {
-        self.len
+    pub(super) fn new() -> Interner {
+        let capacity = MIN_MASK as usize + 1;
+        Interner {
+            words: Atomics64::of(Pages::small(8 * max_len(capacity))),
+            table: Atomics32::of(Pages::small(4 * capacity)),
+            mask: MIN_MASK,
+            reserved: Counter::default(),
+        }
     }
 
     #[inline]
     fn view(&self) -> View<'_> {
         View {
-            words: self.words.as_chunks().0,
-            table: self.table.as_chunks().0,
+            words: self.words.get(),
+            table: self.table.get(),
             mask: self.mask,
         }
     }
@@ -71,9 +98,6 @@ impl Interner {
     /// Writes the index of each word, or [`ABSENT`].
     pub(super) fn find_all(&self, words: &[u64], numbers: &mut [u32]) {
         let view = self.view();
-        if view.table.is_empty() {
-            return numbers.fill(ABSENT);
-        }
         if view.table.len() < MIN_PREFETCHED_CAPACITY {
             for (number, word) in numbers.iter_mut().zip(words) {
                 *number = view.find(*word).0;
@@ -86,77 +110,115 @@ impl Interner {
         }
         for (number, word) in numbers.iter_mut().zip(words) {
             *number = view.probe(*word, |_| true).0;
-            prefetch_index(view.words, (*number as usize).min(self.len - 1));
+            prefetch_index(view.words, (*number as usize).min(view.words.len() - 1));
         }
         for (number, word) in numbers.iter_mut().zip(words) {
-            let known = view.words[(*number as usize).min(self.len - 1)];
-            if (*number != ABSENT) & (u64::from_le_bytes(known) != *word) {
+            let known = &view.words[(*number as usize).min(view.words.len() - 1)];
+            if (*number != ABSENT) & (known.load(Relaxed) != *word) {
                 *number = view.find(*word).0;
             }
         }
     }
 
-    /// Writes the index of each word, and adds those that are new. `claim` is called before allocating.
+    /// Writes the index of each word, and adds those that are new. `spare` is this thread's reservation.
     pub(super) fn intern_all(
-        &mut self,
+        &self,
         words: &[u64],
         numbers: &mut [u32],
-        claim: &mut impl FnMut(usize) -> Result<(), Limit>,
-    ) -> Result<(), Limit> {
+        spare: &mut Range<u32>,
+    ) -> Result<(), Full> {
         self.find_all(words, numbers);
+        let view = self.view();
         for (number, word) in numbers.iter_mut().zip(words).filter(|it| *it.0 == ABSENT) {
-            if self.len == self.words.len() / size_of::<u64>() {
-                self.grow(&mut *claim)?;
+            if spare.start == spare.end {
+                let has_room =
+                    |end: u32| ((end as usize) < view.words.len()).then_some(end + RESERVATION);
+                let first = self
+                    .reserved
+                    .0
+                    .fetch_update(Relaxed, Relaxed, has_room)
+                    .map_err(|_| Full)?;
+                *spare = first..first + RESERVATION;
             }
-            *number = self.intern(*word);
+            *number = view.insert(*word, spare.start);
+            spare.start += u32::from(*number == spare.start);
         }
         Ok(())
     }
 
-    /// There must be room for one more word.
-    #[inline]
-    fn intern(&mut self, word: u64) -> u32 {
-        let (number, place) = self.view().find(word);
-        if number != ABSENT {
-            return number;
-        }
-        self.words.as_chunks_mut().0[self.len] = word.to_le_bytes();
-        self.len += 1;
-        let entry = u32::try_from(self.len).expect("the table has at most 2^32 entries");
-        self.table.as_chunks_mut().0[place] = (hash(word).1 & !self.mask | entry).to_le_bytes();
-        entry - 1
-    }
-
+    /// Doubles the table, unless it has room.
     #[cold]
-    fn grow(&mut self, claim: impl FnOnce(usize) -> Result<(), Limit>) -> Result<(), Limit> {
-        let before = self.view().table.len();
-        let capacity = (2 * before).max(MIN_CAPACITY);
-        let mask = u32::try_from(capacity - 1).map_err(|_| Limit::States(self.len))?;
-        claim(4 * (capacity - before) + 8 * (max_len(capacity) - self.len))?;
-        let (table, mut words) = (
+    pub(super) fn grow(&mut self, claim: &mut Claim) -> Result<(), Limit> {
+        let View { words, table, mask } = self.view();
+        if (self.reserved.0.load(Relaxed) as usize) < words.len() {
+            return Ok(());
+        }
+        let capacity = 2 * table.len();
+        let wider = u32::try_from(capacity - 1).map_err(|_| Limit::States(words.len()))?;
+        claim.add(4 * table.len() + 8 * (max_len(capacity) - words.len()))?;
+        let mut is_used = vec![0_u64; words.len() / 64 + 1];
+        for entry in table {
+            let index = (entry.load(Relaxed) & mask) as usize;
+            is_used[index / 64] |= 1 << (index % 64);
+        }
+        let (table, copy) = (
             Pages::zeroed(4 * capacity)?,
             Pages::zeroed(8 * max_len(capacity))?,
         );
         // New pages take no memory until they are written, so this order keeps the peak low.
-        (self.table, self.mask) = (table, mask);
-        words[..self.words.len()].copy_from_slice(&self.words);
-        self.words = words;
-        let (words, table) = (self.words.as_chunks().0, self.table.as_chunks_mut().0);
-        for (entry, word) in (1..).zip(&words[..self.len]) {
-            let (mut at, tag) = hash(u64::from_le_bytes(*word));
-            while table[(at & mask) as usize] != [0; 4] {
-                at = at.wrapping_add(1);
+        (self.table, self.mask) = (Atomics32::of(table), wider);
+        let old = std::mem::replace(&mut self.words, Atomics64::of(copy));
+        let len = old.get().len();
+        for (new, old) in self.words.get().iter().zip(old.get()) {
+            new.store(old.load(Relaxed), Relaxed);
+        }
+        drop(old);
+        let View { words, table, mask } = self.view();
+        for (entry, word) in (1_u32..).zip(&words[..len]) {
+            if let Some(ahead) = words.get(entry as usize + 16) {
+                prefetch_index(table, (hash(ahead.load(Relaxed)).0 & mask) as usize);
             }
-            table[(at & mask) as usize] = (tag & !mask | entry).to_le_bytes();
+            if is_used[entry as usize / 64] >> (entry % 64) & 1 == 1 {
+                let (mut at, tag) = hash(word.load(Relaxed));
+                while table[(at & mask) as usize].load(Relaxed) != 0 {
+                    at = at.wrapping_add(1);
+                }
+                table[(at & mask) as usize].store(tag & !mask | entry, Relaxed);
+            }
         }
         Ok(())
+    }
+}
+
+impl fmt::Debug for Interner {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_tuple("Interner").field(&self.reserved.0).finish()
     }
 }
 
 impl View<'_> {
     #[inline]
     fn get(self, number: u32) -> u64 {
-        u64::from_le_bytes(self.words[number as usize])
+        self.words[number as usize].load(Relaxed)
+    }
+
+    /// The word's index. That is `spare`, unless the word is there already or another thread adds it first.
+    #[inline]
+    fn insert(self, word: u64, spare: u32) -> u32 {
+        loop {
+            let (number, place) = self.find(word);
+            if number != ABSENT {
+                return number;
+            }
+            self.words[spare as usize].store(word, Relaxed);
+            let entry = hash(word).1 & !self.mask | (spare + 1);
+            if self.table[place]
+                .compare_exchange(0, entry, Release, Relaxed)
+                .is_ok()
+            {
+                return spare;
+            }
+        }
     }
 
     /// The word's index, or [`ABSENT`], and the position where it is or belongs.
@@ -171,7 +233,7 @@ impl View<'_> {
         let (mut at, tag) = hash(word);
         loop {
             let place = (at & self.mask) as usize;
-            let entry = u32::from_le_bytes(self.table[place]);
+            let entry = self.table[place].load(Acquire);
             let number = (entry & self.mask).wrapping_sub(1);
             if entry == 0 || (entry ^ tag) & !self.mask == 0 && is_it(number) {
                 return (number, place);
@@ -189,23 +251,39 @@ fn hash(word: u64) -> (u32, u32) {
 
 #[cfg(test)]
 mod tests {
+    use std::sync::{Arc, RwLock};
+
     use super::*;
+    use crate::parallel::budget::Budget;
+    use crate::{Limits, threads};
 
     #[test]
-    fn every_word_has_one_number() {
-        let mut interner = Interner::default();
+    fn threads_that_add_the_same_words_get_the_same_indices() {
+        let claim = Claim::new(&Arc::new(Budget::new(&Limits::default())));
+        let shared = RwLock::new((Interner::new(), claim));
         // Enough for every kind of table. Each word comes twice in its batch.
-        let words: Vec<u64> = (0..400_000).map(|it| ((it / 2) << 40) | (it / 2)).collect();
-        let expected: Vec<u32> = (0..400_000).map(|it| it / 2).collect();
+        let words: Vec<u64> = (0..200_000).map(|it| ((it / 2) << 40) | (it / 2)).collect();
+        let all = threads::each(0..3, |_| {
+            let (mut numbers, mut spare) = (vec![0; words.len()], 0..0);
+            for (words, numbers) in words.chunks(1000).zip(numbers.chunks_mut(1000)) {
+                while shared
+                    .read()
+                    .unwrap()
+                    .0
+                    .intern_all(words, numbers, &mut spare)
+                    .is_err()
+                {
+                    let (interner, claim) = &mut *shared.write().unwrap();
+                    interner.grow(claim).unwrap();
+                }
+            }
+            numbers
+        });
+        let (interner, _) = shared.into_inner().unwrap();
         let mut numbers = vec![0; words.len()];
-        for (words, numbers) in words.chunks(1000).zip(numbers.chunks_mut(1000)) {
-            interner
-                .intern_all(words, numbers, &mut |_| Ok(()))
-                .unwrap();
-        }
-        assert!(numbers == expected);
         interner.find_all(&words, &mut numbers);
-        assert!(numbers == expected);
+        assert!(all.iter().all(|it| *it == numbers));
+        assert!(numbers.iter().all(|it| *it < 100_000 + 3 * RESERVATION));
         assert!(
             words
                 .iter()

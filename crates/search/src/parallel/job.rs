@@ -1,18 +1,18 @@
 //! The context that all workers of a process share: model, state layout, plan and budget.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
 use fencepost_semantics::next_state::NextState;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
+use super::cycles::LivenessMode;
 use super::expand::Expander;
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::plan::Plan;
-use super::store::Store;
+
 use crate::engine::Until;
 use crate::reductions::Reductions;
 use crate::result::Property;
@@ -36,21 +36,10 @@ pub(crate) struct Job {
     pub(super) violable: Vec<Property>,
     /// Unless it must be complete, the search also ends with a level that refutes a speculation of the compiler.
     pub(super) until: Until,
+    pub(super) mode: LivenessMode,
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,
-    /// Set when a peer is lost and the search must abort.
-    pub(super) is_aborted: Arc<AtomicBool>,
     pub(super) cross_check: CrossCheck,
     /// Expanders that no thread is using.
     pub(super) expanders: Mutex<Vec<Expander>>,
-}
-
-impl Job {
-    pub(super) fn is_aborted(&self) -> bool {
-        self.is_aborted.load(Ordering::Relaxed)
-    }
-
-    pub(super) fn store(&self) -> Store {
-        Store::new(&self.packing, &self.budget)
-    }
 }

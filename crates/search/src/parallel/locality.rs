@@ -1,13 +1,15 @@
-//! Locality-preserving partitioning of states among workers.
+//! Locality-preserving partitioning of states among the processes of a cluster.
 //!
 //! A state's owner is a hash of the slots that groups of several clients or servers read, and that rarely change. Most
-//! transitions then stay with one worker, and each worker's transition cache needs only a part of the keys.
+//! transitions then stay in one process, whose transition cache and tree need only a part of the values.
 
 use fencepost_semantics::next_state::{NextState, Owner};
 
+use super::Job;
+use super::cluster::Lists;
 use super::pack::Packing;
-use super::store::hash;
 use super::transitions::Transitions;
+use super::word::hash;
 
 #[derive(Debug)]
 pub(super) struct Locality {
@@ -55,28 +57,74 @@ impl Locality {
         Locality { partition_mask }
     }
 
-    /// Lists the transitions whose targets each worker owns.
-    #[inline]
-    pub(super) fn partition(&self, transitions: &Transitions, parts: &mut [Vec<usize>]) {
-        parts.iter_mut().for_each(Vec::clear);
-        for (number, (_, target)) in transitions.steps().enumerate() {
-            parts[self.owner_of(target, parts.len())].push(number);
-        }
-    }
-
     /// Gives the same result in every process.
     #[inline]
-    pub(super) fn owner_of(&self, state: &[u64], workers: usize) -> usize {
-        if workers == 1 {
+    pub(super) fn owner_of(&self, state: &[u64], processes: usize) -> usize {
+        if processes == 1 {
             return 0;
         }
         let hash = masked(state, &self.partition_mask) >> 32;
-        usize::try_from((hash * workers as u64) >> 32).unwrap_or(0)
+        usize::try_from((hash * processes as u64) >> 32).unwrap_or(0)
     }
 }
 
+/// One worker's successors that other processes own.
+#[derive(Debug)]
+pub(super) struct Outbox {
+    process: usize,
+    /// For each process, its states by the faults of their transition.
+    states: Vec<Lists>,
+    /// The transitions of a batch that stay in this process, and their indices.
+    own: (Transitions, Vec<usize>),
+}
+
+impl Outbox {
+    pub(super) fn new(job: &Job, process: usize, processes: usize) -> Outbox {
+        Outbox {
+            process,
+            states: vec![Lists::new(); processes],
+            own: (Transitions::new(job.packing.words()), Vec::new()),
+        }
+    }
+
+    /// Takes the targets that other processes own, and returns the remaining transitions.
+    pub(super) fn route(&mut self, job: &Job, all: &Transitions) -> &Transitions {
+        let (own, indices) = &mut self.own;
+        indices.clear();
+        for (index, (kind, target)) in all.steps().enumerate() {
+            match job.locality.owner_of(target, self.states.len()) {
+                owner if owner == self.process => indices.push(index),
+                owner => append(&mut self.states[owner], kind.faults.into(), target),
+            }
+        }
+        own.select(all, indices);
+        own
+    }
+
+    /// Moves its states to the lists of their processes. Returns whether it had any.
+    pub(super) fn drain_into(&mut self, outgoing: &mut [Lists]) -> bool {
+        let mut has_any = false;
+        for (from, to) in self.states.iter_mut().zip(outgoing) {
+            for (faults, states) in from.iter_mut().enumerate() {
+                has_any |= !states.is_empty();
+                append(to, faults, states);
+                states.clear();
+            }
+        }
+        has_any
+    }
+}
+
+#[inline]
+fn append(lists: &mut Lists, list: usize, words: &[u64]) {
+    if lists.len() <= list {
+        lists.resize(list + 1, Vec::new());
+    }
+    lists[list].extend_from_slice(words);
+}
+
 /// Whether at most half of its owner's groups write a slot. Partitioning on one that changes at
-/// every step would send every successor to another worker.
+/// every step would send every successor to another process.
 fn is_steady(system: &dyn NextState, slot: u16) -> bool {
     let slots = system.slots();
     let owner = slots[usize::from(slot)].owner;

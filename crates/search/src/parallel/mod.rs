@@ -1,10 +1,10 @@
 //! Parallel explicit-state search over the [`NextState`] interface, on threads or a cluster.
 //!
-//! - Exploration: `dataflow` expands states in cost order, partitioned by `locality`.
-//! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a `store`, without loss.
+//! - Exploration: the threads of `explore` expand states in cost order. A `cluster` partitions them by `locality`.
+//! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a shared `store`, without loss.
 //! - Successors: `successors` expands batches of states (`columns`) through the `transition_cache`, following a `plan`.
 //!   `normalise` and `symmetry` then choose representatives.
-//! - Counterexamples: `paths` (safety), `graph` and `cycles` (liveness) run after exploration.
+//! - Counterexamples: `paths` (safety), `graph` and `cycles` (liveness, from the `edge_log`) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
 
@@ -16,9 +16,9 @@ mod components;
 mod conclude;
 mod cross_check;
 mod cycles;
-mod dataflow;
+mod edge_log;
 mod expand;
-mod gather;
+mod explore;
 mod graph;
 mod huge_pages;
 mod intern;
@@ -34,6 +34,7 @@ mod plan;
 mod queue;
 mod renaming;
 mod sample;
+mod shard;
 mod space;
 mod store;
 mod stored_successors;
@@ -41,7 +42,6 @@ mod successors;
 mod symmetry;
 #[cfg(test)]
 mod tests;
-mod timestamp;
 mod transition_cache;
 mod transitions;
 mod tree;
@@ -49,24 +49,20 @@ mod unpacked;
 mod word;
 mod zeno;
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
-
-use timely::communication::allocator::AllocatorBuilder;
-use timely::{CommunicationConfig, WorkerConfig};
 
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
 use self::cycles::LivenessMode;
-use self::dataflow::{Handover, Start, Summary, WorkerResult};
+
 use self::job::Job;
 use self::locality::Locality;
 use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
 pub(crate) use self::sample::slot_values;
-use self::store::Store;
+
 pub use super::reductions::Reductions;
 use super::result::SearchResult;
 use super::sequential::guarded;
@@ -106,6 +102,17 @@ impl Goal {
             mode: match pass.builds_lassos {
                 true => LivenessMode::FindLassos,
                 false => LivenessMode::RuleOut,
+            },
+        }
+    }
+
+    /// Only process 0 would know that it can skip a later pass, so a cluster looks for cycles only if it builds lassos.
+    pub(crate) fn in_cluster(pass: &Pass) -> Goal {
+        match pass.builds_lassos {
+            true => Goal::of(pass),
+            false => Goal {
+                until: pass.until,
+                mode: LivenessMode::LeaveOpen,
             },
         }
     }
@@ -152,15 +159,10 @@ impl ParallelSearch {
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
-        let threads = self.threads.max(1);
-        let job = Job::new(system, limits, self.reductions, threads, Arc::default())?;
-        let job = Arc::new(Job {
-            until: goal.until,
-            ..job
-        });
-        threads::check(threads)?;
-        let (stores, summaries) = job.run_with_handover()?;
-        job.conclude(stores, &summaries, goal.mode)
+        let job = Job::new(system, limits, *self, goal)?;
+        threads::check(job.threads)?;
+        let explored = explore::explore(&job, None)?;
+        job.conclude(explored.store, &explored.summary, explored.edges)
     }
 }
 
@@ -168,21 +170,23 @@ impl Job {
     fn new(
         system: &Arc<dyn NextState>,
         limits: &Limits,
-        reductions: Reductions,
-        threads: usize,
-        is_aborted: Arc<AtomicBool>,
-    ) -> Result<Job, Failure> {
-        let prepare = || Job::prepare(system, limits, reductions, threads, is_aborted);
-        let prepared = guarded(prepare, Vec::new);
-        prepared.map_err(|panicked| Failure::new(Cause::World, panicked.message))?
+        search: ParallelSearch,
+        goal: Goal,
+    ) -> Result<Arc<Job>, Failure> {
+        let prepared = guarded(|| Job::prepare(system, limits, search, goal), Vec::new);
+        prepared
+            .map_err(|panicked| Failure::new(Cause::World, panicked.message))?
+            .map(Arc::new)
     }
 
     fn prepare(
         system: &Arc<dyn NextState>,
         limits: &Limits,
-        reductions: Reductions,
-        threads: usize,
-        is_aborted: Arc<AtomicBool>,
+        ParallelSearch {
+            threads,
+            reductions,
+        }: ParallelSearch,
+        Goal { until, mode }: Goal,
     ) -> Result<Job, Failure> {
         let packing = Packing::new(system);
         let names = Normaliser::of(&**system);
@@ -196,12 +200,13 @@ impl Job {
             None => (None, Vec::new()),
         };
         let mut job = Job {
-            threads,
+            threads: threads.max(1),
             plan: Arc::new(Plan::new(&**system, &packing, &names)),
             locality: Locality::new(&**system, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
-            until: Until::Complete,
+            until,
+            mode,
             merges_clients: reductions.clients && symmetry::merges_clients(&**system),
             system: Arc::clone(system),
             packing: Arc::new(packing),
@@ -210,7 +215,6 @@ impl Job {
             budget: Arc::new(Budget::new(limits)),
             concrete_initial: initial.clone(),
             initial,
-            is_aborted,
             cross_check: CrossCheck::for_this_thread(),
             expanders: Mutex::default(),
         };
@@ -218,88 +222,5 @@ impl Job {
         job.borrow_expander().canonicalise(&mut representative);
         job.initial = representative;
         Ok(job)
-    }
-
-    /// Starts with one worker and hands over to all threads at the first large level.
-    fn run_with_handover(self: &Arc<Job>) -> Result<(Vec<Store>, Vec<Summary>), Failure> {
-        let first = match self.threads {
-            1 => Start::Together,
-            _ => Start::Alone,
-        };
-        let mut all_summaries = Vec::new();
-        let mut outputs = self.run_locally(vec![first])?;
-        if let Some(first) = outputs.pop_if(|first| first.waiting.is_some())
-            && let Some(waiting) = first.waiting
-        {
-            all_summaries.push(Summary {
-                states: 0, // The new owners count them.
-                ..first.summary
-            });
-            let handover = Arc::new(Handover::new(
-                first.store,
-                waiting,
-                first.violated,
-                &self.budget,
-            ));
-            outputs = self.run_locally(vec![Start::With(handover); self.threads])?;
-        }
-        let outputs = outputs
-            .into_iter()
-            .map(|output| (output.store, output.summary));
-        let (stores, summaries): (_, Vec<_>) = outputs.unzip();
-        all_summaries.extend(summaries);
-        Ok((stores, all_summaries))
-    }
-
-    fn run_locally(self: &Arc<Job>, begins: Vec<Start>) -> Result<Vec<WorkerResult>, Failure> {
-        let threads = begins.len();
-        let communication = match threads {
-            1 => CommunicationConfig::Thread,
-            threads => CommunicationConfig::Process(threads),
-        };
-        let (builders, _) = communication
-            .try_build()
-            .map_err(|_| threads::refused(threads))?;
-        self.run(builders, begins, |_, output| Some(output))
-    }
-
-    /// Runs the workers and applies `then` to each one's result.
-    fn run<T: Send + 'static>(
-        self: &Arc<Job>,
-        builders: Vec<AllocatorBuilder>,
-        begins: Vec<Start>,
-        then: impl Fn(&mut timely::worker::Worker, WorkerResult) -> Option<T> + Send + Sync + 'static,
-    ) -> Result<Vec<T>, Failure> {
-        let job = Arc::clone(self);
-        let begins = Mutex::new(begins);
-        let work = move |worker: &mut timely::worker::Worker| {
-            let _scope = job.budget.deadline().enter();
-            let begin = begins.lock().ok().and_then(|mut begins| begins.pop());
-            let explore = |worker: &mut _| {
-                let output = dataflow::explore(worker, &job, begin.unwrap_or_default())?;
-                then(worker, output)
-            };
-            let result = guarded(|| explore(worker), Vec::new);
-            if result.is_err() {
-                // Otherwise all workers would wait for this one's dataflow for ever.
-                job.is_aborted.store(true, Ordering::Relaxed);
-                dataflow::abort(worker);
-            }
-            result
-        };
-        let nothing = Box::new(());
-        let guards =
-            timely::execute::execute_from(builders, nothing, WorkerConfig::default(), work)
-                .map_err(|_| threads::refused(self.threads))?;
-        let lost = || Failure::new(Cause::Lost, "another process was lost during the search");
-        let died = |message| Failure::new(Cause::Start, format!("a worker died: {message}"));
-        let results = guards.join().into_iter();
-        let results = results.map(|result| match result {
-            Ok(Ok(result)) => Ok(result),
-            Ok(Err(panicked)) => Err(died(panicked.message)),
-            Err(_) => Err(died("panic without a message".to_string())),
-        });
-        let results: Vec<_> = results.collect::<Result<_, _>>()?;
-        results.into_iter().map(|r| r.ok_or_else(lost)).collect()
     }
 }

@@ -9,11 +9,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::dataflow::{FailedState, Summary};
 use super::expand::after;
+use super::explore::FailedState;
 use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
+use super::tree::Scratch;
 use crate::findings::Counterexample;
 use crate::result::Property;
 use crate::sequential::Cost;
@@ -66,14 +67,18 @@ pub(super) fn to_violations(
 }
 
 /// The error with the cheapest path, if any.
-pub(super) fn to_error(space: &Space, summaries: &[Summary], threads: usize) -> Option<Failure> {
-    let failed_states = || summaries.iter().flat_map(|summary| &summary.failed_states);
-    let first = failed_states().min_by_key(|failed| failed.cost)?;
-    let mut finder = space.finder();
-    let states: BTreeSet<u32> = failed_states()
-        .filter(|failed| failed.cost == first.cost)
-        .filter_map(|failed| space.find(&mut finder, &failed.state))
-        .collect();
+pub(super) fn to_error(
+    space: &Space,
+    failed_states: &[FailedState],
+    threads: usize,
+) -> Option<Failure> {
+    // The order of the list depends on the threads' timing.
+    let first = failed_states.iter().min_by_key(|failed| &failed.state)?;
+    let mut scratch = Scratch::default();
+    let states = failed_states
+        .iter()
+        .filter_map(|it| space.find(&mut scratch, &it.state));
+    let states: BTreeSet<u32> = states.collect();
     let goal = Goal {
         cost: Some(first.cost),
         is: Box::new(move |number| states.contains(&number)),
@@ -177,7 +182,7 @@ impl<'a> Marked<'a> {
         let mut levels = BTreeMap::new();
         let mut waiting = BTreeMap::new();
         let initial = self.space.job.initial.clone();
-        let initial = self.space.find(&mut self.space.finder(), &initial);
+        let initial = self.space.find(&mut Scratch::default(), &initial);
         let initial = initial.into_iter().collect();
         self.arrive(Cost::default(), initial, &mut waiting);
         while let Some((cost, mut level)) = waiting.pop_first() {
@@ -324,7 +329,7 @@ impl<'a> Marked<'a> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
         let (mut steps, mut reducer) = (job.borrow_expander(), job.borrow_expander());
-        let mut finder = self.space.finder();
+        let mut scratch = Scratch::default();
         let mut path = Path {
             choices: Vec::new(),
             cost: Cost::default(),
@@ -341,7 +346,7 @@ impl<'a> Marked<'a> {
                     let after = after(path.cost, kind);
                     let mut representative = next.to_vec();
                     reducer.canonicalise(&mut representative);
-                    let number = self.space.find(&mut finder, &representative)?;
+                    let number = self.space.find(&mut scratch, &representative)?;
                     let leads_on = self.marks_at(number, after) >> goal & 1 == 1;
                     leads_on.then(|| (choice, after, next.to_vec()))
                 });

@@ -4,19 +4,20 @@ use std::collections::VecDeque;
 
 use super::budget::Budget;
 use super::columns::BATCH;
-use super::tree::Root;
+use super::tree::{Root, Widths};
 use crate::Limit;
 
 #[derive(Debug, Default)]
 pub(super) struct Queue {
-    full: VecDeque<Chunk>,
+    full: VecDeque<PackedRoots>,
     last: Vec<Root>,
 }
 
-/// [`BATCH`] roots, each half packed to the width of its largest value.
+/// Roots, with each half packed to the width of its largest value.
 #[derive(Debug)]
-struct Chunk {
-    bits: (u32, u32),
+pub(super) struct PackedRoots {
+    widths: Widths,
+    len: usize,
     words: Box<[u64]>,
 }
 
@@ -28,7 +29,7 @@ impl Queue {
     #[inline]
     pub(super) fn push(&mut self, root: Root, budget: &Budget) -> Result<(), Limit> {
         if self.last.len() == BATCH {
-            let chunk = Chunk::of(&self.last);
+            let chunk = PackedRoots::of(&self.last);
             budget.claim(chunk.bytes())?;
             self.full.push_back(chunk);
             self.last.clear();
@@ -37,77 +38,81 @@ impl Queue {
         Ok(())
     }
 
-    /// Replaces the contents of `taken` by the next [`BATCH`] roots, or by all that are left.
-    pub(super) fn take(&mut self, taken: &mut Vec<Root>, budget: &Budget) {
-        taken.clear();
+    /// Replaces the contents of `taken` by the next [`BATCH`] roots, or by all that are left. Returns whether there were any.
+    pub(super) fn take(&mut self, taken: &mut Vec<Root>, budget: &Budget) -> bool {
         match self.full.pop_front() {
             Some(chunk) => {
                 budget.release(chunk.bytes());
-                taken.extend(chunk.roots());
+                chunk.unpack(taken);
             }
-            None => taken.append(&mut self.last),
+            None => {
+                taken.clear();
+                taken.append(&mut self.last);
+            }
         }
-    }
-
-    pub(super) fn clear(&mut self, budget: &Budget) {
-        budget.release(self.full.iter().map(Chunk::bytes).sum());
-        *self = Queue::default();
+        !taken.is_empty()
     }
 
     pub(super) fn iter(&self) -> impl Iterator<Item = Root> + '_ {
-        let full = self.full.iter().flat_map(Chunk::roots);
+        let full = self.full.iter().flat_map(PackedRoots::roots);
         full.chain(self.last.iter().copied())
     }
 }
 
-impl Chunk {
-    fn of(roots: &[Root]) -> Chunk {
-        let (low, high) = roots.iter().fold((0, 0), |(low, high), root| {
-            (low | root & LOW, high | root >> u32::BITS)
-        });
-        let length = |bits: u64| u64::BITS - bits.leading_zeros();
-        let bits = (length(low), length(high));
-        let total = (bits.0 + bits.1) as usize;
-        let mut words = vec![0; (BATCH * total).div_ceil(64)];
+impl PackedRoots {
+    pub(super) fn of(roots: &[Root]) -> PackedRoots {
+        let widths = Widths::of(roots.iter().fold(0, |all, root| all | root));
+        let total = widths.total() as usize;
+        // A root is read from two words, so there is a spare one.
+        let mut words = vec![0; roots.len() * total / 64 + 2];
+        let mut open = 0_u128;
         for (number, root) in roots.iter().enumerate() {
-            let short = root & LOW | (root >> u32::BITS) << bits.0;
             let (word, shift) = (number * total / 64, number * total % 64);
-            if total > 0 {
-                words[word] |= short << shift;
-            }
-            if shift + total > 64 {
-                words[word + 1] = short >> (64 - shift);
-            }
+            open |= u128::from(widths.pack(*root)) << shift;
+            (words[word], words[word + 1]) = halves(open);
+            open = if shift + total >= 64 {
+                open >> 64
+            } else {
+                open
+            };
         }
-        Chunk {
-            bits,
+        PackedRoots {
+            widths,
+            len: roots.len(),
             words: words.into_boxed_slice(),
         }
     }
 
-    fn roots(&self) -> impl Iterator<Item = Root> + '_ {
-        let total = (self.bits.0 + self.bits.1) as usize;
-        let mask = u64::MAX.checked_shr(64 - self.bits.0 - self.bits.1);
-        let mask = mask.unwrap_or(0);
-        (0..BATCH).map(move |number| {
-            let (word, shift) = (number * total / 64, number * total % 64);
-            let first = self.words.get(word).map_or(0, |first| first >> shift);
-            let rest = match shift + total > 64 {
-                true => self.words[word + 1] << (64 - shift),
-                false => 0,
-            };
-            let short = (first | rest) & mask;
-            let low = short & ((1 << self.bits.0) - 1);
-            low | (short >> self.bits.0) << u32::BITS
-        })
+    pub(super) fn len(&self) -> usize {
+        self.len
     }
 
-    fn bytes(&self) -> usize {
+    pub(super) fn bytes(&self) -> usize {
         size_of_val(&*self.words)
+    }
+
+    /// Replaces the contents of `to` by the roots.
+    pub(super) fn unpack(&self, to: &mut Vec<Root>) {
+        to.clear();
+        to.extend(self.roots());
+    }
+
+    fn roots(&self) -> impl Iterator<Item = Root> + '_ {
+        let total = self.widths.total() as usize;
+        let mask = u64::MAX.checked_shr(64 - self.widths.total()).unwrap_or(0);
+        (0..self.len).map(move |number| {
+            let (word, shift) = (number * total / 64, number * total % 64);
+            let both = u128::from(self.words[word]) | u128::from(self.words[word + 1]) << 64;
+            self.widths.unpack(halves(both >> shift).0 & mask)
+        })
     }
 }
 
-const LOW: u64 = u32::MAX as u64;
+#[inline]
+#[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
+fn halves(both: u128) -> (u64, u64) {
+    (both as u64, (both >> 64) as u64)
+}
 
 #[cfg(test)]
 mod tests {
@@ -129,8 +134,7 @@ mod tests {
             assert_eq!((queue.len(), queue.iter().count()), (10_000, 10_000));
             assert!(queue.iter().eq((0..10_000).map(root)));
             let (mut all, mut taken) = (Vec::new(), Vec::new());
-            while queue.len() > 0 {
-                queue.take(&mut taken, &budget);
+            while queue.take(&mut taken, &budget) {
                 all.extend_from_slice(&taken);
             }
             assert!(all.into_iter().eq((0..10_000).map(root)));

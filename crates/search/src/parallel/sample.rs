@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::{NextState, SlotType};
 
 use super::word::mix;
-use super::{Job, Reductions};
+use super::{Goal, Job, LivenessMode, ParallelSearch, Reductions};
 use crate::{Limits, cancel};
 
 /// Steps after which a walk restarts from the initial state.
@@ -20,7 +20,16 @@ pub(crate) fn slot_values(
     limits: &Limits,
 ) -> Vec<usize> {
     let mut seen = vec![BTreeSet::new(); system.slots().len()];
-    if let Ok(job) = Job::new(system, limits, Reductions::NONE, 1, Arc::default()) {
+    let search = ParallelSearch {
+        threads: 1,
+        reductions: Reductions::NONE,
+    };
+    if let Ok(job) = Job::new(
+        system,
+        limits,
+        search,
+        Goal::complete(LivenessMode::LeaveOpen),
+    ) {
         let (mut expander, mut state) = (job.borrow_expander(), job.initial.clone());
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {

@@ -1,42 +1,41 @@
-//! Read-only view of all workers' stores after exploration. Every state has a unique number; the
-//! numbering has gaps.
+//! Read-only view of the store after exploration. Every state has a unique number; the numbering has gaps.
 
-use std::sync::Arc;
+use std::convert::Infallible;
+use std::sync::{Arc, PoisonError};
 
 use super::Job;
+use super::compact_set::prefetching;
+use super::shard::{Shard, Sharding};
 use super::store::Store;
-use super::transitions::Transitions;
-use super::tree::{Input, Root, Scratch, Tree, Unfolded};
+use super::tree::{Root, Scratch, Tree};
 
 #[derive(Debug)]
 pub(super) struct Space {
     pub(super) job: Arc<Job>,
-    stores: Vec<Store>,
-    /// The first number of each store, then the end of the last.
+    pub(super) tree: Tree,
+    sharding: Sharding,
+    shards: Vec<Shard>,
+    /// The first number of each shard, then the end of the last.
     bases: Vec<u32>,
-}
-
-/// Buffers for [`Space::targets`].
-#[derive(Debug)]
-pub(super) struct Finder {
-    scratch: Scratch,
-    /// For each store, the transitions that lead to it.
-    parts: Vec<Vec<usize>>,
-    part: Transitions,
 }
 
 impl Space {
     /// `None` if the state numbers overflow.
-    pub(super) fn new(job: &Arc<Job>, mut stores: Vec<Store>) -> Option<Space> {
-        let mut bases = vec![0];
-        let mut end = 0_u32;
-        for store in &mut stores {
-            end = end.checked_add(store.settle()?)?;
-            bases.push(end);
+    pub(super) fn new(job: &Arc<Job>, store: Store) -> Option<Space> {
+        let shards = store.shards.into_iter().map(std::sync::Mutex::into_inner);
+        let shards: Vec<_> = shards
+            .map(|it| it.unwrap_or_else(PoisonError::into_inner))
+            .collect();
+        let (mut bases, mut end) = (vec![0], 0);
+        for shard in &shards {
+            end += shard.positions();
+            bases.push(u32::try_from(end).ok()?);
         }
         Some(Space {
             job: Arc::clone(job),
-            stores,
+            tree: store.tree,
+            sharding: store.sharding,
+            shards,
             bases,
         })
     }
@@ -46,73 +45,39 @@ impl Space {
         self.bases.last().copied().unwrap_or(0)
     }
 
-    pub(super) fn trees(&self) -> impl Iterator<Item = &Tree> {
-        self.stores.iter().map(Store::tree)
-    }
-
-    pub(super) fn tree(&self, store: usize) -> &Tree {
-        self.stores[store].tree()
-    }
-
-    pub(super) fn finder(&self) -> Finder {
-        Finder {
-            scratch: Scratch::default(),
-            parts: vec![Vec::new(); self.stores.len()],
-            part: Transitions::new(self.job.packing.words()),
-        }
-    }
-
-    /// The store and root of a state, if one has this number.
+    /// The root of a state, if one has this number.
     #[inline]
-    pub(super) fn root(&self, number: u32) -> Option<(usize, Root)> {
-        // An empty store shares its base with the next, so take the last match.
-        let store = self.bases.partition_point(|base| *base <= number) - 1;
-        Some((
-            store,
-            self.stores[store].root_at(number - self.bases[store])?,
-        ))
+    pub(super) fn root(&self, number: u32) -> Option<Root> {
+        let shard = self.bases.partition_point(|base| *base <= number) - 1;
+        self.shards[shard].root_at((number - self.bases[shard]) as usize)
     }
 
     /// The packed state with this number, if there is one.
     pub(super) fn state(&self, number: u32) -> Option<Vec<u64>> {
-        let ((store, root), mut state) = (self.root(number)?, Vec::new());
-        self.tree(store).append(root, &mut state);
-        Some(state)
+        Some(self.tree.state(self.root(number)?))
     }
 
-    /// Visits the index of each transition whose target is stored, with the target's number. The sources are a batch
-    /// from the store `home`.
+    /// Visits the index and the number of each root that is stored, in order.
     #[inline]
-    pub(super) fn targets(
-        &self,
-        (home, sources): (usize, &Unfolded),
-        transitions: &Transitions,
-        Finder {
-            scratch,
-            parts,
-            part,
-        }: &mut Finder,
-        mut visit: impl FnMut(usize, u32),
-    ) {
-        if let [store] = &self.stores[..] {
-            return store.find(Input::of(transitions, Some(sources)), scratch, visit);
-        }
-        self.job.locality.partition(transitions, parts);
-        for (owner, numbers) in parts.iter().enumerate().filter(|it| !it.1.is_empty()) {
-            part.select(transitions, numbers);
-            let input = Input::of(part, (owner == home).then_some(sources));
-            self.stores[owner].find(input, scratch, |index, position| {
-                visit(numbers[index], self.bases[owner] + position);
-            });
-        }
+    pub(super) fn numbers(&self, roots: &[Root], mut visit: impl FnMut(usize, u32)) {
+        let locate = |(): &(), index: usize| {
+            let shard = self.sharding.shard(roots[index]);
+            (shard, self.shards[shard].locate(roots[index]))
+        };
+        let Ok(()) = prefetching(&mut (), roots.len(), locate, |(), index, (shard, home)| {
+            let position = home.and_then(|home| self.shards[shard].find(home));
+            if let Some(position) = position.and_then(|it| u32::try_from(it).ok()) {
+                visit(index, self.bases[shard] + position);
+            }
+            Ok::<(), Infallible>(())
+        });
     }
 
     /// The number of a packed representative.
-    pub(super) fn find(&self, finder: &mut Finder, state: &[u64]) -> Option<u32> {
-        let (owner, mut found) = (self.job.locality.owner_of(state, self.stores.len()), None);
-        self.stores[owner].find(state.into(), &mut finder.scratch, |_, position| {
-            found = Some(self.bases[owner] + position);
-        });
+    pub(super) fn find(&self, scratch: &mut Scratch, state: &[u64]) -> Option<u32> {
+        let mut found = None;
+        let roots = self.tree.find(state.into(), scratch);
+        self.numbers(roots, |_, number| found = Some(number));
         found
     }
 }

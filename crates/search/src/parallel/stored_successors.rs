@@ -4,16 +4,17 @@ use fencepost_semantics::next_state::TransitionLabel;
 
 use super::columns::{BATCH, Column};
 use super::expand::Borrowed;
-use super::space::{Finder, Space};
-use super::tree::{Root, Unfolded};
+use super::space::Space;
+use super::tree::{Input, Root, Scratch, Unfolded};
 use crate::cancel;
 
 pub(super) struct StoredSuccessors<'a> {
     space: &'a Space,
     expander: Borrowed<'a>,
-    finder: Finder,
-    /// For each store, the numbers and roots of the states that wait for a full batch.
-    waiting: Vec<(Vec<u32>, Vec<Root>)>,
+    scratch: Scratch,
+    /// The states that wait for a full batch.
+    numbers: Vec<u32>,
+    roots: Vec<Root>,
     batch: Unfolded,
     facts: Box<Column<u64>>,
 }
@@ -23,11 +24,6 @@ pub(super) trait Filter {
     /// Otherwise the facts are given as 0.
     fn needs_facts(&self) -> bool {
         false
-    }
-
-    /// False only if no transition of such a state is allowed.
-    fn allows_state(&self, _: u64) -> bool {
-        true
     }
 
     fn allows(&self, facts: u64, kind: TransitionLabel) -> bool;
@@ -45,9 +41,10 @@ impl<'a> StoredSuccessors<'a> {
         StoredSuccessors {
             space,
             expander: space.job.borrow_expander(),
-            finder: space.finder(),
-            waiting: space.trees().map(|_| Default::default()).collect(),
-            batch: space.tree(0).empty_batch(),
+            scratch: Scratch::default(),
+            numbers: Vec::new(),
+            roots: Vec::new(),
+            batch: space.tree.empty_batch(),
             facts: Box::new([0; BATCH]),
         }
     }
@@ -74,48 +71,41 @@ impl<'a> StoredSuccessors<'a> {
         mut visit: impl FnMut(u32, TransitionLabel, u32),
     ) {
         for number in numbers {
-            if let Some((store, root)) = self.space.root(number) {
-                let (numbers, roots) = &mut self.waiting[store];
-                numbers.push(number);
-                roots.push(root);
-                if roots.len() == BATCH {
-                    self.flush(store, filter, &mut visit);
+            if let Some(root) = self.space.root(number) {
+                self.numbers.push(number);
+                self.roots.push(root);
+                if self.roots.len() == BATCH {
+                    self.flush(filter, &mut visit);
                 }
             }
         }
-        (0..self.waiting.len()).for_each(|store| self.flush(store, filter, &mut visit));
+        self.flush(filter, &mut visit);
     }
 
-    fn flush(
-        &mut self,
-        store: usize,
-        filter: &impl Filter,
-        visit: &mut impl FnMut(u32, TransitionLabel, u32),
-    ) {
+    fn flush(&mut self, filter: &impl Filter, visit: &mut impl FnMut(u32, TransitionLabel, u32)) {
         let StoredSuccessors {
             space,
             expander,
-            finder,
-            waiting,
+            scratch,
+            numbers,
+            roots,
             batch,
             facts,
         } = self;
-        let (numbers, roots) = &mut waiting[store];
         if roots.is_empty() {
             return;
         }
         roots.iter().for_each(|_| cancel::checkpoint());
-        space.tree(store).unfold(roots, batch);
+        space.tree.unfold(roots, batch);
         match filter.needs_facts() {
             true => expander.successors.facts(&batch.states, facts),
             false => facts[..roots.len()].fill(0),
         }
-        let mut selection = batch.states.all();
-        selection.retain(|position, _| filter.allows_state(facts[position]));
         let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
         // The exploration has recorded the errors.
-        expander.expand(&batch.states, &selection, keeps, |transitions| {
-            space.targets((store, batch), transitions, finder, |index, to| {
+        expander.expand(&batch.states, &batch.states.all(), keeps, |transitions| {
+            let targets = space.tree.find(Input::of(transitions, batch), scratch);
+            space.numbers(targets, |index, to| {
                 let from = numbers[usize::from(transitions.sources[index])];
                 visit(from, transitions.kinds[index], to);
             });

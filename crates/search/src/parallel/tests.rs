@@ -843,6 +843,15 @@ fn host() -> String {
     listener.local_addr().unwrap().to_string()
 }
 
+/// Most of these have no acceptance condition, so that process 0 must fetch the paths instead of searching alone.
+fn for_cluster(seed: u64) -> Arc<dyn NextState> {
+    let mut random = Random::new(seed);
+    if !seed.is_multiple_of(4) {
+        random.loops.clear();
+    }
+    Arc::new(random)
+}
+
 /// The results of a two-process cluster.
 fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Failure>> {
     let hosts = [host(), host()].join("\n");
@@ -850,7 +859,7 @@ fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Fa
         let cluster = cluster::Cluster::from_list(&hosts, process).unwrap();
         let session = cluster.meet(2, &Limits::default(), &|_| {}).unwrap();
         let search = |seed| {
-            let system: Arc<dyn NextState> = Arc::new(Random::new(seed));
+            let system = for_cluster(seed);
             let parallel = ParallelSearch {
                 threads: 2,
                 reductions: Reductions::NONE,
@@ -872,12 +881,11 @@ fn search_in_cluster(seeds: std::ops::Range<u64>) -> Vec<Result<SearchResult, Fa
 
 #[test]
 fn a_two_process_cluster_matches_a_single_process() {
-    let alone = (0..12).map(|seed| {
-        let system: Arc<dyn NextState> = Arc::new(Random::new(seed));
-        search(&system, 1, Reductions::NONE)
-    });
-    let both = search_in_cluster(0..12);
-    assert_eq!(both.len(), 12);
+    let alone = (0..24).map(|seed| search(&for_cluster(seed), 1, Reductions::NONE));
+    let both = search_in_cluster(0..24);
+    assert_eq!(both.len(), 24);
+    let fetched = both.iter().skip(1).step_by(2).flatten();
+    assert!(fetched.filter(|it| !it.violations.is_empty()).count() > 1);
     for (one, two) in alone.zip(both) {
         match (one, two) {
             (Ok(one), Ok(two)) => assert_eq!(

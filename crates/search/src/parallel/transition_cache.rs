@@ -12,7 +12,7 @@ use foldhash::fast::FixedState;
 use super::budget::{Budget, Claim};
 use super::columns::Column;
 use super::key_table::KeyTable;
-use super::store::hash;
+use super::word::hash;
 
 #[derive(Debug)]
 pub(super) struct TransitionCache {

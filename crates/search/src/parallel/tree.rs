@@ -3,8 +3,12 @@
 //! A state is split recursively, first at [`Packing::half`]. Every word and every pair of child indices is interned in
 //! the table of its *part*. The top pair, the *root*, identifies the state. A one-word state is its own root.
 
+use std::ops::Range;
+use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
+
+use super::budget::{Budget, Claim};
 use super::columns::{BATCH, Column, Columns};
-use super::intern::{ABSENT, Interner};
+use super::intern::{ABSENT, Full, Interner};
 use super::pack::Packing;
 use super::transitions::Transitions;
 use super::word::split;
@@ -13,12 +17,53 @@ use crate::Limit;
 /// A compressed state: the indices of its halves, or its only word.
 pub(super) type Root = u64;
 
+/// The bits that some roots need for their low and their high 32 bits.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Widths(pub(super) u32, pub(super) u32);
+
+impl Widths {
+    pub(super) fn of(root: Root) -> Widths {
+        let (low, high) = split(root);
+        Widths(
+            u32::BITS - low.leading_zeros(),
+            u32::BITS - high.leading_zeros(),
+        )
+    }
+
+    pub(super) fn total(self) -> u32 {
+        self.0 + self.1
+    }
+
+    #[inline]
+    pub(super) fn holds(self, root: Root) -> bool {
+        let (low, high) = split(root);
+        u64::from(low) >> self.0 | u64::from(high) >> self.1 == 0
+    }
+
+    /// Closes the gap between the halves of a root that it holds.
+    #[inline]
+    pub(super) fn pack(self, root: Root) -> u64 {
+        let (low, high) = split(root);
+        u64::from(low) | u64::from(high) << self.0
+    }
+
+    #[inline]
+    pub(super) fn unpack(self, packed: u64) -> Root {
+        packed & ((1 << self.0) - 1) | (packed >> self.0) << u32::BITS
+    }
+}
+
+/// Threads use a tree at the same time, and wait for each other only while one of its tables grows.
 #[derive(Debug)]
 pub(super) struct Tree {
     shape: Shape,
+    root_bits: Widths,
     /// One table per word, then one per inner node. A one-word state needs none.
-    tables: Vec<Interner>,
+    tables: RwLock<(Vec<Interner>, Claim)>,
 }
+
+/// The width that an index is assumed to need at first.
+const INITIAL_INDEX_BITS: u32 = 12;
 
 #[derive(Debug)]
 struct Shape {
@@ -47,11 +92,11 @@ pub(super) struct Input<'a> {
 }
 
 impl<'a> Input<'a> {
-    /// The targets of transitions. `sources` is their batch, if it is from the same tree.
-    pub(super) fn of(transitions: &'a Transitions, sources: Option<&'a Unfolded>) -> Input<'a> {
+    /// The targets of transitions from a batch.
+    pub(super) fn of(transitions: &'a Transitions, sources: &'a Unfolded) -> Input<'a> {
         Input {
             states: &transitions.targets,
-            bases: sources.map(|batch| (batch, &transitions.sources[..])),
+            bases: Some((sources, &transitions.sources)),
         }
     }
 }
@@ -65,7 +110,7 @@ impl<'a> From<&'a [u64]> for Input<'a> {
     }
 }
 
-/// Buffers for compressing states, which goes table by table.
+/// One thread's buffers for compressing states in one tree, which goes table by table.
 #[derive(Debug, Default)]
 pub(super) struct Scratch {
     /// For each part, its index in each state.
@@ -75,31 +120,33 @@ pub(super) struct Scratch {
     owners: Vec<usize>,
     found: Vec<u32>,
     roots: Vec<Root>,
+    /// For each table, the indices that this thread has reserved.
+    spare: Vec<Range<u32>>,
 }
 
 impl Scratch {
-    /// Returns the roots. `look_up` gets a part and values, and writes their indices.
+    /// Writes the roots. `look_up` gets a part, values and the reserved indices, and writes the values' indices. If it
+    /// fails, that part is returned.
     #[inline]
     fn compress(
         &mut self,
         shape: &Shape,
         input: Input<'_>,
-        mut look_up: impl FnMut(usize, &[u64], &mut [u32]) -> Result<(), Limit>,
-    ) -> Result<&[Root], Limit> {
+        mut look_up: impl FnMut(usize, &[u64], &mut [u32], &mut Range<u32>) -> Result<(), Full>,
+    ) -> Result<(), usize> {
         self.roots.clear();
         if shape.words == 1 {
             self.roots.extend(input.states);
-            return Ok(&self.roots);
+            return Ok(());
         }
-        let (len, parts) = (
-            input.states.len() / shape.words,
-            shape.words + shape.nodes.len(),
-        );
+        let (len, parts) = (input.states.len() / shape.words, shape.parts());
+        self.spare.resize(parts, 0..0);
         self.numbers.resize(parts, Vec::new());
         for part in 0..parts {
             let count = self.list_changed(shape, part, input, len);
             self.found.resize(self.found.len().max(count), 0);
-            look_up(part, &self.values[..count], &mut self.found[..count])?;
+            let (values, found) = (&self.values[..count], &mut self.found[..count]);
+            look_up(part, values, found, &mut self.spare[part]).map_err(|Full| part)?;
             let numbers = &mut self.numbers[part][..];
             for (owner, number) in self.owners[..count].iter().zip(&self.found) {
                 numbers[*owner] = *number;
@@ -110,7 +157,7 @@ impl Scratch {
             .zip(&self.numbers[shape.root.1]);
         self.roots
             .extend(halves.map(|(left, right)| pair(*left, *right)));
-        Ok(&self.roots)
+        Ok(())
     }
 
     /// Gives each state its base's index of a part. Lists the values that differ, and returns their count.
@@ -164,35 +211,55 @@ impl Scratch {
     }
 }
 
+impl Shape {
+    fn parts(&self) -> usize {
+        match self.words {
+            1 => 0,
+            words => words + self.nodes.len(),
+        }
+    }
+}
+
 impl Tree {
-    pub(super) fn new(packing: &Packing) -> Tree {
+    pub(super) fn new(packing: &Packing, budget: &Arc<Budget>) -> Tree {
         let (words, half) = (packing.words(), packing.half());
         let mut nodes = Vec::new();
-        let (root, tables) = match words {
-            1 => ((0, 0), 0),
+        let (root, root_bits) = match packing.used() {
+            [only] => (
+                (0, 0),
+                Widths(u32::BITS.min(*only), only.saturating_sub(u32::BITS)),
+            ),
             _ => {
                 let left = node(0, half, words, &mut nodes);
                 let right = node(half, words, words, &mut nodes);
-                ((left, right), words + nodes.len())
+                (
+                    (left, right),
+                    Widths(INITIAL_INDEX_BITS, INITIAL_INDEX_BITS),
+                )
             }
         };
+        let shape = Shape { words, nodes, root };
+        let tables = (0..shape.parts()).map(|_| Interner::new()).collect();
         Tree {
-            shape: Shape { words, nodes, root },
-            tables: (0..tables).map(|_| Interner::default()).collect(),
+            shape,
+            root_bits,
+            tables: RwLock::new((tables, Claim::new(budget))),
         }
     }
 
-    /// How many values each half of a root has. `None` for one-word states.
-    #[inline]
-    pub(super) fn halves(&self) -> Option<(usize, usize)> {
-        let left = self.tables.get(self.shape.root.0)?;
-        Some((left.len(), self.tables[self.shape.root.1].len()))
+    /// The widths to expect of roots. Those of indices grow beyond them.
+    pub(super) fn root_bits(&self) -> Widths {
+        self.root_bits
+    }
+
+    fn read(&self) -> RwLockReadGuard<'_, (Vec<Interner>, Claim)> {
+        self.tables.read().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(super) fn empty_batch(&self) -> Unfolded {
         Unfolded {
             states: Columns::new(self.shape.words),
-            numbers: vec![[ABSENT; BATCH]; self.tables.len()],
+            numbers: vec![[ABSENT; BATCH]; self.shape.parts()],
         }
     }
 
@@ -200,9 +267,10 @@ impl Tree {
     pub(super) fn unfold(&self, roots: &[Root], to: &mut Unfolded) {
         let (Unfolded { states, numbers }, shape, len) = (to, &self.shape, roots.len());
         states.len = len;
-        if self.tables.is_empty() {
+        if shape.words == 1 {
             return states.words[0][..len].copy_from_slice(roots);
         }
+        let tables = &self.read().0;
         let distribute =
             |pairs: &[u64], (left, right): (usize, usize), numbers: &mut [Column<u32>]| {
                 numbers[left]
@@ -215,54 +283,72 @@ impl Tree {
                     .for_each(|(to, pair)| *to = split(*pair).1);
             };
         distribute(roots, shape.root, numbers);
-        for (part, children) in (shape.words..self.tables.len()).zip(&shape.nodes).rev() {
+        for (part, children) in (shape.words..tables.len()).zip(&shape.nodes).rev() {
             let pairs = &mut states.words[0][..len]; // A buffer until the words are written.
-            self.tables[part].get_all(&numbers[part], pairs);
+            tables[part].get_all(&numbers[part], pairs);
             distribute(pairs, *children, numbers);
         }
-        for ((column, numbers), table) in states.words.iter_mut().zip(numbers).zip(&self.tables) {
+        for ((column, numbers), table) in states.words.iter_mut().zip(numbers).zip(tables) {
             table.get_all(numbers, &mut column[..len]);
         }
     }
 
-    /// Decompresses one state and appends it.
-    pub(super) fn append(&self, root: Root, to: &mut Vec<u64>) {
-        match self.tables.is_empty() {
-            true => to.push(root),
-            false => self.append_pair(root, self.shape.root, to),
+    /// Decompresses one state.
+    pub(super) fn state(&self, root: Root) -> Vec<u64> {
+        let mut state = Vec::with_capacity(self.shape.words);
+        match self.shape.words {
+            1 => state.push(root),
+            _ => self.append_pair(&self.read().0, root, self.shape.root, &mut state),
         }
+        state
     }
 
-    fn append_pair(&self, pair: u64, children: (usize, usize), to: &mut Vec<u64>) {
+    fn append_pair(
+        &self,
+        tables: &[Interner],
+        pair: u64,
+        children: (usize, usize),
+        to: &mut Vec<u64>,
+    ) {
         let (left, right) = split(pair);
         for (part, number) in [(children.0, left), (children.1, right)] {
-            let value = self.tables[part].get(number);
+            let value = tables[part].get(number);
             match part.checked_sub(self.shape.words) {
                 None => to.push(value),
-                Some(node) => self.append_pair(value, self.shape.nodes[node], to),
+                Some(node) => self.append_pair(tables, value, self.shape.nodes[node], to),
             }
         }
     }
 
-    /// Compresses states. `claim` is called before allocating.
+    /// Compresses states.
     pub(super) fn intern<'a>(
-        &mut self,
+        &self,
         input: Input<'_>,
         scratch: &'a mut Scratch,
-        mut claim: impl FnMut(usize) -> Result<(), Limit>,
     ) -> Result<&'a [Root], Limit> {
-        scratch.compress(&self.shape, input, |part, values, numbers| {
-            self.tables[part].intern_all(values, numbers, &mut claim)
-        })
+        loop {
+            let tables = self.read();
+            let result = scratch.compress(&self.shape, input, |part, values, numbers, spare| {
+                tables.0[part].intern_all(values, numbers, spare)
+            });
+            drop(tables);
+            let Err(full) = result else {
+                return Ok(&scratch.roots);
+            };
+            let (tables, claim) = &mut *self.tables.write().unwrap_or_else(PoisonError::into_inner);
+            tables[full].grow(claim)?;
+        }
     }
 
     /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index [`ABSENT`].
     pub(super) fn find<'a>(&self, input: Input<'_>, scratch: &'a mut Scratch) -> &'a [Root] {
-        let roots = scratch.compress(&self.shape, input, |part, values, numbers| {
-            self.tables[part].find_all(values, numbers);
+        let tables = &self.read().0;
+        let result = scratch.compress(&self.shape, input, |part, values, numbers, _| {
+            tables[part].find_all(values, numbers);
             Ok(())
         });
-        roots.expect("looking up cannot fail")
+        result.expect("looking up cannot fail");
+        &scratch.roots
     }
 }
 

@@ -1,4 +1,4 @@
-//! Operations on one 64-bit word.
+//! Operations on 64-bit words.
 
 /// A hash of one word, which is the same in every process.
 #[inline]
@@ -12,4 +12,10 @@ pub(super) fn mix(word: u64) -> u64 {
 #[allow(clippy::cast_possible_truncation, reason = "it returns both halves")]
 pub(super) fn split(word: u64) -> (u32, u32) {
     (word as u32, (word >> 32) as u32)
+}
+
+/// A hash of several words, which is the same in every process.
+#[inline]
+pub(super) fn hash(words: impl IntoIterator<Item = u64>) -> u64 {
+    words.into_iter().fold(0, |hash, word| mix(hash ^ word))
 }

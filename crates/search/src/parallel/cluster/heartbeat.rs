@@ -29,7 +29,7 @@ const DONE: u8 = b'd';
 #[derive(Debug)]
 pub(super) struct Peers {
     /// Set when a peer is lost and the search must abort.
-    pub(super) is_aborted: Arc<AtomicBool>,
+    is_aborted: AtomicBool,
     /// Set by a local or remote interrupt.
     pub(super) interrupt: Arc<AtomicBool>,
     /// The message for the first lost peer.
@@ -43,7 +43,7 @@ pub(super) struct Peers {
 impl Peers {
     pub(super) fn new(processes: usize, interrupt: Arc<AtomicBool>) -> Arc<Peers> {
         Arc::new(Peers {
-            is_aborted: Arc::default(),
+            is_aborted: AtomicBool::new(false),
             interrupt,
             loss: OnceLock::new(),
             received: (0..processes).map(|_| AtomicU8::new(0)).collect(),

@@ -2,14 +2,14 @@
 //!
 //! Timely ends a stream with an empty message and panics on any other end. This wrapper tracks
 //! message boundaries to tell the two apart. On a loss it records the error and parks the reader
-//! thread; the workers then abort and report it.
+//! thread; the search then ends and reports it.
 
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::sync::Arc;
 
-use timely::communication::allocator::zero_copy::stream::Stream;
-use timely::communication::networking::MessageHeader;
+use timely_communication::allocator::zero_copy::stream::Stream;
+use timely_communication::networking::MessageHeader;
 
 use super::heartbeat::Peers;
 

@@ -1,12 +1,14 @@
 //! Distributed search: one process per machine, all started with the same command and host list.
 //!
 //! The processes `connect` once and monitor each other (`heartbeat`) for a whole `session`. Each
-//! search opens a `link` per pair for timely's data. Process 0 computes the result.
+//! search opens a `link` per pair for timely's `channel`. Process 0 computes the result, from the states that `fetch` gets.
 //!
 //! Timely's own networking waits for ever for a missing peer and panics on a lost one. Here both
 //! end in an error on every process.
 
+mod channel;
 mod connect;
+mod fetch;
 mod handshake;
 mod heartbeat;
 mod hosts;
@@ -14,27 +16,28 @@ mod link;
 mod listener;
 mod session;
 
-use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher};
 use std::net::TcpStream;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
 use foldhash::fast::FixedState;
-use timely::communication::Hooks;
-use timely::communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
-use timely::communication::allocator::{AllocatorBuilder, ProcessBuilder};
+use timely_communication::allocator::ProcessBuilder;
+use timely_communication::allocator::zero_copy::initialize::initialize_networking_from_sockets;
+use timely_communication::{Allocator, Hooks};
 
+pub(super) use self::channel::{Channel, Lists};
 use self::handshake::Subject;
 use self::heartbeat::Peers;
 pub use self::hosts::Cluster;
 pub use self::session::ClusterSession;
 use fencepost_semantics::next_state::NextState;
 
-use super::gather::{Gathered, gather};
-use super::{Goal, Job, LivenessMode, ParallelSearch};
+use super::explore::{Explored, Summary, explore};
+use super::{Goal, Job, LivenessMode, ParallelSearch, word};
+
 use crate::result::SearchResult;
-use crate::{Cause, Failure, Findings, Limits};
+use crate::{Cause, Failure, Findings, Limits, threads};
 
 impl ParallelSearch {
     /// Searches on a cluster, with the session's thread count. Process 0 gets the result, the
@@ -81,40 +84,57 @@ impl ParallelSearch {
     ) -> Result<Option<Findings>, Failure> {
         let limits = Limits {
             interrupt: Some(Arc::clone(&session.peers.interrupt)),
-            ..limits.clone()
+            ..limits.begun()
         };
-        let is_aborted = Arc::clone(&session.peers.is_aborted);
-        let job = Job::new(
-            system,
-            &limits,
-            self.reductions,
-            session.threads,
-            is_aborted,
-        )?;
-        let job = Arc::new(Job {
-            until: goal.until,
-            ..job
-        });
+        let local = ParallelSearch {
+            threads: session.threads,
+            ..*self
+        };
+        let job = Job::new(system, &limits, local, goal)?;
+        threads::check(job.threads)?;
         let subject = Subject {
             digest: digest(&job),
             reductions: handshake::word(self.reductions),
         };
         let streams = session.connect(&subject)?;
-        let gathered = search(&job, session, streams)?;
-        let summaries = gathered.first().map_or(&[][..], |worker| &worker.summaries);
-        summaries
-            .iter()
-            .for_each(|summary| system.execute(&summary.executed));
-        system.doubt(
-            summaries
-                .iter()
-                .fold(0, |all, summary| all | summary.failed_assumptions),
-        );
+        let explored = with_channel(session, streams, |channel| explore_all(&job, channel))?;
         if !session.reports() {
             return Ok(None);
         }
-        conclude(&job, gathered, goal.mode).map(Some)
+        match explored {
+            Some(explored) => job
+                .conclude(explored.store, &explored.summary, None)
+                .map(Some),
+            None => {
+                drop(job);
+                local.search(system, &limits, goal).map(Some)
+            }
+        }
     }
+}
+
+/// Explores with the other processes, and sums up their results. `None` if cycle detection must follow. That needs
+/// all states in one process, and exploring them there costs less than sending them.
+fn explore_all(job: &Job, channel: &mut Channel) -> Result<Option<Explored>, Failure> {
+    let mut explored = explore(job, Some(channel))?;
+    let (system, mut all) = (&job.system, Summary::default());
+    let own = (explored.summary, system.doubts(), system.executed());
+    for (summary, doubts, executed) in channel.broadcast(&own)? {
+        all.merge(summary);
+        system.doubt(doubts);
+        system.execute(&executed);
+    }
+    let is_complete = all.cut_off.is_none() && !all.is_answered && all.failed_states.is_empty();
+    if is_complete && job.mode != LivenessMode::LeaveOpen && !system.loops().is_empty() {
+        return Ok(None);
+    }
+    if !job.is_void() {
+        let levels = std::mem::take(&mut explored.levels);
+        let limit = fetch::fetch_paths(job, channel, &explored.store, levels, &all)?;
+        all.cut_off = all.cut_off.or(limit);
+    }
+    explored.summary = all;
+    Ok(Some(explored))
 }
 
 /// Hashes everything that the processes must agree on.
@@ -132,15 +152,16 @@ fn digest(job: &Job) -> u64 {
     );
     let mut hasher = FixedState::with_seed(0).build_hasher();
     hasher.write(text.as_bytes());
-    hasher.write_u64(super::store::hash(job.initial.iter().copied())); // The layout too.
+    hasher.write_u64(word::hash(job.initial.iter().copied())); // The layout too.
     hasher.finish()
 }
 
-fn search(
-    job: &Arc<Job>,
+/// Runs `work` with a channel on the streams of one search.
+fn with_channel<T>(
     session: &ClusterSession,
     streams: Vec<Option<TcpStream>>,
-) -> Result<Vec<Gathered>, Failure> {
+    work: impl FnOnce(&mut Channel) -> Result<T, Failure>,
+) -> Result<T, Failure> {
     let ClusterSession { cluster, peers, .. } = session;
     let streams = streams.into_iter().enumerate();
     let links = streams.map(|(peer, stream)| {
@@ -148,22 +169,19 @@ fn search(
         stream.map(|stream| link::Link::new(stream, Arc::clone(peers), lost))
     });
     let hooks = Hooks::default();
-    let local = ProcessBuilder::new_typed_vector(job.threads, hooks.refill.clone(), None);
-    let links = links.collect();
-    let (builders, guard) =
-        initialize_networking_from_sockets(local, links, cluster.process, job.threads, hooks)
+    let local = ProcessBuilder::new_typed_vector(1, hooks.refill.clone(), None);
+    let (mut builders, guard) =
+        initialize_networking_from_sockets(local, links.collect(), cluster.process, 1, hooks)
             .map_err(|error| Failure::new(Cause::Start, handshake::error_text(&error)))?;
-    let builders = builders.into_iter().map(AllocatorBuilder::Tcp).collect();
-    let then = {
-        let job = Arc::clone(job);
-        move |worker: &mut timely::worker::Worker, output| gather(worker, &job, output)
-    };
-    let gathered = job.run(builders, Vec::new(), then);
-    wait_until_sent(guard, peers);
-    match peers.loss().filter(|_| gathered.is_err()) {
-        Some(message) => Err(Failure::new(Cause::Lost, message)),
-        None => gathered,
+    let mut channel = Channel::new(Allocator::Tcp(builders.remove(0).build()), peers);
+    let result = work(&mut channel);
+    if let Err(failure) = &result {
+        // The others would wait for this process, and it for them.
+        peers.lose(failure.message.clone());
     }
+    drop(channel);
+    wait_until_sent(guard, peers);
+    result
 }
 
 /// Waits for timely's network threads to flush, abandoning them if a peer is lost.
@@ -178,25 +196,4 @@ fn wait_until_sent(guard: impl Send + 'static, peers: &Peers) {
             return;
         }
     }
-}
-
-fn conclude(
-    job: &Arc<Job>,
-    gathered: Vec<Gathered>,
-    mode: LivenessMode,
-) -> Result<Findings, Failure> {
-    let mut summaries = Vec::new();
-    let mut stores = BTreeMap::new();
-    for worker in gathered {
-        let number = worker.output.summary.worker;
-        summaries = worker.summaries;
-        if let (Some(limit), Some(first)) = (worker.limit, summaries.first_mut()) {
-            first.cut_off.get_or_insert(limit);
-        }
-        stores.insert(number, worker.output.store);
-        stores.extend(worker.foreign);
-    }
-    let all = 0..summaries.len();
-    let stores = all.map(|worker| stores.remove(&worker).unwrap_or_else(|| job.store()));
-    job.conclude(stores.collect(), &summaries, mode)
 }

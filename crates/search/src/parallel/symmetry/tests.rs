@@ -13,7 +13,7 @@ use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model};
 
 use crate::Limits;
-use crate::parallel::{Job, Reductions};
+use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch, Reductions};
 use crate::tests::load;
 
 /// On a random walk, each state must have the same transitions as its representative, up to symmetry. Returns the
@@ -49,7 +49,12 @@ fn compare_on_random_walk(
         clients,
         ..Reductions::ALL
     };
-    let job = Job::new(&system, &Limits::default(), reductions, 1, Arc::default()).unwrap();
+    let search = ParallelSearch {
+        threads: 1,
+        reductions,
+    };
+    let goal = Goal::complete(LivenessMode::LeaveOpen);
+    let job = Job::new(&system, &Limits::default(), search, goal).unwrap();
     let (mut expander, mut reducer) = (job.borrow_expander(), job.borrow_expander());
     let mut reduce = |state: &[u64]| {
         let mut state = state.to_vec();

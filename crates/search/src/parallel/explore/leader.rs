@@ -1,0 +1,275 @@
+//! What happens between rounds: the processes exchange states, and decide whether to go on and with which level.
+
+use std::mem;
+use std::sync::MutexGuard;
+use std::sync::mpsc::{self, Receiver, Sender, TryRecvError};
+use std::thread::{self, Scope};
+
+use serde::{Deserialize, Serialize};
+
+use super::Shared;
+use super::summary::Summary;
+use super::worker::{Round, Worker};
+use crate::parallel::cluster::{Channel, Lists};
+use crate::parallel::columns::BATCH;
+use crate::parallel::queue::Queue;
+use crate::sequential::Cost;
+use crate::{Cause, Failure, Limit, threads};
+
+/// The leader does smaller rounds alone. Small in debug builds, so that tests use several threads.
+const MIN_SHARED_ROUND: usize = if cfg!(any(test, debug_assertions)) {
+    16
+} else {
+    BATCH + BATCH / 2
+};
+
+/// Batches per worker and round in a cluster. It bounds the states in flight. Small in the crate's tests.
+const CLUSTER_ROUND: usize = if cfg!(test) { 1 } else { 16 };
+
+pub(super) struct Leader<'scope, 'env> {
+    shared: &'env Shared<'env>,
+    scope: &'scope Scope<'scope, 'env>,
+    channel: Option<&'env mut Channel>,
+    /// Wakes each of the other threads. They end when these are dropped.
+    helpers: Vec<Sender<()>>,
+    round: Round,
+    summary: Summary,
+    levels: Vec<(Cost, Queue)>,
+}
+
+type Workers<'a> = [MutexGuard<'a, Worker>];
+
+/// The state of one process after a round, or of all.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+struct Status {
+    states: u64,
+    is_cut_off: bool,
+    /// Whether the level that is filled may still grow.
+    is_busy: bool,
+    /// Whether that level has a state.
+    has_next: bool,
+    /// The lowest cost of a pending state.
+    first_pending: Option<Cost>,
+    /// The bits of the safety properties that are violated.
+    violated: u32,
+    has_error: bool,
+    /// Whether an assumption of the compiler has failed.
+    is_void: bool,
+}
+
+impl Status {
+    fn merge(self, other: Status) -> Status {
+        let pending = self.first_pending.into_iter().chain(other.first_pending);
+        Status {
+            states: self.states + other.states,
+            is_cut_off: self.is_cut_off || other.is_cut_off,
+            is_busy: self.is_busy || other.is_busy,
+            has_next: self.has_next || other.has_next,
+            first_pending: pending.min(),
+            violated: self.violated | other.violated,
+            has_error: self.has_error || other.has_error,
+            is_void: self.is_void || other.is_void,
+        }
+    }
+}
+
+impl<'scope, 'env> Leader<'scope, 'env> {
+    pub(super) fn new(
+        shared: &'env Shared<'env>,
+        scope: &'scope Scope<'scope, 'env>,
+        channel: Option<&'env mut Channel>,
+    ) -> Self {
+        Leader {
+            shared,
+            scope,
+            channel,
+            helpers: Vec::new(),
+            round: Round::default(),
+            summary: Summary::default(),
+            levels: Vec::new(),
+        }
+    }
+
+    /// Returns what the workers do not know of the summary, and the levels that a cluster keeps.
+    pub(super) fn run(mut self) -> Result<(Summary, Vec<(Cost, Queue)>), Failure> {
+        let (shared, job, (process, processes)) =
+            (self.shared, self.shared.job, self.shared.process);
+        if job.locality.owner_of(&job.initial, processes) == process {
+            let received = &mut threads::lock(&shared.lanes[0]).received;
+            received.push((0, job.initial.clone()));
+        }
+        loop {
+            threads::lock(shared.worker(0)).take_part(shared);
+            let started = shared.workers.iter().filter_map(|it| it.get());
+            let mut workers: Vec<_> = started.map(threads::lock).collect();
+            if let Some(message) = workers.iter_mut().find_map(|it| it.panic.take()) {
+                let message = format!("a worker died: {message}");
+                return Err(Failure::new(Cause::Start, message));
+            }
+            let status = self.exchange(&mut workers)?;
+            if status.is_cut_off {
+                self.scan_frontier(&mut workers);
+                break;
+            }
+            if !status.is_busy && (self.is_last(status) || !self.open(status, &mut workers)) {
+                break;
+            }
+            self.begin_round(workers)?;
+        }
+        Ok((self.summary, self.levels))
+    }
+
+    /// Sends the states that other processes own, and hands theirs to the lanes. Returns the status of all.
+    fn exchange(&mut self, workers: &mut Workers<'_>) -> Result<Status, Failure> {
+        let (shared, job) = (self.shared, self.shared.job);
+        let mut outgoing = vec![Lists::new(); shared.process.1];
+        let mut status = Status {
+            states: shared.store.len(),
+            is_cut_off: shared.is_halted(),
+            is_busy: self.unfinished() > 0,
+            is_void: job.is_void(),
+            ..Status::default()
+        };
+        for worker in &mut *workers {
+            let violated = worker.summary.first.keys().map(|bit| 1 << bit).sum();
+            let outbox = worker.outbox.as_mut();
+            status = status.merge(Status {
+                is_busy: outbox.is_some_and(|it| it.drain_into(&mut outgoing)),
+                has_next: worker.sink.next.len() > 0,
+                first_pending: worker.sink.later.keys().next().copied(),
+                violated,
+                has_error: !worker.summary.failed_states.is_empty(),
+                ..Status::default()
+            });
+        }
+        let Some(channel) = &mut self.channel else {
+            return Ok(status);
+        };
+        let (mut all, mut lanes) = (
+            Status::default(),
+            shared.lanes[..workers.len()].iter().cycle(),
+        );
+        for (theirs, lists) in channel.exchange(&status, outgoing)? {
+            all = all.merge(theirs);
+            for (faults, states) in (0..=u8::MAX).zip(lists) {
+                for (states, lane) in states
+                    .chunks(4 * BATCH * job.packing.words())
+                    .zip(&mut lanes)
+                {
+                    threads::lock(lane).received.push((faults, states.to_vec()));
+                }
+            }
+        }
+        self.round.foreign = all.states - status.states;
+        Ok(all)
+    }
+
+    fn unfinished(&self) -> usize {
+        let lanes = self.shared.lanes.iter();
+        lanes.map(|lane| threads::lock(lane).len()).sum()
+    }
+
+    /// Whether the search ends with the level that was expanded. Ending only there makes its result deterministic.
+    fn is_last(&mut self, status: Status) -> bool {
+        let job = self.shared.job;
+        let violable = job.violable.iter().enumerate();
+        let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
+        let violated = violated.map(|(_, property)| *property).collect();
+        self.summary.is_answered = status.is_void || job.until.is_met(job.system.asked(), violated);
+        self.summary.is_answered || status.has_error
+    }
+
+    /// Opens the level that was filled, and chooses the next. Returns false if there is none.
+    fn open(&mut self, status: Status, workers: &mut Workers<'_>) -> bool {
+        let next = status.has_next.then(|| self.round.filled.after(false));
+        let Some(filled) = next.or(status.first_pending) else {
+            return false;
+        };
+        if status.has_next {
+            self.summary.depth = self.summary.depth.max(self.round.filled.steps);
+            self.keep_level(workers);
+        }
+        (self.round.open, self.round.filled) = (self.round.filled, filled);
+        for (worker, lane) in workers.iter_mut().zip(&self.shared.lanes) {
+            let mut lane = threads::lock(lane);
+            lane.open = mem::take(&mut worker.sink.next);
+            lane.pending = worker.sink.later.remove(&filled).unwrap_or_default();
+        }
+        true
+    }
+
+    /// In a cluster, copies the level that was filled, for [counterexamples](crate::parallel::cluster).
+    fn keep_level(&mut self, workers: &Workers<'_>) {
+        if self.channel.is_none() {
+            return;
+        }
+        let (mut level, budget) = (Queue::default(), &self.shared.job.budget);
+        let mut roots = workers.iter().flat_map(|it| it.sink.next.iter());
+        if let Err(limit) = roots.try_for_each(|root| level.push(root, budget)) {
+            self.cut_off(limit);
+        }
+        self.levels.push((self.round.filled, level));
+    }
+
+    fn cut_off(&mut self, limit: Limit) {
+        self.summary.cut_off.get_or_insert(limit);
+        self.shared.halt();
+    }
+
+    /// After a cutoff, unexpanded states may still hold violations.
+    fn scan_frontier(&mut self, workers: &mut Workers<'_>) {
+        self.keep_level(workers);
+        let (shared, mut roots) = (self.shared, Vec::new());
+        for (worker, lane) in workers.iter_mut().zip(&shared.lanes) {
+            let open = (self.round.open, mem::take(&mut threads::lock(lane).open));
+            let filled = (self.round.filled, mem::take(&mut worker.sink.next));
+            for (cost, mut queue) in [open, filled] {
+                while queue.take(&mut roots, &shared.job.budget) {
+                    worker.load(shared, &roots, cost);
+                }
+            }
+        }
+    }
+
+    /// Lets the workers go on, and wakes the other threads if the round is large.
+    fn begin_round(&mut self, mut workers: Vec<MutexGuard<'env, Worker>>) -> Result<(), Failure> {
+        self.round.waiting = self.unfinished();
+        self.round.batches = match self.channel {
+            Some(_) => CLUSTER_ROUND,
+            None => usize::MAX,
+        };
+        let wanted = (2 * (self.round.waiting / MIN_SHARED_ROUND)).min(self.shared.workers.len());
+        for index in workers.len()..wanted {
+            workers.push(threads::lock(self.shared.worker(index)));
+            self.start_helper(index)?;
+        }
+        workers.into_iter().for_each(|mut it| it.begin(self.round));
+        for helper in self.helpers.iter().take(wanted.saturating_sub(1)) {
+            // A helper ends only after its sender is dropped.
+            let _ = helper.send(());
+        }
+        Ok(())
+    }
+
+    fn start_helper(&mut self, index: usize) -> Result<(), Failure> {
+        let (shared, (sender, rounds)) = (self.shared, mpsc::channel());
+        let help = move || {
+            let _deadline = shared.job.budget.deadline().enter();
+            while has_round(&rounds) {
+                // If the round is over, it finds the lanes empty or joins the next.
+                threads::lock(shared.worker(index)).take_part(shared);
+            }
+        };
+        let started = thread::Builder::new().spawn_scoped(self.scope, help);
+        started.map_err(|_| threads::refused(shared.workers.len()))?;
+        self.helpers.push(sender);
+        Ok(())
+    }
+}
+
+/// Waits for the next round. Returns false at the end of the search.
+fn has_round(rounds: &Receiver<()>) -> bool {
+    let polled =
+        threads::poll(|| Some(rounds.try_recv()).filter(|it| *it != Err(TryRecvError::Empty)));
+    polled.map_or_else(|| rounds.recv().is_ok(), |it| it.is_ok())
+}

@@ -1,0 +1,98 @@
+//! Level-synchronous uniform-cost search, by threads that share the visited set.
+//!
+//! A *level* is the set of states of one cost. While the workers expand one, they fill the next with its fault-free
+//! successors. A successor by a fault may still be reached more cheaply, so it is stored as *pending*, and *settled* when
+//! its level is filled, unless that happened earlier. So the levels do not depend on scheduling or the number of workers.
+//!
+//! The work is done in *rounds*. The calling thread is the `leader`: it starts each round, takes part in it, and ends it
+//! by locking every `worker`. In a single process a round is a level. In a cluster rounds are shorter, and the processes
+//! exchange states between them.
+
+mod lane;
+mod leader;
+mod sink;
+mod summary;
+mod worker;
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, OnceLock};
+use std::thread;
+
+use self::lane::Lane;
+use self::leader::Leader;
+pub(super) use self::summary::{FailedState, Summary};
+use self::worker::Worker;
+use super::Job;
+use super::cluster::Channel;
+use super::edge_log::EdgeLog;
+use super::queue::Queue;
+use super::store::Store;
+use crate::Failure;
+use crate::sequential::Cost;
+
+/// What one process knows after the exploration.
+pub(super) struct Explored {
+    pub(super) store: Store,
+    pub(super) summary: Summary,
+    /// `None` if the log was not kept, or did not fit into memory.
+    pub(super) edges: Option<EdgeLog>,
+    /// In a cluster: the process's part of each level, in the order of their costs.
+    pub(super) levels: Vec<(Cost, Queue)>,
+}
+
+/// What the threads of a process share.
+struct Shared<'a> {
+    job: &'a Job,
+    store: Store,
+    /// This process's position in the cluster, and the number of processes.
+    process: (usize, usize),
+    /// Each thread's worker, once it has started. The thread locks it while it takes part in a round.
+    workers: Vec<OnceLock<Mutex<Worker>>>,
+    /// Each thread's work in this round. The others take from it when they have none.
+    lanes: Vec<Mutex<Lane>>,
+    /// Whether some transition costs several faults. A pending state may then be found again more cheaply.
+    has_multi_faults: AtomicBool,
+    /// Set when a worker reaches a limit or panics. The others then take no more work.
+    is_halted: AtomicBool,
+}
+
+impl Shared<'_> {
+    fn worker(&self, index: usize) -> &Mutex<Worker> {
+        self.workers[index].get_or_init(|| Mutex::new(Worker::new(self, index)))
+    }
+
+    fn halt(&self) {
+        self.is_halted.store(true, Ordering::Relaxed);
+    }
+
+    fn is_halted(&self) -> bool {
+        self.is_halted.load(Ordering::Relaxed)
+    }
+}
+
+/// Explores this process's states.
+pub(super) fn explore(job: &Job, channel: Option<&mut Channel>) -> Result<Explored, Failure> {
+    let shared = Shared {
+        job,
+        store: Store::new(job),
+        process: channel.as_deref().map_or((0, 1), Channel::process),
+        workers: (0..job.threads).map(|_| OnceLock::new()).collect(),
+        lanes: (0..job.threads).map(|_| Mutex::default()).collect(),
+        has_multi_faults: AtomicBool::new(false),
+        is_halted: AtomicBool::new(false),
+    };
+    let _deadline = job.budget.deadline().enter();
+    let (mut summary, levels) = thread::scope(|scope| Leader::new(&shared, scope, channel).run())?;
+    let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
+    let logs: Vec<_> = workers
+        .filter_map(|worker| worker.into_inner().ok())
+        .map(|worker| worker.finish(job, &mut summary))
+        .collect();
+    summary.states = shared.store.len();
+    Ok(Explored {
+        store: shared.store,
+        summary,
+        edges: EdgeLog::join(logs),
+        levels,
+    })
+}

@@ -1,0 +1,181 @@
+//! One thread's part of a round: it expands states, records violations and errors, and enforces limits.
+
+use std::iter::repeat;
+
+use super::Shared;
+use super::lane::Task;
+use super::sink::Sink;
+use super::summary::{FailedState, Summary};
+use crate::parallel::Job;
+use crate::parallel::columns::BATCH;
+use crate::parallel::edge_log::{EdgeLog, Recorder};
+use crate::parallel::expand::Expander;
+use crate::parallel::locality::Outbox;
+use crate::parallel::pack::ExpandError;
+use crate::parallel::tree::{Input, Root, Scratch, Unfolded};
+use crate::parallel::zeno::TimeCheck;
+use crate::sequential::{Cost, guarded};
+use crate::{Limit, Progress, cancel, threads};
+
+/// Aligned so that workers share no cache line.
+#[repr(align(128))]
+pub(super) struct Worker {
+    index: usize,
+    expander: Expander,
+    time_check: Option<TimeCheck>,
+    /// The states being expanded.
+    batch: Unfolded,
+    scratch: Scratch,
+    recorder: Option<Recorder>,
+    round: Round,
+    pub(super) sink: Sink,
+    /// In a cluster: the successors that other processes own.
+    pub(super) outbox: Option<Outbox>,
+    pub(super) summary: Summary,
+    /// The message of a panic outside the model's rules.
+    pub(super) panic: Option<String>,
+}
+
+/// What the leader tells each worker about a round.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Round {
+    /// The cost of the level that is expanded.
+    pub(super) open: Cost,
+    /// The cost of the level that is filled.
+    pub(super) filled: Cost,
+    /// How many more batches the worker may expand.
+    pub(super) batches: usize,
+    /// The states of other processes.
+    pub(super) foreign: u64,
+    /// The size of this process's frontier.
+    pub(super) waiting: usize,
+}
+
+impl Worker {
+    pub(super) fn new(shared: &Shared<'_>, index: usize) -> Worker {
+        let (job, (process, processes)) = (shared.job, shared.process);
+        Worker {
+            index,
+            expander: job.take_expander(),
+            time_check: TimeCheck::new(job),
+            batch: shared.store.tree.empty_batch(),
+            scratch: Scratch::default(),
+            recorder: Recorder::new(job).filter(|_| processes == 1),
+            round: Round::default(),
+            sink: Sink::new(shared),
+            outbox: (processes > 1).then(|| Outbox::new(job, process, processes)),
+            summary: Summary::default(),
+            panic: None,
+        }
+    }
+
+    pub(super) fn begin(&mut self, round: Round) {
+        (self.round, self.sink.cost) = (round, round.filled);
+    }
+
+    /// Works until no lane has a task for it.
+    pub(super) fn take_part(&mut self, shared: &Shared<'_>) {
+        match cancel::catch(|| guarded(|| self.work(shared), Vec::new)) {
+            Ok(Ok(Ok(()))) => return,
+            Ok(Ok(Err(limit))) | Err(limit) => self.summary.cut_off = Some(limit),
+            Ok(Err(panicked)) => self.panic = Some(panicked.message),
+        }
+        shared.halt();
+    }
+
+    fn work(&mut self, shared: &Shared<'_>) -> Result<(), Limit> {
+        let mut roots = Vec::with_capacity(BATCH);
+        while let Some(task) = self.next_task(shared, &mut roots) {
+            match task {
+                Task::Store(faults, states) => {
+                    let tree = &shared.store.tree;
+                    let roots = tree.intern(states[..].into(), &mut self.scratch)?;
+                    self.sink.add(shared, roots, repeat(faults))?;
+                }
+                Task::Settle => self.sink.add(shared, &roots, repeat(0))?,
+                Task::Expand => {
+                    self.round.batches -= 1;
+                    self.load(shared, &roots, self.round.open);
+                    self.check_limits(shared)?;
+                    self.expand(shared, &roots)?;
+                }
+            }
+        }
+        self.sink.flush(shared)
+    }
+
+    fn next_task(&self, shared: &Shared<'_>, roots: &mut Vec<Root>) -> Option<Task> {
+        if shared.is_halted() {
+            return None;
+        }
+        let (before, after) = shared.lanes.split_at(self.index);
+        let (may_expand, budget) = (self.round.batches > 0, &shared.job.budget);
+        let mut lanes = after.iter().chain(before);
+        lanes.find_map(|lane| threads::lock(lane).take(roots, may_expand, budget))
+    }
+
+    fn check_limits(&self, shared: &Shared<'_>) -> Result<(), Limit> {
+        let states = shared.store.len() + self.round.foreign;
+        let progress = Progress {
+            states: usize::try_from(states).unwrap_or(usize::MAX),
+            depth: self.round.open.steps as usize,
+            waiting: self.round.waiting,
+        };
+        shared.job.budget.exceeded(progress).map_or(Ok(()), Err)
+    }
+
+    /// Decompresses a batch and records its violations.
+    pub(super) fn load(&mut self, shared: &Shared<'_>, roots: &[Root], cost: Cost) {
+        shared.store.tree.unfold(roots, &mut self.batch);
+        let violated = shared.job.violated.map_or(0, |field| {
+            let words = &self.batch.states.words[usize::from(field.word)][..roots.len()];
+            field.in_word(words.iter().fold(0, |all, it| all | it))
+        });
+        for bit in (0..shared.job.violable.len()).filter(|bit| violated >> bit & 1 == 1) {
+            self.summary.note_violation(bit, cost);
+        }
+    }
+
+    fn expand(&mut self, shared: &Shared<'_>, sources: &[Root]) -> Result<(), Limit> {
+        let (job, batch, states) = (shared.job, &self.batch, &self.batch.states);
+        self.summary.expanded += sources.len() as u64;
+        if let Some(recorder) = &mut self.recorder {
+            recorder.begin(&mut self.expander, states);
+        }
+        let (mut trapped, mut stored) = (Vec::new(), Ok(()));
+        let keeps = |_, _| true;
+        let errors = self.expander.expand(states, &states.all(), keeps, |all| {
+            if let Some(time) = &mut self.time_check {
+                trapped.extend(time.check(job, states, all));
+            }
+            self.summary.transitions += all.len() as u64;
+            let own = self.outbox.as_mut().map_or(all, |it| it.route(job, all));
+            stored = stored.and_then(|()| {
+                let input = Input::of(own, batch);
+                let roots = shared.store.tree.intern(input, &mut self.scratch)?;
+                if let Some(recorder) = &mut self.recorder {
+                    recorder.add(own, roots);
+                }
+                let faults = own.kinds.iter().map(|kind| kind.faults);
+                self.sink.add(shared, roots, faults)
+            });
+        });
+        for (index, error) in errors.into_iter().chain(trapped) {
+            self.summary.failed_states.push(FailedState {
+                cost: self.round.open,
+                state: states.state(index).collect(),
+                is_model_error: matches!(error, ExpandError::Model(_)),
+                message: error.to_string(),
+            });
+        }
+        let recorder = self.recorder.take();
+        self.recorder = recorder.and_then(|it| it.end(job, self.round.open, sources));
+        stored
+    }
+
+    pub(super) fn finish(self, job: &Job, summary: &mut Summary) -> Option<EdgeLog> {
+        job.return_expander(self.expander);
+        summary.merge(self.summary);
+        self.recorder.map(Recorder::into_log)
+    }
+}

@@ -1,0 +1,223 @@
+//! One part of the set of roots. A hash of a root selects its shard, and replaces the root's lowest bits. So a shard
+//! does not store those bits, and it grows and widens its keys independently of the others.
+
+use std::sync::Arc;
+
+use super::budget::{Budget, Claim};
+use super::columns::BATCH;
+use super::compact_set::{CompactSet, Insertion, MAX_KEY_BITS, Position, prefetching};
+use super::tree::{Root, Widths};
+use crate::Limit;
+
+/// The map from roots to shards.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sharding {
+    bits: u32,
+}
+
+/// Shards grow at different times, which lowers the peak of memory. They are few, so that they soon fill huge pages.
+const MIN_SHARD_BITS: u32 = 2;
+const MAX_SHARD_BITS: u32 = 8;
+
+/// Bits that a half gains beyond its need when it is widened. Widening rebuilds the shard.
+const SPARE_BITS: u32 = 2;
+
+impl Sharding {
+    /// With two shards for each thread, a thread soon finds its shard unlocked.
+    pub(super) fn new(threads: usize, root: Widths) -> Sharding {
+        let for_threads = (2 * threads).next_power_of_two().ilog2();
+        let bits = for_threads.max(root.total().saturating_sub(MAX_KEY_BITS));
+        Sharding {
+            bits: bits.clamp(MIN_SHARD_BITS, MAX_SHARD_BITS),
+        }
+    }
+
+    pub(super) fn shards(self) -> usize {
+        1 << self.bits
+    }
+
+    #[inline]
+    #[allow(clippy::cast_possible_truncation, reason = "it keeps a few low bits")]
+    pub(super) fn shard(self, root: Root) -> usize {
+        (root ^ self.hash(root >> self.bits)) as usize & (self.shards() - 1)
+    }
+
+    #[inline]
+    fn hash(self, high: u64) -> u64 {
+        high.wrapping_mul(0x9E37_79B9_7F4A_7C15) >> (u64::BITS - self.bits)
+    }
+}
+
+/// Aligned so that shards share no cache line.
+#[derive(Debug)]
+#[repr(align(128))]
+pub(super) struct Shard {
+    keys: Keys,
+    set: CompactSet,
+    claim: Claim,
+}
+
+/// The bijection between a shard's roots of some widths and its keys.
+#[derive(Clone, Copy, Debug)]
+struct Keys {
+    sharding: Sharding,
+    shard: u64,
+    widths: Widths,
+}
+
+impl Keys {
+    fn new(sharding: Sharding, shard: u64, widths: Widths) -> Keys {
+        Keys {
+            sharding,
+            shard,
+            widths: Widths(widths.0.max(sharding.bits), widths.1),
+        }
+    }
+
+    fn bits(self) -> u32 {
+        self.widths.total() - self.sharding.bits
+    }
+
+    #[inline]
+    fn key(self, root: Root) -> u64 {
+        self.widths.pack(root) >> self.sharding.bits
+    }
+
+    #[inline]
+    fn root(self, key: u64) -> Root {
+        let high = self.widths.unpack(key << self.sharding.bits);
+        high | self.shard ^ self.sharding.hash(high >> self.sharding.bits)
+    }
+}
+
+impl Shard {
+    pub(super) fn new(
+        sharding: Sharding,
+        index: usize,
+        root: Widths,
+        budget: &Arc<Budget>,
+    ) -> Shard {
+        let keys = Keys::new(sharding, index as u64, root);
+        let set = CompactSet::new(keys.bits(), (index as u64 * 8) >> sharding.bits);
+        let mut claim = Claim::new(budget);
+        // If this exceeds the budget, the next claim fails too.
+        let _ = claim.add(set.bytes());
+        Shard { keys, set, claim }
+    }
+
+    /// Inserts roots as pending or settled. The callbacks get a root's index.
+    #[inline]
+    pub(super) fn insert(
+        &mut self,
+        roots: &[Root],
+        is_pending: impl Fn(usize) -> bool,
+        mut visit: impl FnMut(usize, Insertion) -> Result<(), Limit>,
+    ) -> Result<(), Limit> {
+        let all = roots.iter().fold(0, |all, root| all | root);
+        if !self.keys.widths.holds(all) {
+            self.widen(Widths::of(all))?;
+        }
+        let keys = self.keys;
+        let locate = |shard: &Shard, index: usize| shard.set.locate(keys.key(roots[index]));
+        prefetching(self, roots.len(), locate, |shard, index, home| {
+            if let Some(bytes) = shard.set.growth() {
+                shard.claim.add(bytes)?;
+            }
+            visit(index, shard.set.put(home, is_pending(index))?)
+        })
+    }
+
+    #[cold]
+    fn widen(&mut self, needed: Widths) -> Result<(), Limit> {
+        let old = self.keys;
+        let wider = |needed: u32, old| (needed + SPARE_BITS).clamp(old, u32::BITS);
+        let widths = Widths(wider(needed.0, old.widths.0), wider(needed.1, old.widths.1));
+        let keys = Keys { widths, ..old };
+        if keys.bits() > MAX_KEY_BITS {
+            return Err(Limit::States(self.set.len() << keys.sharding.bits));
+        }
+        // Both sets exist for a moment.
+        let before = self.set.bytes();
+        self.claim.add(before)?;
+        let mut set = self.set.empty_with(keys.bits())?;
+        let mut entries = self.set.keys().peekable();
+        while entries.peek().is_some() {
+            let batch: Vec<_> = entries.by_ref().take(4 * BATCH).collect();
+            let locate = |set: &CompactSet, at: usize| set.locate(keys.key(old.root(batch[at].0)));
+            prefetching(&mut set, batch.len(), locate, |set, at, home| {
+                set.put(home, batch[at].1).map(drop)
+            })?;
+        }
+        drop(entries);
+        (self.keys, self.set) = (keys, set);
+        self.claim.remove(2 * before);
+        self.claim.add(self.set.bytes())
+    }
+
+    /// Hashes one of this shard's roots and prefetches its bucket. `None` if it is wider than any that is stored.
+    #[inline]
+    pub(super) fn locate(&self, root: Root) -> Option<u64> {
+        let is_narrow = self.keys.widths.holds(root);
+        is_narrow.then(|| self.set.locate(self.keys.key(root)))
+    }
+
+    /// The position of a located root, which is valid until the next insertion.
+    #[inline]
+    pub(super) fn find(&self, home: u64) -> Option<Position> {
+        self.set.find(home)
+    }
+
+    /// The exclusive upper bound of the positions.
+    pub(super) fn positions(&self) -> usize {
+        self.set.positions()
+    }
+
+    /// The settled state at a position.
+    #[inline]
+    pub(super) fn root_at(&self, position: Position) -> Option<Root> {
+        let (key, is_pending) = self.set.key(position)?;
+        (!is_pending).then(|| self.keys.root(key))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use super::*;
+    use crate::Limits;
+
+    #[test]
+    fn roots_survive_widening_and_are_spread_over_the_shards() {
+        let budget = Arc::new(Budget::new(&Limits::default()));
+        let roots: Vec<Root> = (0..20_000)
+            .map(|it| (it * 8) | ((it * it % 9973) << 32))
+            .collect();
+        for threads in [1, 8, 1000] {
+            let sharding = Sharding::new(threads, Widths(0, 0));
+            for index in 0..sharding.shards() {
+                let mut shard = Shard::new(sharding, index, Widths(0, 0), &budget);
+                let mut own = roots.clone();
+                own.retain(|root| sharding.shard(*root) == index);
+                assert!(2 * own.len() * sharding.shards() > roots.len());
+                for batch in own.chunks(7) {
+                    let is_new = |_, insertion| {
+                        assert_eq!(insertion, Insertion::New);
+                        Ok(())
+                    };
+                    shard.insert(batch, |_| false, is_new).unwrap();
+                }
+                let stored = (0..shard.positions()).filter_map(|it| shard.root_at(it));
+                assert_eq!(
+                    stored.collect::<BTreeSet<_>>(),
+                    own.iter().copied().collect()
+                );
+                for root in own {
+                    let position = shard.find(shard.locate(root).unwrap()).unwrap();
+                    assert_eq!(shard.root_at(position), Some(root));
+                    assert_eq!(shard.locate(root | 1 << 60), None);
+                }
+            }
+        }
+    }
+}
