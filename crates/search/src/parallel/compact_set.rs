@@ -72,13 +72,13 @@ const BUCKET: usize = 64;
 type Bytes = [u8; BUCKET];
 
 /// Bits for an entry's distance from its home bucket.
-const DISTANCE_BITS: u32 = 3;
+const DISTANCE_BITS: u32 = 4;
 const MAX_DISTANCE: usize = (1 << DISTANCE_BITS) - 1;
 
 const TAG_BITS: u32 = 8;
 
 /// Entries per bucket whose tags are compared at once.
-const MAX_PLACES: usize = 24;
+const MAX_PLACES: usize = 32;
 
 /// Bits for the distance and the pending flag.
 const EXTRA: u32 = DISTANCE_BITS + 1;

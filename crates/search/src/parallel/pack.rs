@@ -69,6 +69,9 @@ const ONE_WORD: u32 = u64::BITS;
 /// Target bits per word in multi-word states.
 const EVENLY: u32 = 48;
 
+/// The width from which a timer is long.
+const LONG_TIMER_BITS: u32 = 6;
+
 impl Packing {
     pub(super) fn new(system: &Arc<dyn NextState>) -> Packing {
         let slots = system.slots();
@@ -107,7 +110,7 @@ impl Packing {
 
     /// The first word of the second half. Slots that the tick changes form one half and the rest
     /// the other. Most transitions then change only one, which keeps the tables of [`super::tree`]
-    /// small.
+    /// small. Several long timers have so many combinations that they form the first half alone.
     pub(super) fn half(&self) -> usize {
         self.half
     }
@@ -236,8 +239,11 @@ fn laid_out(system: &Arc<dyn NextState>, numbers: &[(u16, u32)]) -> (Vec<Field>,
         .flat_map(|part| &part.slots)
         .copied()
         .collect();
-    let (in_time, at_rest): (Vec<_>, Vec<_>) =
-        numbers.iter().partition(|(slot, _)| in_time.contains(slot));
+    let is_long = |(slot, bits): &&(u16, u32)| in_time.contains(slot) && *bits >= LONG_TIMER_BITS;
+    let (in_time, at_rest): (Vec<_>, Vec<_>) = match numbers.iter().filter(is_long).count() {
+        0 | 1 => numbers.iter().partition(|(slot, _)| in_time.contains(slot)),
+        _ => numbers.iter().partition(is_long),
+    };
     words.add(&in_time);
     let half = words.used.len();
     words.add(&at_rest);
