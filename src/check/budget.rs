@@ -3,6 +3,8 @@
 //! A search may use all the time that is left, except a reserve for each search that is still to come. The reserve is
 //! half of an equal share. A search that was stopped starts again if the others leave it twice the time that it had.
 
+mod concurrent;
+
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -78,9 +80,19 @@ impl Budget {
     pub fn run<E>(
         &mut self,
         plans: &[Arc<CheckPlan>],
+        search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<Vec<CheckResult>, E> {
+        self.complete(plans, slots(plans), search)
+    }
+
+    /// Answers the queries that have no answer yet, one at a time, and concludes each check.
+    fn complete<E>(
+        &mut self,
+        plans: &[Arc<CheckPlan>],
+        mut checks: Vec<Vec<Slot>>,
         mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Vec<CheckResult>, E> {
-        let checks = self.answer(plans.iter().map(|it| it.queries()), &mut search)?;
+        self.answer(&mut checks, &mut search)?;
         let mut results = Vec::new();
         for (plan, slots) in plans.iter().zip(checks) {
             let mut check = result(plan, slots);
@@ -100,27 +112,23 @@ impl Budget {
     /// Answers the queries of each check, up to its first model error.
     fn answer<E>(
         &mut self,
-        queries: impl IntoIterator<Item = Vec<Query>>,
-        mut search: impl FnMut(&Query, &Limits) -> Result<Answer, E>,
-    ) -> Result<Vec<Vec<Slot>>, E> {
-        let mut checks = Vec::new();
-        for queries in queries {
-            let mut slots = Vec::new();
-            for query in queries {
-                self.waiting = self.waiting.saturating_sub(1);
-                let mut slot = Slot {
-                    query,
-                    answer: None,
-                };
-                if !slots.iter().any(Slot::has_error) {
-                    self.attempt(&mut slot, self.allowance(0), &mut search)?;
+        checks: &mut [Vec<Slot>],
+        search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
+    ) -> Result<(), E> {
+        for slots in checks.iter_mut() {
+            let mut has_error = false;
+            for slot in slots {
+                if slot.answer.is_none() {
+                    self.waiting = self.waiting.saturating_sub(1);
+                    if !has_error {
+                        self.attempt(slot, self.allowance(0), search)?;
+                    }
                 }
-                slots.push(slot);
+                has_error |= slot.has_error();
             }
-            checks.push(slots);
         }
-        while self.may_repeat && self.repeat_stopped(&mut checks, &mut search)? {}
-        Ok(checks)
+        while self.may_repeat && self.repeat_stopped(checks, search)? {}
+        Ok(())
     }
 
     /// Checks one plan, with all the time that is left.
@@ -178,7 +186,6 @@ impl Budget {
         Ok(())
     }
 
-    /// `most_states` applies if the user has limited neither the time nor the states.
     fn search_within<E>(
         &mut self,
         query: &Query,
@@ -186,13 +193,23 @@ impl Budget {
         most_states: Option<usize>,
         search: &mut impl FnMut(&Query, &Limits) -> Result<Answer, E>,
     ) -> Result<Answer, E> {
+        let answer = search(query, &self.limits_for(allowance, most_states))?;
+        Ok(self.charge(answer))
+    }
+
+    /// `most_states` applies if the user has limited neither the time nor the states.
+    fn limits_for(&self, allowance: Duration, most_states: Option<usize>) -> Limits {
         let mut limits = self.limits.clone();
         if limits.time.is_some() {
             (limits.time, limits.spent.since) = (Some(allowance), Some((self.now)()));
         } else if limits.states.is_none() {
             (limits.states, limits.spent.states) = (most_states, 0);
         }
-        let mut answer = search(query, &limits)?;
+        limits
+    }
+
+    /// Counts the states of a search, and makes it report the user's timeout instead of its allowance.
+    fn charge(&mut self, mut answer: Answer) -> Answer {
         if let Ok(Search { findings, .. }) = &mut answer {
             if let (Stop::Limit(Limit::Time(reported)), Some(timeout)) =
                 (&mut findings.stop, self.limits.time)
@@ -203,7 +220,7 @@ impl Budget {
                 self.limits.spent.states += findings.statistics.states;
             }
         }
-        Ok(answer)
+        answer
     }
 
     fn time_left(&self) -> Duration {
@@ -231,6 +248,16 @@ impl Slot {
         };
         matches!(search.findings.limit(), Some(Limit::Time(_))).then_some(*allowance)
     }
+}
+
+/// The unanswered queries of each plan.
+fn slots(plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
+    let slot = |query| Slot {
+        query,
+        answer: None,
+    };
+    let of_plan = |plan: &Arc<CheckPlan>| plan.queries().into_iter().map(slot).collect();
+    plans.iter().map(of_plan).collect()
 }
 
 fn lacks_a_violation(new: &Search, old: &Search) -> bool {

@@ -1,7 +1,7 @@
 //! The search progress line, shown on standard error if that is a terminal.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -12,6 +12,9 @@ use super::output::stderr_is_terminal;
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Held by the search that shows its progress, if several run at once.
+static LINE: Mutex<()> = Mutex::new(());
 
 /// Shows progress until dropped.
 pub(super) struct Progress {
@@ -47,9 +50,13 @@ fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
     if let Ok(style) = ProgressStyle::with_template("{spinner} {msg}") {
         bar.set_style(style);
     }
+    let mut turn = None;
     while !is_over.load(Ordering::Relaxed) {
         std::thread::park_timeout(REFRESH_INTERVAL);
-        if begin.elapsed() >= SHOWN_AFTER {
+        if turn.is_none() && begin.elapsed() >= SHOWN_AFTER {
+            turn = LINE.try_lock().ok();
+        }
+        if turn.is_some() {
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();
         }

@@ -100,9 +100,9 @@ impl SearchArgs {
                 let session = cluster.meet(threads, &limits, &|notice| emit_stderr(notice));
                 Backend::Cluster(fast, session.map_err(cluster_error)?)
             }
-            (None, EngineKind::Fast) => Backend::Local(Box::new(fast)),
-            (None, EngineKind::Plain) => Backend::Local(Box::new(Reference)),
-            (None, EngineKind::Stateright) => Backend::Local(Box::new(StaterightBfs { threads })),
+            (None, EngineKind::Fast) => Backend::Fast(fast),
+            (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Reference)),
+            (None, EngineKind::Stateright) => Backend::Interpreted(Box::new(StaterightBfs { threads })),
         };
         Ok(Session::new(backend, &limits))
     }

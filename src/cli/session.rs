@@ -1,11 +1,12 @@
 //! The searches of one command: their engine, their shared limits, and the cluster connection if there is one.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
 
 use fencepost::check::{Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError};
 use fencepost_search::fast::Distributed;
 use fencepost_search::parallel::cluster::ClusterSession;
-use fencepost_search::{Engine, Fast, Limits};
+use fencepost_search::{Abort, Engine, Fast, Findings, Limits, Pass};
 
 use super::errors::{cluster_error, search_error};
 use super::output::emit_stderr;
@@ -19,34 +20,74 @@ pub(super) struct Session {
 }
 
 pub(super) enum Backend {
-    Local(Box<dyn Engine>),
+    Fast(Fast),
+    Interpreted(Box<dyn Engine>),
     Cluster(Fast, ClusterSession),
 }
 
 impl Backend {
-    /// Keeps a model error as the answer, so that other checks still run. A cluster aborts instead.
     fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, CliError> {
-        let _progress = Progress::show(limits);
-        let result = match self {
-            Backend::Local(engine) => query.search(&**engine, limits),
+        match self {
+            Backend::Fast(engine) => answer(engine, query, limits),
+            Backend::Interpreted(engine) => answer(&**engine, query, limits),
             &Backend::Cluster(engine, ref session) => {
-                query.search(&Distributed { engine, session }, limits)
+                answer(&Distributed { engine, session }, query, limits)
             }
+        }
+    }
+}
+
+/// Keeps a model error as the answer, so that other checks still run. A cluster aborts instead.
+fn answer(engine: &dyn Engine, query: &Query, limits: &Limits) -> Result<Answer, CliError> {
+    let _progress = Progress::show(limits);
+    query.search(engine, limits).map(Ok).or_else(|failure| {
+        let error = RuntimeError::of(&failure, &query.model);
+        let error = error.filter(|_| !engine.is_distributed());
+        error
+            .map(Err)
+            .ok_or_else(|| search_error(&failure, &query.model))
+    })
+}
+
+/// The default engine for queries that run at once. Each pass gets an equal share of the threads when it begins.
+struct SharedThreads {
+    engine: Fast,
+    queries: AtomicUsize,
+}
+
+impl SharedThreads {
+    fn answer(&self, query: &Query, limits: &Limits) -> Result<Answer, CliError> {
+        let limits = Limits {
+            watch: Some(Arc::default()),
+            ..limits.clone()
         };
-        result.map(Ok).or_else(|failure| {
-            let error = RuntimeError::of(&failure, &query.model);
-            let error = error.filter(|_| matches!(self, Backend::Local(_)));
-            error
-                .map(Err)
-                .ok_or_else(|| search_error(&failure, &query.model))
-        })
+        self.queries.fetch_add(1, Ordering::Relaxed);
+        let answer = answer(self, query, &limits);
+        self.queries.fetch_sub(1, Ordering::Relaxed);
+        answer
+    }
+}
+
+impl Engine for SharedThreads {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let mut engine = self.engine;
+        engine.threads = (engine.threads).div_ceil(self.queries.load(Ordering::Relaxed));
+        engine.search(pass, limits)
+    }
+
+    fn allows_splitting(&self) -> bool {
+        self.engine.allows_splitting()
+    }
+
+    fn prove_symbolically(&self, pass: &Pass, limits: &Limits) -> Option<Findings> {
+        self.engine.prove_symbolically(pass, limits)
     }
 }
 
 impl Session {
     pub(super) fn new(backend: Backend, limits: &Limits) -> Session {
         let budget = match backend {
-            Backend::Local(_) => Budget::new(limits),
+            Backend::Fast(_) | Backend::Interpreted(_) => Budget::new(limits),
             Backend::Cluster(..) => Budget::new(limits).without_repeats(),
         };
         Session { backend, budget }
@@ -58,8 +99,14 @@ impl Session {
     }
 
     pub(super) fn check(&mut self, plans: &[Arc<CheckPlan>]) -> Result<Vec<CheckResult>, CliError> {
-        self.budget
-            .run(plans, |query, limits| self.backend.answer(query, limits))
+        let Backend::Fast(engine) = self.backend else {
+            let search = |query: &_, limits: &_| self.backend.answer(query, limits);
+            return self.budget.run(plans, search);
+        };
+        let queries = AtomicUsize::new(0);
+        let shared = SharedThreads { engine, queries };
+        let search = |query: &_, limits: &_| shared.answer(query, limits);
+        self.budget.run_concurrently(plans, engine.threads, search)
     }
 
     pub(super) fn check_one(&mut self, plan: CheckPlan) -> Result<CheckResult, CliError> {
