@@ -90,8 +90,8 @@ struct Flow<'c> {
     effects: &'c [Vec<Effect>],
     /// The entry point, if the thread can be started again.
     restart_entry: Option<usize>,
-    /// For each thread of the client, the values whose basis is live when it is started.
-    inherited: &'c [BTreeSet<DataId>],
+    /// For each thread of the client, what is live at its beginning.
+    inherited: &'c [Live],
     /// The locks of which the thread can miss a grant.
     missable: BTreeSet<LockId>,
     /// Those whose grant is assumed to be dead before `want`.
@@ -103,7 +103,7 @@ pub(super) fn live_sets<'c>(
     program: &'c Program,
     effects: &'c [Vec<Effect>],
     restart_entry: Option<usize>,
-    inherited: &'c [BTreeSet<DataId>],
+    inherited: &'c [Live],
 ) -> LiveSets<'c> {
     let is_own = |it| std::ptr::eq(&program.codes[usize::from(it)], code);
     let client = (0..)
@@ -195,15 +195,12 @@ impl Flow<'_> {
         live
     }
 
-    /// The live set for a restarted thread, which gets new locals and the bases of its starter.
+    /// The live set for a thread that can be started again. All but its grants are the concern of its starter.
     fn beginning(&self, lines: &[Live]) -> Live {
-        match self.restart_entry {
-            Some(line) => Live {
-                locals: BTreeSet::new(),
-                reads: BTreeSet::new(),
-                ..lines[line].clone()
-            },
-            None => Live::default(),
+        let grants = self.restart_entry.map(|line| lines[line].grants.clone());
+        Live {
+            grants: grants.unwrap_or_default(),
+            ..Live::default()
         }
     }
 
@@ -237,12 +234,10 @@ impl Flow<'_> {
                 live.reads.insert(*data);
             }
             Instruction::StartThread(number) => {
-                live.reads.extend(
-                    self.inherited
-                        .get(usize::from(*number))
-                        .into_iter()
-                        .flatten(),
-                );
+                if let Some(needed) = self.inherited.get(usize::from(*number)) {
+                    live.reads.extend(&needed.reads);
+                    live.state.extend(&needed.state);
+                }
             }
             Instruction::Refuse | Instruction::NoAnswer => {
                 live.locals.extend(self.code.written_flag());

@@ -1,6 +1,7 @@
 //! Live-variable analysis for dead-variable reset, a state-space reduction.
 //!
-//! A variable is live if some path reads it before assigning it. A thread's basis for a protected
+//! A variable is live if some path reads it before assigning it. Starting a thread reads the client's variables that
+//! are live at its beginning, so a stopped thread keeps none alive. A thread's basis for a protected
 //! value is live if it, or a thread that it starts, can use it before the next read. A grant is live if a guarded write
 //! can happen before a new grant is certain. Resetting dead values at yield points lets a protocol
 //! round return to the state it started in.
@@ -62,10 +63,11 @@ fn of_kind(
     let handlers: Vec<&Code> = known.handlers.iter().map(|one| code_of(one.code)).collect();
     let others = known.other_codes().map(code_of);
     let all: Vec<&Code> = threads.iter().copied().chain(others).collect();
+    let inherited = live_at_start(program, known, effects);
     // Handlers can run at any time.
     let mut always = Live::default();
     for handler in &handlers {
-        let live_sets = live_sets(handler, program, effects, None, &[]);
+        let live_sets = live_sets(handler, program, effects, None, &inherited);
         always.add(&live_sets.at(0));
         always.state.extend(belief_timers::timers_of(handler));
     }
@@ -101,7 +103,6 @@ fn of_kind(
     }
     always.locals.clear();
     always.reads.clear();
-    let inherited = inherited_bases(program, known, effects);
     let mut dead_sets = Vec::new();
     for (number, thread) in threads.iter().enumerate() {
         let started = any_instruction(&all, |line| controls_thread(line, number, true));
@@ -113,10 +114,7 @@ fn of_kind(
             live.add(&always);
             if started && stopped {
                 // It can be stopped here, and started again at its beginning.
-                let beginning = live_sets.at(0);
-                live.state.extend(beginning.state);
-
-                live.grants.extend(beginning.grants);
+                live.grants.extend(live_sets.at(0).grants);
             }
             beliefs.add_to(point.pc, &mut live);
             DeadVariables {
@@ -138,24 +136,16 @@ fn of_kind(
     dead_sets
 }
 
-/// For each thread of a kind, the values whose basis is live at its beginning.
-fn inherited_bases(
-    program: &Program,
-    kind: &ClientKind,
-    effects: &[Vec<Effect>],
-) -> Vec<BTreeSet<DataId>> {
-    let mut inherited = vec![BTreeSet::new(); kind.threads.len()];
+/// For each thread of a kind, what is live at its beginning.
+fn live_at_start(program: &Program, kind: &ClientKind, effects: &[Vec<Effect>]) -> Vec<Live> {
+    let mut inherited = vec![Live::default(); kind.threads.len()];
     loop {
         let codes = kind
             .threads
             .iter()
             .map(|it| &program.codes[usize::from(it.code)]);
         let next: Vec<_> = codes
-            .map(|it| {
-                live_sets(it, program, effects, None, &inherited)
-                    .at(0)
-                    .reads
-            })
+            .map(|it| live_sets(it, program, effects, None, &inherited).at(0))
             .collect();
         if next == inherited {
             return inherited;
@@ -174,7 +164,7 @@ impl Program {
     pub fn uses_initial_basis(&self, data: DataId) -> bool {
         let effects = operation::effects(self);
         self.kinds.iter().any(|kind| {
-            let inherited = inherited_bases(self, kind, &effects);
+            let inherited = live_at_start(self, kind, &effects);
             let threads = kind
                 .threads
                 .iter()
@@ -203,16 +193,6 @@ impl Program {
     pub fn forget_when_stopped(&self, thread: ThreadId) -> DeadVariables {
         let number = self.clients[usize::from(self.client_of(thread))].kind;
         let (kind, code) = (&self.kinds[usize::from(number)], self.thread_code(thread));
-        if self.is_started(kind, self.threads[usize::from(thread)].number) {
-            let first = code
-                .rests
-                .iter()
-                .find(|point| point.pc == code.rests_first());
-            return DeadVariables {
-                reads: (0..).take(self.data.len()).collect(),
-                ..first.map(|point| point.forget.clone()).unwrap_or_default()
-            };
-        }
         let mut forget = DeadVariables {
             locals: Vec::new(),
             state: (0..).take(kind.state.len()).collect(),
@@ -222,20 +202,31 @@ impl Program {
         let observed = self.observed_variables(thread);
         forget.state.retain(|it| !observed.contains(it));
         // Values needed by handlers, beliefs and restarts outlive the thread and are live at every
-        // yield point.
+        // yield point of its client.
         if !kind.handlers.is_empty()
             || !belief_timers::timers_of(code).is_empty()
             || can_restart(self, number)
             || self.inhabitants(self.node_of(thread)).count() > 1
         {
             let points = || code.rests.iter().map(|point| &point.forget);
-            forget
-                .state
-                .retain(|it| points().any(|dead| dead.state.contains(it)));
+            let codes = kind
+                .threads
+                .iter()
+                .map(|it| &self.codes[usize::from(it.code)]);
+            let of_client = codes.flat_map(|it| &it.rests);
+            forget.state.retain(|it| {
+                of_client
+                    .clone()
+                    .any(|point| point.forget.state.contains(it))
+            });
 
             forget
                 .grants
                 .retain(|it| points().any(|dead| dead.grants.contains(it)));
+        }
+        if self.is_started(kind, self.threads[usize::from(thread)].number) {
+            let first = code.rests.iter().find(|it| it.pc == code.rests_first());
+            forget.grants = first.map_or_else(Vec::new, |it| it.forget.grants.clone());
         }
         forget
     }
