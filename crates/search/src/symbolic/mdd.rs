@@ -23,6 +23,7 @@ pub(super) struct Diagrams {
     table: Vec<Set>,
     unions: Memo,
     differences: Memo,
+    work: u64,
 }
 
 /// Direct-mapped operation cache.
@@ -60,6 +61,7 @@ impl Diagrams {
             table: vec![NONE; INITIAL_NODES],
             unions: Memo::new(),
             differences: Memo::new(),
+            work: 0,
         }
     }
 
@@ -68,9 +70,9 @@ impl Diagrams {
         &self.edges[self.begins[at]..self.begins[at + 1]]
     }
 
-    /// Total number of edges.
-    pub(super) fn size(&self) -> usize {
-        self.edges.len()
+    /// A deterministic measure of the time spent: the nodes and edges that operations have built, new or not.
+    pub(super) fn work(&self) -> u64 {
+        self.work
     }
 
     pub(super) fn bytes(&self) -> usize {
@@ -81,6 +83,7 @@ impl Diagrams {
 
     /// Interns a node. The edges must be sorted.
     pub(super) fn make(&mut self, edges: &[Edge]) -> Set {
+        self.work += 1 + edges.len() as u64;
         if edges.is_empty() {
             return NONE;
         }

@@ -6,9 +6,10 @@
 //! liveness.
 //!
 //! This search only proves properties, and uses no symmetry reduction. Counterexamples are left to
-//! the explicit search.
+//! the explicit search, which also takes over when this one exceeds its `budget`.
 
 mod blocks;
+mod budget;
 mod cycles;
 mod mdd;
 mod normalise;
@@ -22,6 +23,7 @@ use fencepost_semantics::naive;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel};
 
 use self::blocks::Blocks;
+use self::budget::Budget;
 use self::mdd::{Diagrams, END, NONE, Set};
 use self::normalise::Normaliser;
 use self::relation::{Relation, size};
@@ -29,14 +31,11 @@ use self::tick::TickImage;
 use super::findings::{Findings, Statistics};
 use super::{Limits, Progress, memory};
 
-/// The search gives up above both this many edges and `EDGES_PER_STATE`.
-const EDGE_ALLOWANCE: usize = 1 << 22;
-const EDGES_PER_STATE: usize = 4;
-
 struct SymbolicSearch<'a> {
     system: &'a dyn NextState,
     limits: &'a Limits,
     begin: Instant,
+    budget: Budget,
     diagrams: Diagrams,
     blocks: Blocks,
     names: Normaliser,
@@ -119,6 +118,7 @@ impl<'a> SymbolicSearch<'a> {
                 .collect(),
             done: vec![NONE; groups.len()],
             begin: Instant::now(),
+            budget: Budget::new(system),
             diagrams: Diagrams::new(),
             names: Normaliser::new(system),
             ticks: 0,
@@ -168,6 +168,9 @@ impl<'a> SymbolicSearch<'a> {
                     self.done[number] = self.diagrams.union(self.done[number], new);
                     let next = self.follow(number, new)?;
                     all = self.diagrams.union(all, next);
+                    if !self.budget.covers(self.diagrams.work()) {
+                        self.check(known.saturating_add(self.size(all)))?;
+                    }
                 }
             }
             self.check(known.saturating_add(self.size(all)))?;
@@ -245,8 +248,9 @@ impl<'a> SymbolicSearch<'a> {
         size(set, &self.diagrams, &mut HashMap::default())
     }
 
-    /// `None` if a limit is reached or the diagrams outgrow explicit storage.
-    fn check(&self, states: u64) -> Option<()> {
+    /// `None` if a limit is reached or the budget for this many states is spent.
+    fn check(&mut self, states: u64) -> Option<()> {
+        self.budget.raise_for(states);
         let states = usize::try_from(states).unwrap_or(usize::MAX);
         let progress = Progress {
             states,
@@ -256,8 +260,7 @@ impl<'a> SymbolicSearch<'a> {
         if let Some(watch) = &self.limits.watch {
             watch.publish(progress);
         }
-        let made = self.diagrams.size();
-        let is_worth_it = made < EDGE_ALLOWANCE || made / EDGES_PER_STATE < states;
+        let is_worth_it = self.budget.covers(self.diagrams.work());
         let is_over = self.limits.is_over(self.begin).is_some();
         (is_worth_it && !is_over && self.has_capacity()).then_some(())
     }

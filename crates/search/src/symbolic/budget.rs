@@ -1,0 +1,94 @@
+//! How much [work](super::mdd::Diagrams::work) a symbolic search may do.
+//!
+//! It may take about as long as the explicit search needs for the states found so far, so a failed attempt about doubles
+//! the time at worst. The budget counts operations, so it is deterministic.
+
+use std::collections::BTreeSet;
+
+use fencepost_semantics::next_state::{NextState, Owner};
+
+/// With messages to several servers, a state of the explicit search takes about as long as this much work.
+const WORK_PER_STATE: u64 = 16;
+
+/// The states that the explicit search has visited before the attempt.
+const PROBED_STATES: u64 = 1 << 19;
+
+pub(super) struct Budget {
+    /// The most states that symmetry reduction stores as one.
+    symmetries: u64,
+    work: u64,
+}
+
+impl Budget {
+    pub(super) fn new(system: &dyn NextState) -> Budget {
+        let servers = system.like_servers().iter().map(|service| {
+            let owners = system.slots().iter().filter_map(|slot| match slot.owner {
+                Owner::Server(of, server) | Owner::ServerOfClient(of, server, _) => {
+                    (of == *service).then_some(server)
+                }
+                Owner::World | Owner::Client(_) | Owner::Clients(..) => None,
+            });
+            owners.collect::<BTreeSet<_>>().len()
+        });
+        let classes = system.like_clients().iter().map(Vec::len).chain(servers);
+        let factors = classes.flat_map(|size| 1..=size as u64);
+        Budget {
+            symmetries: factors.fold(1, u64::saturating_mul),
+            work: WORK_PER_STATE * PROBED_STATES,
+        }
+    }
+
+    /// Takes into account that the model has this many states without symmetry reduction.
+    pub(super) fn raise_for(&mut self, states: u64) {
+        let explicit = PROBED_STATES.saturating_add(states / self.symmetries);
+        self.work = self.work.max(explicit.saturating_mul(WORK_PER_STATE));
+    }
+
+    pub(super) fn covers(&self, work: u64) -> bool {
+        work <= self.work
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_compiler::{Compiled, Options};
+    use fencepost_loader::ModelFile;
+    use fencepost_semantics::property::PropertySet;
+    use fencepost_test_support::catalogue;
+
+    use super::*;
+    use crate::Limits;
+    use crate::symbolic::SymbolicSearch;
+
+    /// Two clients and three servers.
+    fn system() -> Compiled {
+        let file = ModelFile::parse("redlock", catalogue::text("redlock")).unwrap();
+        let program = file.program(Some("as-specified"), &[]).unwrap();
+        let options = Options {
+            derives_promises: false,
+            ..Options::default()
+        };
+        Compiled::new(&program, PropertySet::EMPTY, options).unwrap()
+    }
+
+    #[test]
+    fn states_that_symmetry_would_merge_earn_work_once() {
+        let mut budget = Budget::new(&system());
+        budget.raise_for(2 * 6 * 1000);
+        let earned = WORK_PER_STATE * (PROBED_STATES + 1000);
+        assert!(budget.covers(earned) && !budget.covers(earned + 1));
+    }
+
+    #[test]
+    fn a_search_gives_up_once_its_budget_is_spent() {
+        let (system, limits) = (system(), Limits::default());
+        let fresh = || SymbolicSearch::new(&system, &limits).unwrap();
+        assert!(fresh().explore().is_some());
+        let mut search = fresh();
+        let edges: Vec<_> = (0..1 << 10).map(|it| (it, crate::symbolic::END)).collect();
+        while search.budget.covers(search.diagrams.work()) {
+            search.diagrams.make(&edges);
+        }
+        assert!(search.explore().is_none());
+    }
+}
