@@ -26,7 +26,9 @@ impl Verifier {
     /// The hash table and the stack are sized for this model, by a first run that is not measured.
     pub(crate) fn build(fencepost: &Fencepost, model: &str, states: u64) -> Fallible<Verifier> {
         let directory = TempDir::new()?;
-        let export = fencepost.run(&format!("export {model} {SAFETY} --format promela"))?;
+        let export = fencepost.run(&format!(
+            "export {model} {SAFETY} --repeat-notices --format promela"
+        ))?;
         std::fs::write(directory.path().join("model.pml"), export.output)?;
         let begin = Instant::now();
         for line in BUILD {

@@ -48,6 +48,10 @@ pub(super) struct Export {
     #[arg(long)]
     exact_notices: bool,
 
+    /// Let a merged notice be handled any number of times, as in the proofs of `check`; a violation may be spurious
+    #[arg(long, conflicts_with = "exact_notices")]
+    repeat_notices: bool,
+
     /// Output format
     #[arg(long, value_name = "FORMAT", value_enum)]
     format: Format,
@@ -119,6 +123,9 @@ impl Export {
         let mut program = Program::clone(&query.model.program);
         if self.exact_notices {
             program = program.without_merged_notices().unwrap_or(program);
+        }
+        if self.repeat_notices {
+            program = program.with_repeated_handlers().unwrap_or(program);
         }
         for class in (0..=u8::MAX).take(program.classes.len()) {
             program.add_counter_keys(class);

@@ -102,7 +102,9 @@ impl SearchArgs {
             }
             (None, EngineKind::Fast) => Backend::Fast(fast),
             (None, EngineKind::Plain) => Backend::Interpreted(Box::new(Reference)),
-            (None, EngineKind::Stateright) => Backend::Interpreted(Box::new(StaterightBfs { threads })),
+            (None, EngineKind::Stateright) => {
+                Backend::Interpreted(Box::new(StaterightBfs { threads }))
+            }
         };
         Ok(Session::new(backend, &limits))
     }

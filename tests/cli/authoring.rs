@@ -603,3 +603,14 @@ fn export_flags_replace_the_abstractions_of_counters_and_notices() {
         assert!(!printed(&export).contains(flag), "{case}");
     }
 }
+
+#[test]
+fn an_export_with_repeated_notices_assumes_nothing_about_merging() {
+    let path = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/tests/soundness/merged-notices.toml"
+    );
+    let export = ["export", path, "--format", "promela", "--repeat-notices"];
+    assert!(printed(&export[..4]).contains("Assumed: merging"));
+    assert!(!printed(&export).contains("Assumed: merging"));
+}

@@ -183,10 +183,15 @@ mod tests {
         };
         let spent = Mutex::new(Vec::new());
         let search = |query: &Query, limits: &Limits| {
-            spent.lock().unwrap().push((limits.spent.states, thread::current().id()));
+            spent
+                .lock()
+                .unwrap()
+                .push((limits.spent.states, thread::current().id()));
             answer(query, Stop::Complete)
         };
-        Budget::new(&limits).run_concurrently(&plans(4), 4, search).unwrap();
+        Budget::new(&limits)
+            .run_concurrently(&plans(4), 4, search)
+            .unwrap();
         let expected = [0, 1, 3, 6].map(|it| (it, thread::current().id()));
         assert_eq!(spent.into_inner().unwrap(), expected);
     }

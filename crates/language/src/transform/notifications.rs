@@ -3,7 +3,7 @@
 //! Each place in the queue is an entry of [`Program::notices`] with the same name. Code refers to the head.
 //!
 //! Notices with an idempotent handler are merged when their queue is full. That under-approximates the model, so a
-//! proof is confirmed on [`Program::with_repeated_handlers`] or on [`Program::without_merged_notices`].
+//! proof comes from [`Program::with_repeated_handlers`] or from [`Program::without_merged_notices`].
 
 use crate::program::{Base, ClientId, Expr, Instruction, Literal, Pc, Program, Ticks, Type};
 
@@ -51,7 +51,7 @@ impl Program {
         self.prefix_merging_handlers(|_, _| vec![Instruction::Jump(1)])
     }
 
-    /// Puts lines, made from the notice and its longest delay, in front of each handler whose notices are merged.
+    /// Puts lines, made from the notice and its longest delay, in front of each handler that merging can deprive of a run.
     fn prefix_merging_handlers(
         &self,
         prefix: impl Fn(u8, Ticks) -> Vec<Instruction>,
@@ -60,6 +60,7 @@ impl Program {
         for (client, it) in (0..).zip(&self.clients) {
             for handler in &self.kinds[usize::from(it.kind)].handlers {
                 if self.notice_queue(client, handler.notice).merges
+                    && !repeats(&self.codes[usize::from(handler.code)].lines)
                     && let Some(delay) = self.notice_delay(client, handler.notice)
                 {
                     prefixes.insert(handler.code, prefix(handler.notice, delay));

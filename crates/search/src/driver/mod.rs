@@ -4,6 +4,8 @@
 
 mod clock_ranges;
 mod in_flight;
+mod lassos;
+mod merged_notices;
 mod split;
 #[cfg(test)]
 mod tests;
@@ -25,6 +27,7 @@ use crate::limits::Limits;
 use crate::reference::Reference;
 use crate::zones::{FIRST_PROBE, Sketch};
 use clock_ranges::ZonesWithClockRanges;
+use lassos::lasso_passes;
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";
@@ -93,7 +96,7 @@ fn check_with(
             sketch: sketch.cloned(),
             ..Pass::new(task)
         };
-        Driver::new(engine, pass, limits).run(Driver::confirm_merged_notices)
+        Driver::new(engine, pass, limits).run()
     })
 }
 
@@ -107,9 +110,6 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
     let findings = driver.qualify(findings);
     Ok(driver.finish(findings).findings)
 }
-
-/// What turns the findings of the passes into final ones.
-type Confirmation<'a> = fn(&Driver<'a>, Findings) -> Result<Findings, Abort>;
 
 struct Driver<'a> {
     engine: &'a dyn Engine,
@@ -147,11 +147,11 @@ impl<'a> Driver<'a> {
         }
     }
 
-    /// Runs all passes and then `confirm`, from the start after each restart.
-    fn run(mut self, confirm: Confirmation<'a>) -> Result<Checked, Failure> {
+    /// Runs all passes, from the start after each restart.
+    fn run(mut self) -> Result<Checked, Failure> {
         loop {
             let keyed = self.task.program.keyed_classes().next();
-            match self.all_stages(confirm) {
+            match self.all_stages() {
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
@@ -173,18 +173,18 @@ impl<'a> Driver<'a> {
 
     /// A timed program's safety is decided before its progress, which takes a larger search. Its verdicts stand if a
     /// limit stops that search.
-    fn all_stages(&mut self, confirm: Confirmation<'a>) -> Result<Findings, Abort> {
+    fn all_stages(&mut self) -> Result<Findings, Abort> {
         let (safety, liveness) = (self.task.safety(), self.task.liveness());
         if self.task.program.timing.is_none() || safety.is_empty() || liveness.is_empty() {
-            return self.stage(self.task.asked, confirm);
+            return self.stage(self.task.asked);
         }
-        let mut all = self.stage(safety, confirm)?;
+        let mut all = self.stage(safety)?;
         let is_answered = self.task.until == Until::AnyViolated
             && !all.violations.is_empty()
             && all.statistics.states >= FIRST_PROBE;
         if all.limit().is_none() && !is_answered {
             all.finished = safety;
-            let mut progress = self.stage(liveness, confirm)?;
+            let mut progress = self.stage(liveness)?;
             // The search for safety may have covered a relaxation.
             all.coverage = progress.coverage.take().or(all.coverage);
             all.merge(progress);
@@ -193,40 +193,42 @@ impl<'a> Driver<'a> {
     }
 
     /// The confirmed findings about some of the properties.
-    fn stage(&mut self, asked: PropertySet, confirm: Confirmation<'a>) -> Result<Findings, Abort> {
-        let findings = self.all_passes(&self.task.asking(asked))?;
-        let findings = self.qualify(findings);
+    fn stage(&mut self, asked: PropertySet) -> Result<Findings, Abort> {
+        let findings = match self.search_with_repeated_handlers(asked)? {
+            Some(findings) => findings,
+            None => {
+                let findings = self.all_passes(&self.task.asking(asked))?;
+                self.qualify(findings)
+            }
+        };
         match findings.cutoffs.contains(&Cutoff::ForgottenGrant) {
             true => Err(Restart::ForgottenGrant.into()),
-            false => confirm(self, findings),
+            false => self.confirm_merged_notices(findings),
         }
     }
 
-    /// One pass with all monitors, then one for each liveness property that it leaves open.
-    ///
-    /// A lasso is built without other monitors. Their state would have to repeat too, which would make the lasso
-    /// longer and dependent on what else is checked. Only the states of the first pass are counted.
+    /// One pass with all monitors, then further ones for the liveness properties that it leaves open. Only the states
+    /// of the first pass are counted.
     fn all_passes(&mut self, task: &Pass) -> Result<Findings, Abort> {
         let (safety, liveness) = (task.safety(), task.liveness());
-        if task.program.timing.is_some() {
+        if task.program.timing.is_some() || liveness.is_empty() {
             return self.search_or_split(task);
         }
-        let mut all: Option<Findings> = None;
-        if !safety.is_empty() || liveness.is_empty() {
-            let first = Pass {
-                builds_lassos: liveness.is_empty(),
+        let (mut all, mut open, mut are_suspected) = (None, liveness, false);
+        if !safety.is_empty() {
+            let first = self.search_or_split(&Pass {
+                builds_lassos: false,
                 ..task.clone()
-            };
-            all = Some(self.search_or_split(&first)?);
+            })?;
+            open = open
+                .iter()
+                .filter(|it| !first.unviolated.contains(*it))
+                .collect();
+            // A cluster leaves every liveness property open, and a symbolic search may give up on one.
+            are_suspected = first.statistics.is_reduced && !self.engine.is_distributed();
+            all = Some(first);
         }
-        for property in liveness.iter() {
-            if all
-                .as_ref()
-                .is_some_and(|it| it.unviolated.contains(property))
-            {
-                continue;
-            }
-            let pass = task.asking([property].into_iter().collect());
+        for pass in lasso_passes(&task.asking(open), are_suspected) {
             let next = self.search_or_split(&pass)?;
             match &mut all {
                 Some(all) => all.merge(next.uncounted()),
@@ -328,43 +330,6 @@ impl<'a> Driver<'a> {
             findings.undecided.extend(doubtful);
         }
         findings
-    }
-
-    /// Confirms the proofs of a program that merges notices, in one that may handle each notice any number of times.
-    fn confirm_merged_notices(&self, mut findings: Findings) -> Result<Findings, Abort> {
-        let is_doubtful = |it: &_| findings.obstacle(*it) == Some(Undecided::MergedNotices);
-        let doubtful: PropertySet = findings.asked.iter().filter(is_doubtful).collect();
-        if !doubtful.is_empty() && findings.limit().is_none() {
-            let wider = self.task.program.with_repeated_handlers();
-            let pass = Pass {
-                program: Arc::new(wider.ok_or(Restart::MergedNotices)?),
-                is_local: true,
-                ..self.task.asking(doubtful)
-            };
-            let wider = match Driver::new(self.engine, pass, &self.limits).run(|_, it| Ok(it)) {
-                Ok(wider) => wider.findings,
-                Err(failure) if failure.cause != Cause::Model => return Err(failure.into()),
-                // Whatever the over-approximation finds may be spurious.
-                Err(_) => return Err(Restart::MergedNotices.into()),
-            };
-            let is_confirmed = doubtful.iter().all(|it| wider.unviolated.contains(it))
-                && wider
-                    .bounds
-                    .iter()
-                    .all(|it| Some(it) == in_flight::bound(&self.task.program, &findings).as_ref())
-                && wider.cutoffs.is_subset(&findings.cutoffs);
-            match wider.limit() {
-                Some(limit) if wider.violations.is_empty() => {
-                    findings.merge(Findings::stopped(doubtful, limit));
-                }
-                None if is_confirmed => {}
-                _ => return Err(Restart::MergedNotices.into()),
-            }
-        }
-        // Each of these is now confirmed, or unknown because of a limit or a cutoff.
-        let undecided = &mut findings.undecided;
-        undecided.retain(|_, it| *it != Undecided::MergedNotices);
-        Ok(findings)
     }
 
     fn finish(mut self, mut findings: Findings) -> Checked {

@@ -27,9 +27,11 @@ enum Probe {
 
 impl Driver<'_> {
     pub(super) fn search_or_split(&mut self, pass: &Pass) -> Result<Findings, Abort> {
+        let groups = groups(pass);
+        let can_split = has_monitors(pass) && groups.len() > 1;
         if !self.engine.allows_splitting()
             || self.limits.states.is_some()
-            || !(reaches_several_servers(pass) || has_monitors(pass))
+            || !(reaches_several_servers(pass) || can_split)
         {
             return self.search(pass, &self.limits.clone());
         }
@@ -37,13 +39,16 @@ impl Driver<'_> {
             Probe::Finished(findings) => return Ok(*findings),
             too_large @ Probe::TooLarge { .. } => too_large,
         };
-        let groups = groups(pass);
-        if groups.len() < 2 || !self.is_small(pass)? {
+        if !can_split || !self.is_small(pass)? {
             return self.dropping_violated(pass, Some(first));
         }
         let mut all = Findings::default();
         for group in groups {
-            all.merge(self.dropping_violated(&pass.asking(group), None)?);
+            let next = self.dropping_violated(&pass.asking(group), None)?;
+            if pass.until == Until::AnyViolated && next.stop == Stop::Answered {
+                return Ok(next);
+            }
+            all.merge(next);
             if all.limit().is_some() {
                 break;
             }
@@ -81,7 +86,11 @@ impl Driver<'_> {
         loop {
             let next = self.until_first_violation(&rest, first.take())?;
             rest.asked = next.open();
-            let is_answered = rest.asked.is_empty() && pass.until != Until::Complete;
+            let is_answered = match pass.until {
+                Until::Complete => false,
+                Until::AllViolated => rest.asked.is_empty(),
+                Until::AnyViolated => true,
+            };
             if next.stop != Stop::Answered || is_answered {
                 all.merge(next);
                 return Ok(all);

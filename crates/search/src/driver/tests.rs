@@ -242,3 +242,112 @@ meter.damage = 1";
         assert!(failure.message.contains("outside the bounds"), "{failure}");
     }
 }
+
+fn counted(task: &Task) -> (Findings, usize) {
+    let counter = scripted(|_, _| None);
+    (findings(&counter, task), counter.searches.get())
+}
+
+#[test]
+fn a_proof_about_merged_notices_takes_one_search_and_keeps_the_places_of_unused_code() {
+    let text = "name = 'bell'
+[service.bell]
+code = '''
+operation ring
+  notify caller of rung
+  notify caller of rung
+'''
+[client.worker]
+copies = 1
+code = '''
+state
+  woken: yes/no
+  deaf:  yes/no
+on notice rung
+  if deaf
+    woken = yes
+thread main
+  ring: bell.ring
+        effect pay
+  wait until woken
+  effect pay
+'''";
+    let file = ModelFile::parse("bell.toml", text).unwrap();
+    let task = Task {
+        program: file.program(None, &[]).unwrap(),
+        asked: [Property::DuplicateEffect].into_iter().collect(),
+    };
+    let merged = run_pass(&Reference, &Pass::new(&task), &Limits::default()).unwrap();
+    let doubt = Verdict::Unknown(Undecided::MergedNotices);
+    assert_eq!(merged.verdict(Property::DuplicateEffect, &[]), doubt);
+    let (found, searches) = counted(&task);
+    let verdict = found.verdict(Property::DuplicateEffect, &[]);
+    assert_eq!((verdict, searches), (Verdict::Proved, 1));
+    assert_eq!(found.coverage, merged.coverage);
+}
+
+#[test]
+fn liveness_properties_with_the_same_monitors_share_a_pass_and_keep_their_lassos() {
+    let file = ModelFile::parse("test.toml", catalogue::text("postgres-locks")).unwrap();
+    let task = |asked: &[Property]| Task {
+        program: file.program(Some("session-lock"), &[]).unwrap(),
+        asked: asked.iter().copied().collect(),
+    };
+    let both = [Property::StuckLock, Property::WorkDone];
+    let (together, searches) = counted(&task(&both));
+    assert_eq!(searches, 1);
+    for property in both {
+        let alone = counted(&task(&[property])).0;
+        assert_eq!(together.violations[&property], alone.violations[&property]);
+    }
+}
+
+#[test]
+fn a_single_safety_property_of_a_large_model_takes_one_search() {
+    let file = ModelFile::parse("test.toml", catalogue::text("redis-single")).unwrap();
+    let (found, searches) = counted(&Task {
+        program: file.program(Some("as-documented"), &[]).unwrap(),
+        asked: [Property::GrantOverlap].into_iter().collect(),
+    });
+    assert!(found.statistics.states > 256, "larger than a probe");
+    assert_eq!(searches, 1);
+}
+
+#[test]
+fn a_variable_that_only_a_stopped_thread_reads_is_reset() {
+    let states = |clear: &str| {
+        let text = format!(
+            "name = 'renewer'
+[service.lock]
+code = '''
+operation ring
+  notify caller of rung
+'''
+[client.worker]
+copies = 1
+code = '''
+state
+  lease: timer
+on notice rung
+  stop renewer
+  {clear}
+thread main
+  loop
+    wait any
+    open:  stop renewer
+           start lease for 9
+           start renewer
+    close: stop renewer
+           {clear}
+thread renewer, stopped
+  wait until lease is over
+  lock.ring
+'''"
+        );
+        let file = ModelFile::parse("renewer.toml", &text).unwrap();
+        let program = file.program(None, &[]).unwrap();
+        let asked = PropertySet::EMPTY;
+        counted(&Task { program, asked }).0.statistics.states
+    };
+    assert_eq!(states(""), states("stop lease"));
+}

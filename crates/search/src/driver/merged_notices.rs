@@ -1,0 +1,136 @@
+//! Proofs about a program that merges notices.
+//!
+//! Merging under-approximates the model, and [repeated handlers](Program::with_repeated_handlers) over-approximate it.
+//! So counterexamples come from the merged program, and proofs from the other. Where the two disagree, the driver
+//! restarts without merging.
+
+use std::sync::Arc;
+
+use fencepost_language::program::{Pc, Program};
+use fencepost_semantics::coverage::Coverage;
+use fencepost_semantics::property::PropertySet;
+
+use super::{Driver, in_flight};
+use crate::engine::{Abort, Pass, Restart, Until};
+use crate::failure::Cause;
+use crate::findings::{Findings, Stop, Undecided};
+use crate::limits::Limit;
+
+impl Driver<'_> {
+    /// Searches the over-approximation first, so that a proof takes one complete search. Each violation in it is looked
+    /// up in the merged program, and then the search starts again without that property.
+    ///
+    /// `None` if the merged program must be searched first: the two disagree, a counterexample is expensive because it
+    /// needs times, or the processes of a cluster would not know which pass is next.
+    pub(super) fn search_with_repeated_handlers(
+        &mut self,
+        asked: PropertySet,
+    ) -> Result<Option<Findings>, Abort> {
+        let applies = self.task.program.timing.is_none()
+            && self.task.until != Until::Complete
+            && !self.engine.is_distributed()
+            && !asked.is_empty();
+        let wider = applies.then(|| self.task.program.with_repeated_handlers());
+        let Some(wider) = wider.flatten() else {
+            return Ok(None);
+        };
+        let pass = Pass {
+            program: Arc::new(wider),
+            until: Until::AnyViolated,
+            builds_lassos: false,
+            ..self.task.asking(asked)
+        };
+        let mut driver = Driver::new(self.engine, pass.clone(), &self.limits);
+        let (mut all, mut open) = (Findings::default(), asked);
+        loop {
+            let mut wider = match driver.search_or_split(&pass.asking(open)) {
+                // The merged program is smaller, so it may have a counterexample within these limits.
+                Ok(wider) if wider.limit().is_some_and(is_about_size) => return Ok(None),
+                Ok(wider) => wider,
+                Err(Abort::Failure(it)) if it.cause != Cause::Model => return Err(it.into()),
+                // Whatever the over-approximation finds may be spurious.
+                Err(_) => return Ok(None),
+            };
+            let is_suspected = |it: &_| match wider.stop {
+                Stop::Complete => !wider.unviolated.contains(*it),
+                _ => wider.violations.contains_key(it),
+            };
+            let suspected: PropertySet = open.iter().filter(is_suspected).collect();
+            let merged = match suspected.is_empty() {
+                true => Findings::default(),
+                false => self.all_passes(&self.task.asking(suspected))?,
+            };
+            if !merged.unviolated.is_empty() {
+                return Ok(None);
+            }
+            open = open.iter().filter(|it| !suspected.contains(*it)).collect();
+            if open.is_empty() || merged.limit().is_some() {
+                all.merge(merged);
+                return Ok(Some(self.qualify(all)));
+            }
+            all.merge(merged.uncounted());
+            if wider.stop != Stop::Answered {
+                all = self.qualify(all);
+                let is_exact = wider.cutoffs.is_subset(&all.cutoffs) && wider.bounds.is_empty();
+                wider.violations.clear();
+                wider.undecided.clear();
+                wider.may_be_suboptimal = false;
+                if let Some(coverage) = &mut wider.coverage {
+                    translate(coverage, &pass.program, &self.task.program);
+                }
+                all.merge(wider);
+                return Ok((is_exact || all.limit().is_some()).then_some(all));
+            }
+        }
+    }
+
+    /// Confirms the proofs that rest on the merged program, with repeated handlers.
+    pub(super) fn confirm_merged_notices(&self, mut findings: Findings) -> Result<Findings, Abort> {
+        let is_doubtful = |it: &_| findings.obstacle(*it) == Some(Undecided::MergedNotices);
+        let doubtful: PropertySet = findings.asked.iter().filter(is_doubtful).collect();
+        if !doubtful.is_empty() && findings.limit().is_none() {
+            let wider = self.task.program.with_repeated_handlers();
+            let pass = Pass {
+                program: Arc::new(wider.ok_or(Restart::MergedNotices)?),
+                is_local: true,
+                ..self.task.asking(doubtful)
+            };
+            let wider = match Driver::new(self.engine, pass, &self.limits).run() {
+                Ok(wider) => wider.findings,
+                Err(failure) if failure.cause != Cause::Model => return Err(failure.into()),
+                // Whatever the over-approximation finds may be spurious.
+                Err(_) => return Err(Restart::MergedNotices.into()),
+            };
+            let is_confirmed = doubtful.iter().all(|it| wider.unviolated.contains(it))
+                && wider
+                    .bounds
+                    .iter()
+                    .all(|it| Some(it) == in_flight::bound(&self.task.program, &findings).as_ref())
+                && wider.cutoffs.is_subset(&findings.cutoffs);
+            match wider.limit() {
+                Some(limit) if wider.violations.is_empty() => {
+                    findings.merge(Findings::stopped(doubtful, limit));
+                }
+                None if is_confirmed => {}
+                _ => return Err(Restart::MergedNotices.into()),
+            }
+        }
+        // Each of these is now confirmed, or unknown because of a limit or a cutoff.
+        let undecided = &mut findings.undecided;
+        undecided.retain(|_, it| *it != Undecided::MergedNotices);
+        Ok(findings)
+    }
+}
+
+fn is_about_size(limit: Limit) -> bool {
+    !matches!(limit, Limit::Time(_) | Limit::Interrupted)
+}
+
+/// Renumbers the gaps in the coverage of `wider` for `merged`, whose handlers lack the first lines.
+fn translate(coverage: &mut Coverage, wider: &Program, merged: &Program) {
+    for gap in &mut coverage.never {
+        let length = |it: &Program| it.codes[usize::from(gap.code)].lines.len();
+        let added = Pc::try_from(length(wider) - length(merged)).unwrap_or(Pc::MAX);
+        gap.pc = gap.pc.saturating_sub(added);
+    }
+}
