@@ -10,6 +10,7 @@ mod split;
 #[cfg(test)]
 mod tests;
 
+use std::cmp::max_by_key;
 use std::mem;
 use std::sync::Arc;
 use std::time::Instant;
@@ -22,7 +23,7 @@ use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure};
-use crate::findings::{Bound, Findings, Undecided};
+use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::limits::Limits;
 use crate::reference::Reference;
 use crate::zones::{FIRST_PROBE, Sketch};
@@ -125,6 +126,8 @@ struct Driver<'a> {
     counterexamples: Findings,
     /// The same for earlier programs.
     earlier: Vec<Checked>,
+    /// The size of the largest search so far, for the case that a limit stops a later one at its start.
+    largest: Statistics,
 }
 
 impl<'a> Driver<'a> {
@@ -144,6 +147,7 @@ impl<'a> Driver<'a> {
             is_unmerged: false,
             counterexamples: Findings::default(),
             earlier: Vec::new(),
+            largest: Statistics::default(),
         }
     }
 
@@ -257,6 +261,7 @@ impl<'a> Driver<'a> {
                 }
                 Err(abort) => return Err(abort),
                 Ok(findings) => {
+                    self.largest = max_by_key(self.largest, findings.statistics, |it| it.states);
                     self.counterexamples.merge(Findings {
                         violations: findings.violations.clone(),
                         may_be_suboptimal: true,
@@ -334,6 +339,7 @@ impl<'a> Driver<'a> {
 
     fn finish(mut self, mut findings: Findings) -> Checked {
         if findings.limit().is_some() {
+            findings.statistics = max_by_key(self.largest, findings.statistics, |it| it.states);
             let lost = &mut self.counterexamples.violations;
             lost.retain(|it, _| !findings.violations.contains_key(it));
             if !lost.is_empty() {

@@ -162,6 +162,7 @@ fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
             found.violations.len() >= before,
             "lost after {last} searches"
         );
+        assert!(found.statistics.states > 0);
         before = found.violations.len();
         assert!(
             Property::ALL
