@@ -21,7 +21,7 @@ pub(super) trait Subgraph {
     fn accepts(&self, seen: Seen) -> bool;
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub(super) struct Edge {
     pub(super) to: u32,
     pub(super) marks: u32,
@@ -39,7 +39,7 @@ pub(super) struct StateSet(Vec<u64>);
 
 impl StateSet {
     /// An empty set of numbers below `end`.
-    pub(super) fn new(end: u32) -> StateSet {
+    fn new(end: u32) -> StateSet {
         StateSet(vec![0; end.div_ceil(64) as usize])
     }
 
@@ -49,7 +49,7 @@ impl StateSet {
     }
 
     #[inline]
-    pub(super) fn insert(&mut self, state: u32) {
+    fn insert(&mut self, state: u32) {
         self.0[state as usize / 64] |= 1 << (state % 64);
     }
 

@@ -8,6 +8,7 @@ use super::cycles::{CycleVerdict, Family, LivenessMode};
 use super::edge_log::EdgeLog;
 use super::explore::Summary;
 use super::job::Job;
+use super::recurrent::Recurrent;
 use super::space::Space;
 use super::store::Store;
 use super::{graph, paths};
@@ -131,7 +132,8 @@ impl Job {
             findings.complete(PropertySet::EMPTY);
             return Ok(());
         }
-        let recurrent = match graph::recurrent_states(space, edges) {
+        let recurrent = graph::recurrent_states(space, edges);
+        let recurrent = match recurrent.and_then(|states| Recurrent::new(space, &states)) {
             Ok(recurrent) => recurrent,
             Err(limit) => {
                 findings.stop = Stop::Limit(limit);

@@ -1,8 +1,7 @@
 //! Liveness checking: finds accepting cycles in the explored state space.
 //!
 //! A cycle exists exactly if a strongly connected component of the allowed states and transitions
-//! meets the [`AcceptanceCondition`]. Only the states that [`super::graph`] finds on some cycle are
-//! searched.
+//! meets the [`AcceptanceCondition`]. Only the [`Recurrent`] states are searched.
 //!
 //! A cycle of symmetry representatives unrolls to a concrete cycle by repeating its permutation, so
 //! components are computed on the quotient. The lasso itself is built from concrete states.
@@ -14,15 +13,14 @@
 //! stays open, and the caller searches again without client symmetry. A property whose conditions name clients
 //! in other fields is decided in the same way by its relaxed conditions.
 
-use std::cell::RefCell;
-
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Borrowed;
 use super::paths::{Goal, Path, to_goals};
+use super::recurrent::Recurrent;
 use super::space::Space;
-use super::stored_successors::StoredSuccessors;
+
 use super::tree::Scratch;
 use crate::Limit;
 use crate::findings::Counterexample;
@@ -87,13 +85,13 @@ impl<'a> Family<'a> {
     pub(super) fn find(
         &self,
         space: &Space,
-        recurrent: &StateSet,
+        recurrent: &Recurrent,
         threads: usize,
         mode: LivenessMode,
     ) -> Result<CycleVerdict, Limit> {
         let withs: Vec<u64> = self.0.iter().map(|condition| condition.with).collect();
         let union = self.union();
-        let components = Cycles::of(space, recurrent, &union, &withs)?;
+        let components = Cycles::of(space, recurrent, None, &union, &withs)?;
         if components.found.accepting.is_empty() {
             return Ok(CycleVerdict::None);
         }
@@ -108,8 +106,14 @@ impl<'a> Family<'a> {
         let candidates = components.found.into_accepting();
         let mut lassos = Vec::new();
         for condition in &self.0 {
-            match Cycles::of(space, &candidates, condition, &[condition.with])?
-                .verdict(threads, mode)
+            match Cycles::of(
+                space,
+                recurrent,
+                Some(&candidates),
+                condition,
+                &[condition.with],
+            )?
+            .verdict(threads, mode)
             {
                 CycleVerdict::None => {}
                 CycleVerdict::Found(lasso) => lassos.push(lasso),
@@ -136,39 +140,37 @@ impl<'a> Family<'a> {
 
 /// The states and transitions that a condition allows.
 struct Allowed<'a> {
-    stored: StoredSuccessors<'a>,
-    candidates: &'a StateSet,
+    graph: &'a Recurrent,
+    /// The nodes to consider, if not all.
+    candidates: Option<&'a StateSet>,
     condition: &'a AcceptanceCondition,
     /// An allowed state has all facts of at least one of these masks.
     withs: &'a [u64],
 }
 
 impl Subgraph for Allowed<'_> {
-    fn facts(&mut self, state: u32) -> Option<u64> {
-        let facts = self
-            .candidates
-            .contains(state)
-            .then(|| self.stored.facts(state))??;
+    #[inline]
+    fn facts(&mut self, node: u32) -> Option<u64> {
+        let facts = self.graph.facts[node as usize];
         let has_with = self.withs.iter().any(|with| facts & with == *with);
-        (has_with && facts & self.condition.without == 0).then_some(facts)
+        let is_candidate = self.candidates.is_none_or(|it| it.contains(node));
+        (has_with && facts & self.condition.without == 0 && is_candidate).then_some(facts)
     }
 
-    fn edges(&mut self, state: u32, edges: &mut Vec<Edge>) {
-        let allows = |kind| counts(self.condition, kind);
-        self.stored.steps_where([state], &allows, |_, kind, to| {
-            let marks = kind.marks;
-            edges.push(Edge { to, marks });
-        });
+    #[inline]
+    fn edges(&mut self, node: u32, edges: &mut Vec<Edge>) {
+        let all = self.graph.edges.of(node).iter();
+        edges.extend(all.filter(|it| it.marks & self.condition.never == 0));
+    }
+
+    #[inline]
+    fn prefetch(&self, node: u32) {
+        self.graph.edges.prefetch(node);
     }
 
     fn accepts(&self, seen: Seen) -> bool {
         unmet(self.condition, seen).all(|is_unmet| !is_unmet)
     }
-}
-
-/// Whether a cycle of this condition may contain a transition.
-fn counts(condition: &AcceptanceCondition, kind: TransitionLabel) -> bool {
-    kind.faults == 0 && kind.marks & condition.never == 0
 }
 
 /// For each requirement of a condition, whether a cycle that has seen this still lacks it.
@@ -181,6 +183,7 @@ fn unmet(condition: &AcceptanceCondition, seen: Seen) -> impl Iterator<Item = bo
 /// The strongly connected components of the subgraph that a condition allows.
 struct Cycles<'a> {
     space: &'a Space,
+    graph: &'a Recurrent,
     condition: &'a AcceptanceCondition,
     found: Components,
 }
@@ -188,20 +191,23 @@ struct Cycles<'a> {
 impl<'a> Cycles<'a> {
     fn of(
         space: &'a Space,
-        candidates: &StateSet,
+        graph: &'a Recurrent,
+        candidates: Option<&StateSet>,
         condition: &'a AcceptanceCondition,
         withs: &[u64],
     ) -> Result<Cycles<'a>, Limit> {
         let allowed = Allowed {
-            stored: StoredSuccessors::new(space),
+            graph,
             candidates,
             condition,
             withs,
         };
+        let nodes = u32::try_from(graph.facts.len()).expect("state numbers have 32 bits");
         Ok(Cycles {
             space,
+            graph,
             condition,
-            found: Components::of(space.end(), &space.job.budget, allowed, candidates.iter())?,
+            found: Components::of(nodes, &space.job.budget, allowed, (0..nodes).rev())?,
         })
     }
 
@@ -221,7 +227,9 @@ impl<'a> Cycles<'a> {
         let mut concrete = ConcreteSteps::new(self);
         let entry = stem.end;
         let inside = concrete.inside(&entry);
-        let (choice, kind, next) = inside.into_iter().find(|(_, kind, _)| self.begins(*kind))?;
+        let (choice, kind, next) = inside
+            .into_iter()
+            .find(|(_, kind, _)| self.begins(kind.marks))?;
         let missing = concrete.missing_at(&entry, kind) & concrete.missing_at(&next, kind);
         let (start, goal) = ((next, missing), (entry, 0));
         let back = cheapest_path(start, &goal, |(state, missing)| {
@@ -249,34 +257,24 @@ impl<'a> Cycles<'a> {
         })
     }
 
-    /// Whether the cycle may start with this transition.
-    fn begins(&self, kind: TransitionLabel) -> bool {
+    /// Whether the cycle may start with a transition that has these marks.
+    fn begins(&self, marks: u32) -> bool {
         let first = self.condition.each.first();
-        first.is_none_or(|marks| kind.marks & marks != 0)
+        marks & self.condition.never == 0 && first.is_none_or(|first| marks & first != 0)
     }
 
     fn stem(&self, threads: usize) -> Option<Path> {
-        let stored = RefCell::new(StoredSuccessors::new(self.space));
-        let begins = |number: u32| {
-            self.found.accepting.contains(number)
-                && self.begins_at(number, &mut stored.borrow_mut())
+        let component = |node: u32| self.found.component[node as usize];
+        let begins_at = |node: u32| {
+            let mut edges = self.graph.edges.of(node).iter();
+            self.found.accepting.contains(node)
+                && edges.any(|it| self.begins(it.marks) && component(it.to) == component(node))
         };
         let goal = Goal {
             cost: None,
-            is: Box::new(begins),
+            is: Box::new(|number| self.graph.node(number).is_some_and(begins_at)),
         };
         to_goals(self.space, &[goal], threads).pop().flatten()
-    }
-
-    fn begins_at(&self, number: u32, stored: &mut StoredSuccessors<'_>) -> bool {
-        let component = |number: u32| self.found.component[number as usize];
-        let mut any = false;
-        stored.steps([number], |from, kind, to| {
-            any |= counts(self.condition, kind)
-                && self.begins(kind)
-                && component(to) == component(from);
-        });
-        any
     }
 }
 
@@ -300,7 +298,8 @@ impl ConcreteSteps<'_> {
         let mut representative = state.to_vec();
         self.expander.canonicalise(&mut representative);
         let number = self.cycles.space.find(&mut self.scratch, &representative)?;
-        Some(self.cycles.found.component[number as usize]).filter(|component| *component != 0)
+        let node = self.cycles.graph.node(number)?;
+        Some(self.cycles.found.component[node as usize]).filter(|component| *component != 0)
     }
 
     /// Bit set of the requirements that neither a state nor a transition meets.
@@ -321,7 +320,9 @@ impl ConcreteSteps<'_> {
         };
         let steps = transitions.steps().enumerate();
         let mut inside: Vec<_> = steps
-            .filter(|(_, (kind, _))| counts(self.cycles.condition, *kind))
+            .filter(|(_, (kind, _))| {
+                kind.faults == 0 && kind.marks & self.cycles.condition.never == 0
+            })
             .map(|(choice, (kind, next))| (choice, kind, next.to_vec()))
             .collect();
         let component = self.component_of(state);

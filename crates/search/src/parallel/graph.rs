@@ -11,21 +11,22 @@ use prefetch_index::prefetch_index;
 use zerocopy::FromBytes;
 
 use super::budget::{Budget, Claim};
-use super::columns::BATCH;
-use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+
+use super::components::{Components, Edge, Seen, Subgraph};
 use super::edge_log::{Block, EdgeLog, Repeatable};
+use super::edges::Edges;
 use super::huge_pages::Pages;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use crate::{Limit, threads};
 
 /// The states on a cycle of transitions that some acceptance condition allows.
-pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<StateSet, Limit> {
+pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Vec<u32>, Limit> {
     let budget = &space.job.budget;
     let Some(log) = log else {
         let graph = Recomputed(StoredSuccessors::new(space), Repeatable::new(&space.job));
         let components = Components::of(space.end(), budget, graph, 0..space.end());
-        return components.map(Components::into_accepting);
+        return components.map(|it| it.accepting.iter().collect());
     };
     let ranges = ranges(&log.blocks, space.job.threads);
     let graph = Graph::new(space, log)?;
@@ -43,12 +44,10 @@ pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<St
         );
         components.map(|it| (first, it.into_accepting()))
     };
-    let mut recurrent = StateSet::new(space.end());
+    let mut recurrent = Vec::new();
     for part in threads::each(ranges, search) {
         let (first, nodes) = part?;
-        for node in nodes.iter() {
-            recurrent.insert(graph.states[(first + node) as usize]);
-        }
+        recurrent.extend(nodes.iter().map(|it| graph.states[(first + it) as usize]));
     }
     Ok(recurrent)
 }
@@ -77,7 +76,7 @@ fn ranges(blocks: &[Block], count: usize) -> Vec<Range<u32>> {
     ranges
 }
 
-/// The log has fewer than 2^32 edges.
+/// A log has fewer than 2^32 nodes.
 fn narrow(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
@@ -86,15 +85,8 @@ fn narrow(count: usize) -> u32 {
 struct Graph {
     /// The state number of each node.
     states: Vec<u32>,
-    edges: Edges,
+    edges: Edges<u32>,
     _claim: Claim,
-}
-
-#[derive(Default)]
-struct Edges {
-    /// For each node, the end of its targets.
-    ends: Vec<u32>,
-    targets: Vec<u32>,
 }
 
 impl Graph {
@@ -121,13 +113,15 @@ impl Graph {
         let firsts = (0..blocks.len()).step_by(share).rev();
         let shares: Vec<_> = firsts.map(|first| blocks.split_off(first)).collect();
         let parts = threads::each(shares.into_iter().rev(), |blocks| {
-            Edges::of(space, nodes, blocks)
+            edges(space, nodes, blocks)
         });
         drop((pages, claims));
-        let edges = parts.into_iter().reduce(|all, part| Ok(all?.join(part?)));
+        let edges = parts
+            .into_iter()
+            .try_fold(Edges::default(), |all, part| all.join(part?))?;
         Ok(Graph {
             states,
-            edges: edges.transpose()?.unwrap_or_default(),
+            edges,
             _claim: claim,
         })
     }
@@ -154,57 +148,30 @@ fn source_numbers(space: &Space, blocks: &[Block]) -> Result<Vec<u32>, Limit> {
     Ok(numbers)
 }
 
-impl Edges {
-    /// The edges of the nodes of some blocks.
-    fn of(space: &Space, nodes: &[u32], blocks: Vec<Block>) -> Result<Edges, Limit> {
-        let mut ends = Vec::with_capacity(blocks.iter().map(|it| it.sources.len()).sum());
-        let mut targets = Vec::with_capacity(blocks.iter().map(|it| it.from.len()).sum());
-        let (mut roots, mut edges) = (Vec::new(), Vec::new());
-        for block in blocks {
-            is_in_time(&space.job.budget)?;
-            block.targets.unpack(&mut roots);
-            edges.clear();
-            space.numbers(&roots, |index, state| {
-                prefetch_index(nodes, state as usize);
-                edges.push((block.from[index], state));
-            });
-            assert_eq!(edges.len(), roots.len(), "successors are stored");
-            // A counting sort by source, which leaves out the targets that are no nodes.
-            let mut places = [0; BATCH];
-            let mut kept = 0;
-            for at in 0..edges.len() {
-                let (from, node) = (edges[at].0, nodes[edges[at].1 as usize]);
-                edges[kept] = (from, node.wrapping_sub(1));
-                kept += usize::from(node != 0);
-                places[usize::from(from)] += usize::from(node != 0);
-            }
-            let mut end = targets.len();
-            for place in &mut places[..block.sources.len()] {
-                (*place, end) = (end, end + *place);
-                ends.push(narrow(end));
-            }
-            targets.resize(end, 0);
-            for (from, to) in &edges[..kept] {
-                targets[places[usize::from(*from)]] = *to;
-                places[usize::from(*from)] += 1;
-            }
+/// The edges of the nodes of some blocks.
+fn edges(space: &Space, nodes: &[u32], blocks: Vec<Block>) -> Result<Edges<u32>, Limit> {
+    let count = |of: fn(&Block) -> usize| blocks.iter().map(of).sum();
+    let mut all = Edges::with_capacity(count(|it| it.sources.len()), count(|it| it.from.len()));
+    let (mut roots, mut edges) = (Vec::new(), Vec::new());
+    for block in blocks {
+        is_in_time(&space.job.budget)?;
+        block.targets.unpack(&mut roots);
+        edges.clear();
+        space.numbers(&roots, |index, state| {
+            prefetch_index(nodes, state as usize);
+            edges.push((usize::from(block.from[index]), state));
+        });
+        assert_eq!(edges.len(), roots.len(), "successors are stored");
+        // Whether a target is a node is unpredictable, so this has no branch.
+        let mut kept = 0;
+        for at in 0..edges.len() {
+            let (from, node) = (edges[at].0, nodes[edges[at].1 as usize]);
+            edges[kept] = (from, node.wrapping_sub(1));
+            kept += usize::from(node != 0);
         }
-        Ok(Edges { ends, targets })
+        all.add(block.sources.len(), &edges[..kept])?;
     }
-
-    /// Appends the edges of the next nodes.
-    fn join(mut self, next: Edges) -> Edges {
-        let before = narrow(self.targets.len());
-        self.ends.extend(next.ends.iter().map(|end| before + end));
-        self.targets.extend(next.targets);
-        self
-    }
-
-    #[inline]
-    fn targets(&self, node: u32) -> &[u32] {
-        let first = node.checked_sub(1).map_or(0, |it| self.ends[it as usize]);
-        &self.targets[first as usize..self.ends[node as usize] as usize]
-    }
+    Ok(all)
 }
 
 /// A range of the graph's nodes, numbered from zero.
@@ -221,7 +188,7 @@ impl Subgraph for Part<'_> {
 
     #[inline]
     fn edges(&mut self, node: u32, edges: &mut Vec<Edge>) {
-        let targets = self.graph.edges.targets(self.nodes.start + node).iter();
+        let targets = self.graph.edges.of(self.nodes.start + node).iter();
         edges.extend(targets.filter(|it| self.nodes.contains(it)).map(|it| Edge {
             to: it - self.nodes.start,
             marks: 0,
@@ -230,7 +197,7 @@ impl Subgraph for Part<'_> {
 
     #[inline]
     fn prefetch(&self, node: u32) {
-        prefetch_index(&self.graph.edges.ends, (self.nodes.start + node) as usize);
+        self.graph.edges.prefetch(self.nodes.start + node);
     }
 
     fn accepts(&self, _: Seen) -> bool {

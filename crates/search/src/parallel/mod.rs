@@ -4,7 +4,7 @@
 //! - Storage: states are bit-packed (`pack`) and tree-compressed (`tree`) into a shared `store`, without loss.
 //! - Successors: `successors` expands batches of states (`columns`) through the `transition_cache`, following a `plan`.
 //!   `normalise` and `symmetry` then choose representatives.
-//! - Counterexamples: `paths` (safety), `graph` and `cycles` (liveness, from the `edge_log`) run after exploration.
+//! - Counterexamples: `paths` (safety), `graph`, `recurrent` and `cycles` (liveness, from the `edge_log`) run after exploration.
 //!
 //! The counts and counterexamples of a complete search do not depend on the number of workers.
 
@@ -17,6 +17,7 @@ mod conclude;
 mod cross_check;
 mod cycles;
 mod edge_log;
+mod edges;
 mod expand;
 mod explore;
 mod graph;
@@ -32,6 +33,7 @@ mod paged_table;
 mod paths;
 mod plan;
 mod queue;
+mod recurrent;
 mod renaming;
 mod sample;
 mod shard;

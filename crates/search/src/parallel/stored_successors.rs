@@ -49,9 +49,15 @@ impl<'a> StoredSuccessors<'a> {
         }
     }
 
-    /// The liveness facts of a state; `None` if no state has this number.
-    pub(super) fn facts(&mut self, number: u32) -> Option<u64> {
-        Some(self.expander.facts(&self.space.state(number)?))
+    /// The liveness facts of at most [`BATCH`] stored states.
+    pub(super) fn facts(&mut self, numbers: &[u32]) -> &[u64] {
+        let root = |number: &u32| self.space.root(*number).expect("the state is stored");
+        let roots: Vec<_> = numbers.iter().map(root).collect();
+        self.space.tree.unfold(&roots, &mut self.batch);
+        self.expander
+            .successors
+            .facts(&self.batch.states, &mut self.facts);
+        &self.facts[..numbers.len()]
     }
 
     /// Visits the source, label and target of each transition of these states, in no particular order.
