@@ -196,3 +196,18 @@ fn a_timeline_counts_servers_from_one() {
     assert!(printed.contains("lock[2].value"), "{printed}");
     assert!(!printed.contains("lock[1].value"), "{printed}");
 }
+
+#[test]
+fn an_await_separates_two_calls() {
+    let service =
+        "state\n  n: 0..2\noperation get\n  n = n + 1\n  notify caller of done\n  return n";
+    let client = "ask: lock.get at 1\n     await done\n     x = lock.get at 1\n     assert x is 2";
+    for network in ["", "[network]\ndelay = 1"] {
+        for engine in ["fast", "plain"] {
+            let text = model(service, client, network);
+            let (code, printed) = run(&text, &["check", "m.toml", "--engine", engine]);
+            assert_eq!(code, 0, "{printed}");
+            assert!(!printed.contains("vacuous"), "{printed}");
+        }
+    }
+}

@@ -125,7 +125,7 @@ impl Program {
     fn ends_step(&self, line: &Instruction) -> bool {
         match line {
             Instruction::Call(call) => self.network.delay(call.service).is_some(),
-            _ => *line == Instruction::Step || line.can_wait(),
+            _ => line.ends_step(),
         }
     }
 }

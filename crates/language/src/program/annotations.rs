@@ -77,9 +77,14 @@ impl Program {
 impl Instruction {
     /// Whether a thread can be suspended here, other than before a label.
     pub fn can_wait(&self) -> bool {
+        matches!(self, Instruction::Call(_)) || self.ends_step() && *self != Instruction::Step
+    }
+
+    /// Whether a thread that has done anything in its step always yields here. A call yields only for a delayed reply.
+    pub fn ends_step(&self) -> bool {
         matches!(
             self,
-            Instruction::Call(_)
+            Instruction::Step
                 | Instruction::Await { .. }
                 | Instruction::Wait { .. }
                 | Instruction::WaitUntil(_)

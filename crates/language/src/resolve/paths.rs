@@ -6,18 +6,6 @@ use super::diagnostics::Diagnostics;
 use crate::program::control_flow::successors;
 use crate::program::{Code, Instruction, Service};
 
-/// Whether a step ends at a line, whatever came before it.
-fn ends_step(line: &Instruction) -> bool {
-    matches!(
-        line,
-        Instruction::Step
-            | Instruction::Wait { .. }
-            | Instruction::WaitUntil(_)
-            | Instruction::WaitAny
-            | Instruction::NextTick
-    )
-}
-
 pub(super) fn check(
     code: &Code,
     is_thread: bool,
@@ -93,8 +81,7 @@ fn has_stepless_cycle(
 
 /// The successors within the same step, excluding bounded back edges.
 fn within_step(code: &Code, bounded: &BTreeSet<usize>, at: usize) -> Vec<usize> {
-    let line = &code.lines[at];
-    if ends_step(line) || matches!(line, Instruction::Await { .. }) || bounded.contains(&at) {
+    if code.lines[at].ends_step() || bounded.contains(&at) {
         return Vec::new();
     }
     successors(&code.lines, at)
@@ -110,7 +97,7 @@ fn calls(code: &Code, services: &[Service], report: &mut Diagnostics) {
         let mut seen = BTreeSet::new();
         let mut open = successors(&code.lines, first);
         while let Some(at) = open.pop() {
-            if !seen.insert(at) || ends_step(&code.lines[at]) {
+            if !seen.insert(at) || code.lines[at].ends_step() {
                 continue;
             }
             let Instruction::Call(other) = &code.lines[at] else {

@@ -657,17 +657,7 @@ fn yield_points(
     };
     for (position, line) in code.lines.iter().enumerate() {
         let pc: Pc = to_id(position);
-        let yields = match line {
-            Instruction::Step
-            | Instruction::Wait { .. }
-            | Instruction::WaitUntil(_)
-            | Instruction::WaitAny
-            | Instruction::NextTick
-            | Instruction::Await { .. }
-            | Instruction::Call(_) => true,
-            _ => first == Some(pc),
-        };
-        if yields {
+        if line.ends_step() || line.can_wait() || first == Some(pc) {
             points.push(YieldPoint {
                 pc,
                 label: label(code, labels, position),

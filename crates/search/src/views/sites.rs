@@ -159,7 +159,7 @@ pub(super) fn repeated_in_a_step(
                 let later = later.filter(|it| {
                     lines
                         .get(*it)
-                        .is_some_and(|next| !(is_thread && ends_step(next)))
+                        .is_some_and(|next| !(is_thread && next.ends_step()))
                 });
                 let total = weight(line) + called + later.map(|it| own[it]).max().unwrap_or(0);
                 if total > 1 {
@@ -173,17 +173,4 @@ pub(super) fn repeated_in_a_step(
             return None;
         }
     }
-}
-
-/// Whether a thread that has done anything in its step stops at a line.
-fn ends_step(line: &Instruction) -> bool {
-    matches!(
-        line,
-        Instruction::Step
-            | Instruction::Wait { .. }
-            | Instruction::WaitUntil(_)
-            | Instruction::WaitAny
-            | Instruction::NextTick
-            | Instruction::Await { .. }
-    )
 }
