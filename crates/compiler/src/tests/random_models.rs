@@ -111,6 +111,15 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
     names
 }
 
+/// These seeds assign a local before a data flow that binds a variable.
+#[test]
+fn a_bound_variable_shadows_no_local() {
+    for text in [random_model::text(618), random_model::timed(618)] {
+        assert!(text.contains("n = any m") && text.contains("-found = any"));
+        load(&text).expect(&text);
+    }
+}
+
 #[test]
 fn random_models_execute_every_construct() {
     let mut missing: BTreeSet<_> = VARIANTS
