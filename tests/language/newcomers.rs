@@ -211,3 +211,19 @@ fn an_await_separates_two_calls() {
         }
     }
 }
+
+#[test]
+fn parentheses_can_follow_a_keyword() {
+    assert_eq!(
+        ["3", "2"].map(|it| arrival("wait (3 - 2) * 3", it, "")),
+        [0, 1]
+    );
+    let service = "state\n  n: 0..3\n  q: queue of 1..4 at most 1\n\n\
+                   procedure push(k: 0..3)\n  n = k\n\n\
+                   operation get\n  push(2)\n  push (n + 1) to q\n  return (first of q)";
+    let text = model(service, "ask: x = lock.get at 1\n     assert x is 3", "");
+    for command in [&["check", "m.toml"][..], &["fmt", "--check", "m.toml"]] {
+        let (code, printed) = run(&text, command);
+        assert_eq!(code, 0, "{printed}");
+    }
+}

@@ -1,7 +1,8 @@
 //! The formatter's rules for spacing between tokens.
 
 use crate::syntax::parse::formula::is_assertion;
-use crate::syntax::parse::token::{Lexeme, Token, is_group_with_field};
+use crate::syntax::parse::stmt::begins_with_keyword;
+use crate::syntax::parse::token::{Lexeme, Token};
 
 pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {
     let mut text = String::new();
@@ -22,12 +23,29 @@ pub(in crate::syntax) fn has_space(lexemes: &[Lexeme], at: usize) -> bool {
         | (_, Token::Symbol(")" | "]" | "[" | "," | ":" | "." | "..")) => false,
         (Token::Symbol("-"), _) => !is_unary_minus(lexemes, at - 1),
         (_, Token::Symbol("(")) => {
-            !is_called(lexemes, at - 1) || is_group_with_field(&lexemes[at..])
+            !is_called(lexemes, at - 1)
+                || is_group_with_field(&lexemes[at..])
+                || at == 1 && begins_with_keyword(lexemes)
         }
         (_, Token::Symbol("/")) => !is_yes_no(lexemes, at - 1),
         (Token::Symbol("/"), _) => at < 2 || !is_yes_no(lexemes, at - 2),
         _ => true,
     }
+}
+
+/// Whether these begin like `(first of q).owner`, so that the parentheses hold no arguments of a call.
+fn is_group_with_field(lexemes: &[Lexeme]) -> bool {
+    let mut depth = 0;
+    let mut tokens = lexemes.iter().map(|it| &it.token);
+    let close = tokens.find(|token| {
+        match token {
+            Token::Symbol("(") => depth += 1,
+            Token::Symbol(")") => depth -= 1,
+            _ => {}
+        }
+        depth <= 0
+    });
+    close == Some(&Token::Symbol(")")) && tokens.next() == Some(&Token::Symbol("."))
 }
 
 /// Whether the minus is unary.

@@ -11,7 +11,7 @@ pub(crate) mod formula;
 mod increment;
 pub(super) mod indent;
 pub(super) mod reserved;
-mod stmt;
+pub(super) mod stmt;
 pub(crate) mod token;
 mod types;
 

@@ -3,7 +3,8 @@
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
-use super::token::{Lexeme, Line, Token, is_group_with_field};
+use super::reserved::{is_reserved, is_statement};
+use super::token::{Lexeme, Line, Token};
 use crate::syntax::ast::{
     Basis, Binder, Block, DOUBLING, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
 };
@@ -346,12 +347,7 @@ impl Cursor<'_> {
     }
 
     fn by_keyword(&mut self) -> ParseResult<Option<Stmt>> {
-        // A keyword can also be a variable name.
-        if matches!(
-            self.ahead(1),
-            Some(Token::Symbol("=" | "," | "." | "[" | "("))
-        ) && !is_group_with_field(&self.rest()[1..])
-        {
+        if !begins_with_keyword(self.rest()) {
             return Ok(None);
         }
         let statement = match self.peek_word() {
@@ -738,6 +734,26 @@ impl Cursor<'_> {
         Diagnostic::new(span, title, "not understood")
             .note("a line is a statement (refuse, return, write, wait, hold, …), an assignment, or a call")
             .help(foreign.or(near))
+    }
+}
+
+/// Whether a statement begins with a keyword. A variable or a procedure can have the same name, unless it is reserved.
+pub(crate) fn begins_with_keyword(lexemes: &[Lexeme]) -> bool {
+    let mut line = Cursor::new(lexemes);
+    let Some(word) = line
+        .peek_word()
+        .filter(|it| is_statement(it) || *it == "under")
+    else {
+        return false;
+    };
+    match line.ahead(1) {
+        Some(Token::Symbol("=" | "," | "." | "[")) => false,
+        // `push(x)` calls a procedure, and `push (x) to q` does not.
+        Some(Token::Symbol("(")) => {
+            let is_call = |it: SpannedExpr| matches!(it.node, Expr::Call(_));
+            is_reserved(word) || !(line.place().is_ok_and(is_call) && line.ends_after(0))
+        }
+        _ => true,
     }
 }
 

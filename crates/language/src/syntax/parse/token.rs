@@ -57,21 +57,6 @@ pub(crate) struct Line {
     pub(crate) lexemes: Vec<Lexeme>,
 }
 
-/// Whether these begin like `(first of q).owner`, so that the parentheses hold no arguments of a call.
-pub(crate) fn is_group_with_field(lexemes: &[Lexeme]) -> bool {
-    let mut depth = 0;
-    let mut tokens = lexemes.iter().map(|it| &it.token);
-    let close = tokens.find(|token| {
-        match token {
-            Token::Symbol("(") => depth += 1,
-            Token::Symbol(")") => depth -= 1,
-            _ => {}
-        }
-        depth <= 0
-    });
-    close == Some(&Token::Symbol(")")) && tokens.next() == Some(&Token::Symbol("."))
-}
-
 /// Ordered for longest match.
 const SYMBOLS: [&str; 17] = [
     "..", "<=", ">=", "(", ")", "[", "]", ",", ":", ".", "+", "-", "*", "/", "<", ">", "=",
