@@ -227,3 +227,23 @@ fn parentheses_can_follow_a_keyword() {
         assert_eq!(code, 0, "{printed}");
     }
 }
+
+#[test]
+fn a_field_before_a_clause_is_no_call() {
+    let service = "record job\n  n: 0..1\n  done: yes/no\n\
+                   state\n  j: job\n  jobs: job per client\n  q: queue of job at most 1\n  x: 0..1\n\
+                   operation get\n  j = job(n: 1, done: yes)\n  jobs[caller] = j\n  push j to q\n  \
+                   remove first p in q where p.done from q\n  notify caller of hello j.n within 1\n\
+                   operation look\n  return x\n\
+                   when x is not j.n within 5\n  x = 1\n\
+                   for any client c, when jobs[c].done within 2\n  jobs[c].done = no";
+    let client = "record route\n  via: server of lock\nstate\n  r: route\n\
+                  thread main\n  r.via = lock[1]\n  ask: lock.get at r.via within 3\n  \
+                  v = await hello\n  wait WAIT\n  x = lock.look at 1\n  assert v is 1 and x is 1";
+    let exit_code = |wait| {
+        let (code, printed) = check(&model(service, &client.replace("WAIT", wait), ""));
+        assert_ne!(code, 2, "{printed}");
+        code
+    };
+    assert_eq!(["6", "1"].map(exit_code), [0, 1]);
+}

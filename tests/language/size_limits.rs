@@ -75,7 +75,7 @@ fn long_expressions_are_rejected() {
         "left of ",
         "count of ",
         "any x in ",
-        "a.b at ",
+        "a.b() at ",
         "record r with f = ",
     ] {
         let title = only_error(&model("", &format!("n = {}n", prefix.repeat(2_000)), ""));

@@ -20,6 +20,8 @@ pub(super) struct Cursor<'a> {
     pub(super) height: usize,
     /// Whether the operators of properties and assertions are keywords.
     pub(super) in_formula: bool,
+    /// Whether `at`, `to`, `from` and `within` belong to an enclosing construct, so that `a.b` before them is a field.
+    pub(super) before_clause: bool,
 }
 
 impl<'a> Cursor<'a> {
@@ -30,6 +32,7 @@ impl<'a> Cursor<'a> {
             depth: 0,
             height: 0,
             in_formula: false,
+            before_clause: false,
         }
     }
 
@@ -198,6 +201,18 @@ impl<'a> Cursor<'a> {
     pub(super) fn add_height(&mut self, levels: usize) -> ParseResult<()> {
         self.height += levels;
         limits::EXPRESSION_DEPTH.check(self.height, &self.here())
+    }
+
+    /// Runs `read` with this value of `before_clause`.
+    pub(super) fn with_before_clause<T>(
+        &mut self,
+        is: bool,
+        read: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let outer = std::mem::replace(&mut self.before_clause, is);
+        let result = read(self);
+        self.before_clause = outer;
+        result
     }
 
     /// Runs `read` one nesting level deeper, enforcing the limit.

@@ -32,6 +32,11 @@ impl Cursor<'_> {
         })
     }
 
+    /// An expression between brackets, which no clause of an enclosing construct can follow.
+    fn bracketed(&mut self) -> ParseResult<SpannedExpr> {
+        self.with_before_clause(false, Cursor::expr)
+    }
+
     /// An expression without a top-level conditional.
     pub(super) fn or(&mut self) -> ParseResult<SpannedExpr> {
         self.chain(&[("or", BinaryOp::Or)], Cursor::and)
@@ -156,14 +161,16 @@ impl Cursor<'_> {
             .iter()
             .any(|word| self.is_at(&[word]));
         let can_be_call = match &value.node {
-            Expr::Field(base, _) => matches!(base.node, Expr::Name(_) | Expr::Index(..)),
+            Expr::Field(base, _) => {
+                !self.before_clause && matches!(base.node, Expr::Name(_) | Expr::Index(..))
+            }
             node => matches!(node, Expr::Call(_)),
         };
         if !begins_suffix || !can_be_call || self.in_formula {
             return Ok(value);
         }
         let mut call = into_call(value)?;
-        self.nested(|line| line.suffixes(&mut call))?;
+        self.nested(|line| line.with_before_clause(true, |it| it.suffixes(&mut call)))?;
         Ok(at(Expr::Call(Box::new(call)), self.since(start)))
     }
 
@@ -177,7 +184,7 @@ impl Cursor<'_> {
                 let name = self.field_name()?;
                 value = at(Expr::Field(Box::new(value), name), self.since(start));
             } else if self.eat_symbol("[") {
-                let index = self.expr()?;
+                let index = self.bracketed()?;
                 self.expect_symbol("]")?;
                 value = at(
                     Expr::Index(Box::new(value), Box::new(index)),
@@ -220,7 +227,7 @@ impl Cursor<'_> {
         }
         let mut args = Vec::new();
         while !self.is_at_symbol(")") {
-            args.push(self.expr()?);
+            args.push(self.bracketed()?);
             if !self.eat_symbol(",") {
                 break;
             }
@@ -243,7 +250,7 @@ impl Cursor<'_> {
         while !self.is_at_symbol(")") {
             let field = self.field_name()?;
             self.expect_symbol(":")?;
-            fields.push((field, self.expr()?));
+            fields.push((field, self.bracketed()?));
             if !self.eat_symbol(",") {
                 break;
             }
@@ -275,7 +282,7 @@ impl Cursor<'_> {
             }
             Some(Token::Symbol("(")) => {
                 self.advance();
-                let inner = self.expr()?;
+                let inner = self.bracketed()?;
                 self.expect_symbol(")")?;
                 Ok(at(inner.node, self.since(start)))
             }

@@ -220,7 +220,7 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     }
     let binders = binders(line)?;
     line.expect(&["when"])?;
-    let condition = line.or()?;
+    let condition = line.with_before_clause(true, Cursor::or)?;
     let within = if line.take(&["within"]) {
         Some(line.sum()?)
     } else {

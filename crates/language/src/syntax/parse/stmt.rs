@@ -499,7 +499,7 @@ impl Cursor<'_> {
 
     /// An operand before `to` or `from`, which must not parse as call clauses.
     fn sum_without_call(&mut self) -> ParseResult<SpannedExpr> {
-        self.place()
+        self.with_before_clause(true, Cursor::place)
     }
 
     fn optional_place(&mut self) -> ParseResult<Option<SpannedExpr>> {
@@ -574,7 +574,7 @@ impl Cursor<'_> {
         let notice = self.name("the name of a notice")?;
         let value = match self.is_at_end() || self.is_at(&["within"]) {
             true => None,
-            false => Some(self.sum()?),
+            false => Some(self.with_before_clause(true, Cursor::sum)?),
         };
         let within = if self.take(&["within"]) {
             Some(self.sum()?)
