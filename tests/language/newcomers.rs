@@ -36,9 +36,15 @@ fn assert_error(text: &str, expected: &str) {
 #[test]
 fn errors_in_an_operation_show_what_to_write() {
     for (line, expected) in [
-        ("last += 1", "for a counter, write `raise last`"),
-        ("n += n - 1", "for a number, write `n = n + (n - 1)`"),
-        ("n -= 1", "for a number, write `n = n - 1`"),
+        ("last += 1", "help: write `raise last`"),
+        ("n += n - 1", "help: write `n = n + (n - 1)`"),
+        ("n -= 1", "help: write `n = n - 1`"),
+        ("n + 1", "help: write `n = n + 1`"),
+        ("last -= 1", "help: a counter cannot be decreased"),
+        ("jobs += j", "help: write `push j to jobs`"),
+        ("jobs[n].due += 1", "`start jobs[n].due for …`"),
+        ("mode++", "neither a number nor a counter"),
+        ("x += 1", "for a number, write `x = x + 1`"),
         ("seen[caller]++", "write `raise seen[caller]`"),
         ("--n", "write `n = n - 1`"),
         ("return ++last", "write `raise last`"),

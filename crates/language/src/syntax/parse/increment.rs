@@ -1,13 +1,35 @@
-//! Errors for `x += 1`, `x++` and their relatives. Types are not known yet, so they show the form for each.
+//! Errors for `x += 1`, `x++` and their relatives, with the form that suits the variable's declared type.
 
-use super::cursor::ParseResult;
+use std::mem::discriminant;
+
+use super::reserved::is_statement;
 use super::token::{Lexeme, Token};
-use crate::syntax::ast::{BinaryOp, Expr, SpannedExpr};
+use crate::syntax::ast::{Code, Item, TypeExpr};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::format::spacing::has_space;
 
-/// Rejects a statement that has such an operator.
-pub(super) fn reject(line: &[Lexeme]) -> ParseResult<()> {
+/// A statement that tries to change a variable in place.
+pub(super) struct Increment {
+    error: Diagnostic,
+    variable: Vec<Lexeme>,
+    sign: &'static str,
+    amount: String,
+}
+
+pub(super) fn find(line: &[Lexeme]) -> Option<Increment> {
+    if let [name, plus, amount] = line
+        && let (Token::Word(word), Token::Symbol("+"), Token::Number(_)) =
+            (&name.token, &plus.token, &amount.token)
+        && !is_statement(word)
+    {
+        let span = name.span.start..amount.span.end;
+        return Some(Increment {
+            error: Diagnostic::new(span, "this does nothing", "expected a statement"),
+            variable: vec![name.clone()],
+            sign: "+",
+            amount: amount.token.to_string(),
+        });
+    }
     let operator = line.windows(2).enumerate().find_map(|(at, pair)| {
         match (&pair[0].token, &pair[1].token) {
             (Token::Symbol(sign @ ("+" | "-" | "*" | "/")), Token::Symbol(second @ "="))
@@ -21,13 +43,11 @@ pub(super) fn reject(line: &[Lexeme]) -> ParseResult<()> {
             _ => None,
         }
     });
-    let Some((at, &sign, &second)) = operator else {
-        return Ok(());
-    };
+    let (at, &sign, &second) = operator?;
     let (before, after) = (&line[..at], &line[at + 2..]);
     let variable = match before.rsplit(ends_prefix).next() {
-        Some([]) | None => text(after),
-        Some(variable) => text(variable),
+        Some([]) | None => after,
+        Some(variable) => variable,
     };
     let amount = match after {
         [_] if second == "=" => text(after),
@@ -35,37 +55,76 @@ pub(super) fn reject(line: &[Lexeme]) -> ParseResult<()> {
         _ => "1".to_string(),
     };
     let span = line[at].span.start..line[at + 1].span.end;
-    let error = Diagnostic::new(span, format!("there is no `{sign}{second}`"), "");
-    Err(error.help(alternatives(&variable, sign, &amount)))
+    Some(Increment {
+        error: Diagnostic::new(span, format!("there is no `{sign}{second}`"), ""),
+        variable: variable.to_vec(),
+        sign,
+        amount,
+    })
 }
 
-/// What to write for a statement that is only `x + 1`.
-pub(super) fn instead_of_sum(sum: &SpannedExpr) -> Vec<String> {
-    match &sum.node {
-        Expr::Binary(left, operator, right) if operator.node == BinaryOp::Plus => {
-            match (&left.node, &right.node) {
-                (Expr::Name(name), Expr::Number(amount)) => {
-                    alternatives(name, "+", &amount.to_string())
+impl Increment {
+    pub(super) fn error(self, code: &Code) -> Diagnostic {
+        let (variable, sign, amount) = (text(&self.variable), self.sign, &self.amount);
+        let raise = format!("write `raise {variable}`");
+        let assign = format!("write `{variable} = {variable} {sign} {amount}`");
+        let decrease = "a counter cannot be decreased".to_owned();
+        let help = match (sign, self.declared_type(code)) {
+            _ if variable.is_empty() => Vec::new(),
+            ("*" | "/", _) => vec![format!(
+                "`{sign}` takes only constants; choose between values with `if`"
+            )],
+            ("+", Some(TypeExpr::Counter)) => vec![raise],
+            (_, Some(TypeExpr::Counter)) => vec![decrease],
+            (_, Some(TypeExpr::Range(..) | TypeExpr::Instant)) => vec![assign],
+            ("+", Some(TypeExpr::Queue(..) | TypeExpr::Set(..))) => {
+                vec![format!("write `push {amount} to {variable}`")]
+            }
+            (_, Some(TypeExpr::Queue(..) | TypeExpr::Set(..))) => {
+                vec![format!("write `remove {amount} from {variable}`")]
+            }
+            (_, Some(TypeExpr::Timer)) => {
+                vec![format!("start the timer again: `start {variable} for …`")]
+            }
+            (_, Some(_)) => vec![format!("`{variable}` is neither a number nor a counter")],
+            ("+", None) => vec![
+                format!("for a counter, {raise}"),
+                format!("for a number, {assign}"),
+            ],
+            (_, None) => vec![format!("for a number, {assign}"), decrease],
+        };
+        self.error.help(help)
+    }
+
+    /// `None` for a local, for a variable of other code, and for a name that is declared with different types.
+    fn declared_type<'a>(&self, code: &'a Code) -> Option<&'a TypeExpr> {
+        // The last name outside an index.
+        let mut depth = 0;
+        let name = self.variable.iter().rev().find_map(|it| {
+            match &it.token {
+                Token::Symbol("]") => depth += 1,
+                Token::Symbol("[") => depth -= 1,
+                Token::Word(word) if depth == 0 => return Some(word),
+                _ => {}
+            }
+            None
+        })?;
+        let mut declared = Vec::new();
+        for item in &code.items {
+            match &item.node {
+                Item::State { fields, .. } | Item::Record { fields, .. } => {
+                    declared.extend(fields.iter().map(|it| (&it.name, &it.ty)));
                 }
-                _ => Vec::new(),
+                Item::Operation { params, .. } | Item::Procedure { params, .. } => {
+                    declared.extend(params.iter().map(|it| (&it.name, &it.ty)));
+                }
+                _ => {}
             }
         }
-        _ => Vec::new(),
-    }
-}
-
-fn alternatives(variable: &str, sign: &str, amount: &str) -> Vec<String> {
-    let assignment = format!("for a number, write `{variable} = {variable} {sign} {amount}`");
-    match sign {
-        _ if variable.is_empty() => Vec::new(),
-        "+" => vec![
-            format!("for a counter, write `raise {variable}`"),
-            assignment,
-        ],
-        "-" => vec![assignment, "a counter cannot be decreased".to_string()],
-        _ => vec![format!(
-            "`{sign}` takes only constants; choose between values with `if`"
-        )],
+        declared.retain(|it| it.0.node == *name);
+        let ty = &declared.first()?.1.node;
+        let is_alike = |other| discriminant(other) == discriminant(ty);
+        declared.iter().all(|it| is_alike(&it.1.node)).then_some(ty)
     }
 }
 

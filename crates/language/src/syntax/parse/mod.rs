@@ -31,6 +31,7 @@ pub fn parse(text: &str) -> (Code, Vec<Diagnostic>) {
     let code = items(&lines, &mut parser);
     let mut all = errors;
     all.extend(parser.errors);
+    all.extend(parser.increments.into_iter().map(|it| it.error(&code)));
     all.sort_by_key(|error| (error.span.start, error.span.end));
     all.dedup();
     (code, all)

@@ -3,6 +3,7 @@
 use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
+use super::increment::{self, Increment};
 use super::reserved::{is_reserved, is_statement};
 use super::token::{Lexeme, Line, Token};
 use crate::syntax::ast::{
@@ -13,6 +14,8 @@ use crate::syntax::hints;
 
 pub(super) struct Parser {
     pub(super) errors: Vec<Diagnostic>,
+    /// Errors whose help needs all declarations.
+    pub(super) increments: Vec<Increment>,
     depth: usize,
     /// The lines of the statement just parsed that end in `indefinitely`.
     marked: Vec<Span>,
@@ -22,6 +25,7 @@ impl Parser {
     pub(super) fn new() -> Parser {
         Parser {
             errors: Vec::new(),
+            increments: Vec::new(),
             depth: 0,
             marked: Vec::new(),
         }
@@ -81,11 +85,12 @@ impl Parser {
             Ok(None) => {}
             Err(error) => {
                 self.errors.push(error);
-                // Still check the indented block for errors.
-                self.block(tree.below);
-                let used = 1 + self.later_branches(trees);
-                return (Some(at(Stmt::Error, start..start)), used);
+                return self.invalid(start..start, trees);
             }
+        }
+        if let Some(increment) = increment::find(tree.lexemes) {
+            self.increments.push(increment);
+            return self.invalid(line.since(start), trees);
         }
         let statement = line.simple().and_then(|statement| {
             self.marked.extend(line.take_indefinitely());
@@ -100,20 +105,21 @@ impl Parser {
             }
             Err(error) => {
                 self.errors.push(error);
-                // Still check the indented block for errors.
-                self.block(tree.below);
-                (Some(at(Stmt::Error, span)), 1 + self.later_branches(trees))
+                self.invalid(span, trees)
             }
         }
     }
 
-    /// Checks and counts the branches that follow an invalid statement, to which they probably belong.
-    fn later_branches(&mut self, trees: &[Tree<'_>]) -> usize {
+    /// Stands in for an invalid statement. Still checks its block for errors, and the branches that follow it, which
+    /// probably belong to it.
+    fn invalid(&mut self, span: Span, trees: &[Tree<'_>]) -> (Option<Spanned<Stmt>>, usize) {
+        self.block(trees[0].below);
         let branches = trees[1..].iter().take_while(|tree| {
             let word = Cursor::new(tree.lexemes).peek_word();
             matches!(word, Some("else" | "or" | "otherwise"))
         });
-        branches.map(|tree| self.block(tree.below)).count()
+        let used = 1 + branches.map(|tree| self.block(tree.below)).count();
+        (Some(at(Stmt::Error, span)), used)
     }
 
     /// Reports a block under a statement that takes none.
@@ -336,7 +342,6 @@ fn token(lexemes: &[Lexeme], at: usize) -> Option<&Token> {
 
 impl Cursor<'_> {
     fn simple(&mut self) -> ParseResult<Stmt> {
-        super::increment::reject(self.rest())?;
         if let Some(assertion) = self.assertion()? {
             return Ok(assertion);
         }
@@ -655,8 +660,7 @@ impl Cursor<'_> {
                     value.span.clone(),
                     "this does nothing",
                     "expected a statement",
-                )
-                .help(super::increment::instead_of_sum(&value))),
+                )),
                 Ok(Spanned {
                     node: Expr::Call(_) | Expr::Field(..),
                     ..
