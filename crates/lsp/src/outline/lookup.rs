@@ -180,20 +180,51 @@ impl<'a> Cursor<'a> {
         name.map_or("", |it| it.text)
     }
 
+    /// The services, clients or nodes that a name stands for, which in a property may be the `c` of `c in worker`.
+    fn tables(&self, name: &str) -> Vec<&'a Symbol> {
+        let symbols = self.outline.symbols.iter();
+        let visible =
+            symbols.filter(|it| self.outline.is_in_scope(it, Some(self.block), self.offset));
+        let here = self
+            .block()
+            .source
+            .place(&(self.offset..self.offset))
+            .span()
+            .start;
+        let binders = visible
+            .clone()
+            .filter(|it| it.kind == Kind::Argument && it.name == name);
+        let binder = binders
+            .filter(|it| it.block != Some(self.block) || it.place.span().start < here)
+            .max_by_key(|it| (it.block == Some(self.block), it.place.span().start));
+        let name = match binder.filter(|_| self.block().is_property()) {
+            Some(binder) => binder.domain(),
+            None => Some(name),
+        };
+        let is_named = |it: &&Symbol| {
+            it.kind.is_table() && name == Some(&it.name)
+                || it.kind == Kind::Client && name == Some("client")
+        };
+        visible.filter(is_named).collect()
+    }
+
     /// The symbols that can stand here.
     pub(crate) fn candidates(&self) -> Vec<&'a Symbol> {
         let (outline, context) = (self.outline, self.context());
         let is_in_scope = |it: &Symbol| outline.is_in_scope(it, Some(self.block), self.offset);
         let is_property = self.block().is_property();
-        let mut tables = outline.symbols.iter().filter(|it| it.kind.is_table());
-        let table = tables.find(|it| context == Context::Member(&it.name) && is_in_scope(it));
+        let tables = match context {
+            Context::Member(name) => self.tables(name),
+            _ => Vec::new(),
+        };
+        let is_member = |symbol: &Symbol| tables.iter().any(|it| it.block == symbol.block);
         let fits = |symbol: &&Symbol| match (context, symbol.kind) {
-            (Context::Member(_), Kind::Field) => table.is_none(),
+            (Context::Member(_), Kind::Field) => tables.is_empty(),
             (Context::Member(_), Kind::Variable | Kind::Local) if is_property => {
-                table.is_none_or(|it| it.block == symbol.block)
+                tables.is_empty() || is_member(symbol)
             }
             (Context::Member(_), Kind::Variable | Kind::Operation) => {
-                !is_property && table.is_some_and(|it| it.block == symbol.block)
+                !is_property && is_member(symbol)
             }
             (Context::Member(_), _) => false,
             (Context::Only(Kind::Label), Kind::Label) => is_property || is_in_scope(symbol),

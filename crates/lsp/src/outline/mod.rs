@@ -13,7 +13,7 @@ use fencepost_loader::Source;
 pub(crate) use code::top_level;
 pub(crate) use lookup::{Cursor, Meaning};
 
-use crate::text::{line_at, touch};
+use crate::text::{is_name_character, line_at, touch};
 
 #[derive(Default)]
 pub(crate) struct Outline {
@@ -132,6 +132,14 @@ impl Block {
 }
 
 impl Symbol {
+    /// The `worker` of `c in worker`, if a bound variable ranges over a plain name.
+    fn domain(&self) -> Option<&str> {
+        let after = self.place.text().content[self.place.span().end..].trim_start();
+        let domain = after.strip_prefix("in")?.trim_start();
+        let rest = domain.trim_start_matches(is_name_character);
+        (!rest.starts_with(['.', '['])).then(|| &domain[..domain.len() - rest.len()])
+    }
+
     /// The line that declares it.
     pub(crate) fn declaration(&self) -> &str {
         let text = &self.place.text().content;

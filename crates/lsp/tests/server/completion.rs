@@ -29,6 +29,24 @@ fn variables_follow_a_service_in_a_property() {
 }
 
 #[test]
+fn a_bound_variable_has_the_members_of_its_domain() {
+    let old = r#"always  = "all c in worker: c at save"#;
+    let of_lock = ["owner", "last", "phase", "newest"];
+    for (new, expected) in [
+        (r#"always = "all c in worker: c.|"#, &["token"][..]),
+        (r#"always = "all c in client: c.|"#, &["token"]),
+        ("for-each = 'c in worker'\nwhenever = \"c.|", &["token"]),
+        (r#"always = "all c in lock: c.|"#, &of_lock),
+        (
+            r#"always = "(all c in worker: c holds) or some c in lock: c.|"#,
+            &of_lock,
+        ),
+    ] {
+        assert_eq!(items(old, new), expected, "{new}");
+    }
+}
+
+#[test]
 fn labels_notices_fields_and_types_stand_alone() {
     assert_eq!(
         items("go to give-back", "go to |"),
