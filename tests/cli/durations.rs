@@ -148,6 +148,7 @@ fn rounding_is_reported() {
         "`ttl * share` (line 31) is rounded to 9.750000001 s",
     ];
     shows(&check, 0, &notes);
+    shows(&format!("{check} --trace-format html"), 0, &notes);
     assert_eq!(json(&check)["runs"][0]["rounded"], Value::from_iter(notes));
     assert!(!shows(&format!("check {DRIFT}"), 0, &[]).contains("rounded"));
     let sweep = format!("sweep ttl=9s..11s {DRIFT} --set network.delay=ttl/9000");
@@ -260,6 +261,8 @@ fn a_time_without_a_unit_is_a_warning() {
         &["::warning ", "line=20"],
     );
     assert_eq!(json(&check)["runs"][0]["warnings"][0]["line"], 20);
+    let page = format!("{check} --trace-format html");
+    shows(&page, 0, &["<strong>Warning:</strong>", ".toml:20: "]);
     assert!(!shows(&format!("check {GAP}"), 0, &[]).contains("warning"));
 }
 

@@ -17,7 +17,7 @@ pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
         .map(|message| format!("<p><strong>Error:</strong> {}.</p>", markup(message)));
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
-         <p class=\"hint\">{}. Assumptions: {}.</p>{}{}</section>\n",
+         <p class=\"hint\">{}. Assumptions: {}.</p>{}{}{}</section>\n",
         markup(&configuration_name(check)),
         markup(&text::result(check)),
         markup(&check.plan.summary),
@@ -26,8 +26,25 @@ pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
         markup(&text::covered(check)),
         markup(&Assumptions::of_configuration(check).to_string()),
         error.unwrap_or_default(),
+        remarks(check),
         never_taken(check),
     )
+}
+
+/// The warnings about the code, and the values that were rounded.
+fn remarks(check: &CheckResult) -> String {
+    let model = &check.plan.model;
+    let warnings = model.warnings().iter().map(|it| {
+        (
+            "Warning",
+            format!("{}:{}: {}", it.origin, it.line, it.message),
+        )
+    });
+    let roundings = model.rounded().iter().map(|it| ("Note", it.clone()));
+    warnings
+        .chain(roundings)
+        .map(|(kind, text)| format!("\n<p><strong>{kind}:</strong> {}.</p>", markup(&text)))
+        .collect()
 }
 
 fn never_taken(check: &CheckResult) -> String {
