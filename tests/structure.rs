@@ -4,20 +4,25 @@
 use std::fs;
 use std::path::Path;
 
-use proc_macro2::{TokenStream, TokenTree};
+use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 
 /// The identifiers and literals of non-test code, without attributes and documentation.
 fn words(tokens: TokenStream) -> Vec<String> {
     let mut found = Vec::new();
     for token in tokens {
         match token {
-            TokenTree::Group(group) if group.to_string().starts_with("[doc") => {}
+            TokenTree::Group(group) if is_documentation(&group) => {}
             TokenTree::Group(_) if found.last().is_some_and(|last| last == "tests") => {}
             TokenTree::Group(group) => found.extend(words(group.stream())),
             other => found.push(other.to_string()),
         }
     }
     found
+}
+
+fn is_documentation(group: &Group) -> bool {
+    group.delimiter() == Delimiter::Bracket
+        && matches!(group.stream().into_iter().next(), Some(TokenTree::Ident(it)) if it == "doc")
 }
 
 fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool) {

@@ -1,4 +1,5 @@
 use fencepost_test_support::catalogue;
+use fencepost_test_support::effort::{sample, scale};
 
 use crate::client::{Client, URI};
 use crate::{MODEL, changed};
@@ -13,7 +14,7 @@ fn errors(text: &str) -> Vec<String> {
 #[test]
 fn the_catalogue_is_recognised_and_has_no_errors() {
     let mut client = Client::new();
-    for (name, text) in catalogue::entries() {
+    for (name, text) in sample(catalogue::entries()) {
         let uri = format!("file:///nowhere/{name}.toml");
         client.open(&uri, text);
         let mut found = client.errors();
@@ -128,7 +129,7 @@ fn missing_quotes_are_one_error() {
 fn a_syntax_error_causes_no_further_errors() {
     let mut client = Client::new();
     let (mut tried, mut failures) = (0, Vec::new());
-    let models = catalogue::entries().iter().map(|(_, text)| &**text);
+    let models = sample(catalogue::entries()).map(|(_, text)| &**text);
     for (number, model) in [MODEL].into_iter().chain(models).enumerate() {
         let model = model.split("\n[[variant]]").next().unwrap();
         client.open(URI, model);
@@ -153,7 +154,10 @@ fn a_syntax_error_causes_no_further_errors() {
             start += line.len();
         }
     }
-    assert!(tried > 100 && failures.is_empty(), "{failures:#?}");
+    assert!(
+        tried > scale(30, 100) && failures.is_empty(),
+        "{failures:#?}"
+    );
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! Seeded truncations and edits of the catalogue. The server survives a panic, but reports it, and these tests fail.
 
 use fencepost_test_support::catalogue;
+use fencepost_test_support::effort::{cases, sample};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use proptest::test_runner::RngSeed;
 
 use crate::MODEL;
 use crate::client::{Client, URI, list};
@@ -70,14 +70,14 @@ fn ask_everything(client: &mut Client, offset: usize) {
 #[test]
 fn typing_a_model_from_its_start_breaks_nothing() {
     let mut client = Client::new();
-    for (end, _) in MODEL.char_indices().step_by(3) {
+    for (end, _) in sample(MODEL.char_indices().step_by(3)) {
         client.open(URI, &MODEL[..end]);
         ask_everything(&mut client, end);
     }
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, max_shrink_iters: 0, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { failure_persistence: None, max_shrink_iters: 0, ..cases(32, 256) })]
 
     #[test]
     fn editing_a_catalogue_file_breaks_nothing(
