@@ -100,6 +100,12 @@ fn run(arguments: &[&str]) -> Fallible<Run> {
 
 /// Checks every safety property that applies.
 fn safety(system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
+    on_safety(&["check", system], clients, settings)
+}
+
+/// Runs a command, whose second word is the model, on the safety properties. A margin leaves out notes.
+fn on_safety(command: &[&str], clients: usize, settings: &[&str]) -> Fallible<Run> {
+    let (is_margin, system) = (command[0] == "margin", command[1]);
     let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
     let overrides = settings
         .iter()
@@ -109,9 +115,10 @@ fn safety(system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
         .map_err(|errors| errors[0].to_string())?;
     let asked = Property::ALL
         .into_iter()
-        .filter(|it| !it.is_about_loops() && !it.is_note() && model.not_asked(*it).is_none());
+        .filter(|it| !it.is_about_loops() && !it.is_note() && model.not_asked(*it).is_none())
+        .filter(|it| !is_margin || model.requires((*it).into()));
     let count = clients.to_string();
-    let mut arguments = [&["check", system], &LIMITS[..]].concat();
+    let mut arguments = [command, &LIMITS[..]].concat();
     if model.program.clients.len() != clients {
         arguments.extend(["--clients", &count]);
     }
@@ -124,7 +131,7 @@ fn safety(system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
 /// `kubernetes-lease`.
 fn question() -> Fallible<()> {
     println!(
-        "\n| Model | Zones | `check` (s) | Peak MB | `margin … pause` | Time (s) |\n|---|--:|--:|--:|---|--:|"
+        "\n| Model | Zones | `check` (s) | Peak MB | `margin … pause` | Time (s) | With progress (s) |\n|---|--:|--:|--:|---|--:|--:|"
     );
     for (system, _) in fencepost::catalogue::entries() {
         let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
@@ -145,16 +152,21 @@ fn question() -> Fallible<()> {
             .collect();
         let mut arguments = [&["margin", system, "pause"], &LIMITS[..]].concat();
         arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
-        match safety(system, 2, &settings).and_then(|check| Ok((check, run(&arguments)?))) {
-            Ok((check, margin)) => println!(
-                "| `{system}` | {} | {:.1} | {} | {} | {:.1} |",
+        let runs = safety(system, 2, &settings).and_then(|check| {
+            let margin = on_safety(&["margin", system, "pause"], 2, &settings)?;
+            Ok((check, margin, run(&arguments)?))
+        });
+        match runs {
+            Ok((check, margin, with_progress)) => println!(
+                "| `{system}` | {} | {:.1} | {} | {} | {:.1} | {:.1} |",
                 check.zones(),
                 check.seconds,
                 check.peak_mb,
                 margin.edges()?,
-                margin.seconds
+                margin.seconds,
+                with_progress.seconds
             ),
-            Err(error) => println!("| `{system}` | | | | {error} | |"),
+            Err(error) => println!("| `{system}` | | | | {error} | | |"),
         }
     }
     Ok(())

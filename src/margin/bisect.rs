@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 /// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
 const NEIGHBOURS: i64 = 12;
 
-/// After this many counterexamples that fall short of the edge, checks go further beyond each new one.
-const EXACT_GUESSES: u32 = 3;
+/// After this many counterexamples in a row that fall short of the edge, checks go further beyond each new one. That
+/// risks a proof, which costs much more than a counterexample.
+const EXACT_GUESSES: u32 = 12;
 
 /// The result at one value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +28,8 @@ pub struct Range {
     pub(super) resolution: i64,
     /// The shortest upward jump.
     pub(super) stride: i64,
+    /// Whether the first jump goes to the end of the range.
+    pub(super) tries_ends: bool,
 }
 
 impl Range {
@@ -66,7 +69,10 @@ impl<E> Bisection<'_, E> {
             if self.has_ended(start, at, Verdict::Safe) {
                 break;
             }
-            let target = range.floor(at / divisor).max(range.from);
+            let target = match range.tries_ends {
+                true => range.from,
+                false => range.floor(at / divisor).max(range.from),
+            };
             let Some(next) = self.probe(target, range.from - 1, at)? else {
                 break;
             };
@@ -75,7 +81,10 @@ impl<E> Bisection<'_, E> {
         }
         at = start;
         while !self.has_ended(start, at, Verdict::Violated) {
-            let target = range.floor(at + at.max(range.stride)).min(range.to);
+            let target = match range.tries_ends {
+                true => range.to,
+                false => range.floor(at + at.max(range.stride)).min(range.to),
+            };
             let Some(next) = self.probe(target, at, range.to + 1)? else {
                 break;
             };
@@ -102,10 +111,9 @@ impl<E> Bisection<'_, E> {
     /// working, so checks begin there.
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
         let (ends, range) = (low..=high, self.range);
-        for guesses in 1_u32.. {
-            let Some((violated, safe)) = self.guess(low, high) else {
-                break;
-            };
+        let mut guesses = 0_u32;
+        while let Some((violated, safe)) = self.guess(low, high) {
+            guesses += 1;
             let growth = 8_i64.saturating_pow(guesses.saturating_sub(EXACT_GUESSES));
             let steps = growth.min((violated - safe).abs() / range.resolution / 2);
             let steps = steps.max(((violated - safe).abs() > range.resolution).into());
@@ -113,6 +121,9 @@ impl<E> Bisection<'_, E> {
             let Some(value) = self.probe(target, low, high)? else {
                 break;
             };
+            if self.points[&value] == Verdict::Safe {
+                guesses = 0;
+            }
             if self.points[&value] == self.points[&low] {
                 low = value;
             } else {
@@ -206,6 +217,7 @@ mod tests {
                 start,
                 resolution: 10,
                 stride: 10,
+                tries_ends: is_monotone && start % 20 == 10,
             },
             is_monotone,
             check: &mut |value| Ok::<_, ()>(verdict(value)),

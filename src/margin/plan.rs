@@ -91,6 +91,8 @@ impl<'a> Plan<'a> {
             start: start.clamp(from, to),
             resolution,
             stride,
+            // A long fault costs no more to check than a short one, and its counterexample leads to the edge.
+            tries_ends: self.is_monotone && key.is_duration && key.is_fault_length(),
         })
     }
 

@@ -94,3 +94,16 @@ fn a_margin_follows_its_counterexample_to_the_edge() {
     // Halving alone takes 13 checks after the 4 that enclose the edge.
     assert!(points.len() <= 12, "{points:?}");
 }
+
+/// The server's lease of 30 s ends after 29.703 s at a rate of 1.01, and the holder needs up to 5.42 s besides its pause.
+#[test]
+fn the_margin_of_a_pause_takes_two_proofs() {
+    let report = json(
+        "margin redis-single pause --variant defaults --property grant-overlap --set clock.drift=1% \
+         --set adversary.pauses={count=1,length=\"8s\"}",
+    );
+    let points = report["points"].as_array().unwrap().iter();
+    let safe = points.filter(|it| it["verdict"] == "safe");
+    let safe = Vec::from_iter(safe.map(|it| it["value"].as_u64().unwrap()));
+    assert_eq!(safe, [8_000_000_000, 24_282_000_000]);
+}

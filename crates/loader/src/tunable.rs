@@ -142,6 +142,11 @@ impl Tunable {
         !matches!(self.kind, Kind::Plain | Kind::Deviation { is_range: false })
     }
 
+    /// Whether it is the longest duration of a pause or a partition.
+    pub fn is_fault_length(&self) -> bool {
+        matches!(self.kind, Kind::Length { .. })
+    }
+
     /// A value as reports show it.
     pub fn describe(&self, value: i64) -> String {
         if self.is_duration {

@@ -2,6 +2,8 @@
 //!
 //! Its links start small. A search that never fills one is exact. One that does is repeated with larger links, as long
 //! as that is cheap. The last complete search counts, and states its bound if it has reached it.
+//!
+//! Likewise, its notices are merged only if a search without merging fills a queue.
 
 use std::sync::Arc;
 
@@ -32,7 +34,10 @@ pub(super) fn with_enough_room(
     search: impl Fn(&Task, &Limits) -> Result<Checked, Failure>,
 ) -> Result<Checked, Failure> {
     let mut limits = limits.begun();
-    let (mut task, mut checked) = (task.clone(), search(task, &limits)?);
+    let (mut task, mut checked) = match without_merging(task, &limits, &search) {
+        Some(exact) => exact,
+        None => (task.clone(), search(task, &limits)?),
+    };
     while is_worth_repeating(&checked)
         && let Some(larger) = task.program.with_larger_links()
     {
@@ -68,6 +73,22 @@ pub(super) fn with_enough_room(
         }
     }
     Ok(checked)
+}
+
+/// The search of a timed program without merged notices, unless it needs them. That saves the search with repeated
+/// handlers, which can fill every link. An error is left to a search whose path replays in the caller's program.
+fn without_merging(
+    task: &Task,
+    limits: &Limits,
+    search: impl Fn(&Task, &Limits) -> Result<Checked, Failure>,
+) -> Option<(Task, Checked)> {
+    task.program.timing.as_ref()?;
+    let mut task = task.clone();
+    task.program = Arc::new(task.program.without_merged_notices()?);
+    let checked = search(&task, limits).ok()?;
+    let findings = &checked.findings;
+    let is_final = findings.limit().is_some() || !findings.cutoffs.contains(&Cutoff::NoticeQueue);
+    is_final.then_some((task, checked))
 }
 
 fn is_worth_repeating(

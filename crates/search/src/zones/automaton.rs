@@ -13,7 +13,9 @@ use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symmetry, Timer};
-use fencepost_semantics::interpreter::{Event, ExecutedCode, Product, ProductState};
+use fencepost_semantics::interpreter::{
+    Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState,
+};
 use smallvec::SmallVec;
 
 use super::acceleration::{LoopCache, LoopHistory};
@@ -21,6 +23,7 @@ use super::dbm::Window;
 use super::rates::Rates;
 use super::repetition::Repetition;
 use super::states::{States, Table};
+use super::wakeups;
 
 pub(super) type LocationId = usize;
 pub(super) type EdgeId = usize;
@@ -33,9 +36,16 @@ const MEMORY_INTERVAL: usize = 256;
 /// The tables that double when they are full take about this much for each location.
 const BYTES_PER_LOCATION: usize = 256;
 
+/// Shortest paths and components take about this much for each location and each edge.
+const BYTES_PER_ELEMENT: usize = 64;
+
 pub(super) struct Automaton {
     pub(super) product: Product,
     pub(super) symmetry: Option<Symmetry>,
+    /// Whether a thread takes a step or is paused on the same edge that wakes it up.
+    pub(super) merges_wakeups: bool,
+    /// Whether any edge does.
+    has_merged: bool,
     pub(super) states: States,
     locations: Vec<Location>,
     pub(super) edges: Vec<Edge>,
@@ -107,6 +117,10 @@ pub(super) struct Edge {
 pub(super) struct Effect {
     pub(super) event: Event,
     pub(super) guard: Option<usize>,
+    /// The thread for which the event is a wake-up, if it is one.
+    pub(super) wakes: Option<ThreadId>,
+    /// The step or pause that is merged with that wake-up.
+    pub(super) then: Option<Event>,
     pub(super) faults: u32,
     pub(super) marks: u32,
     /// The renaming that follows the event.
@@ -143,6 +157,8 @@ impl Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
             symmetry: Symmetry::new(&product, symmetric),
             product,
+            merges_wakeups: false,
+            has_merged: false,
             states: States::default(),
             locations: Vec::new(),
             edges: Vec::new(),
@@ -160,12 +176,22 @@ impl Automaton {
         automaton
     }
 
+    /// Whether its paths have to be translated before they are executions.
+    pub(super) fn is_reduced(&self) -> bool {
+        self.symmetry.is_some() || self.has_merged
+    }
+
     /// Counts a new location or zone, and cancels the search at the memory limit.
     pub(super) fn note_growth(&mut self) {
         self.growth += 1;
         if self.growth.is_multiple_of(MEMORY_INTERVAL) {
             crate::cancel::reserve(BYTES_PER_LOCATION * self.locations());
         }
+    }
+
+    /// Cancels the search unless there is room for an algorithm on the graph.
+    pub(super) fn reserve_for_graph(&self) {
+        crate::cancel::reserve(BYTES_PER_ELEMENT * (self.locations() + self.edges.len()));
     }
 
     pub(super) fn locations(&self) -> usize {
@@ -310,39 +336,32 @@ impl Automaton {
             (from, node, highest)
         });
         let mut findings = Box::<Findings>::default();
-        for (event, result) in
-            self.product
-                .outcomes(&source, &highest, &action.event, &findings.cutoffs)
-        {
-            crate::cancel::checkpoint();
-            let (mut node, faults, marks, permutation) = match result {
-                Ok(mut step) => {
-                    findings.executed.lines.extend(step.lines);
-                    findings.executed.branches.extend(step.branches);
-                    findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
-                    if self.is_relaxed {
-                        step.node.state.skip_empty_waits(self.program());
-                    }
-                    let permutation = self
-                        .symmetry
-                        .as_ref()
-                        .map(|it| it.normalise(&mut step.node));
-                    (step.node, step.faults, step.marks, permutation)
+        let (product, cutoffs) = (&self.product, &findings.cutoffs);
+        let wakes = source.state.woken_by(self.program(), &action.event);
+        let is_postponed = action
+            .guard
+            .is_some_and(|it| source.state.timers[it].slack > 0);
+        let mut outcomes = Vec::new();
+        for (event, result) in product.outcomes(&source, &highest, &action.event, cutoffs) {
+            match (&result, wakes.filter(|_| is_postponed)) {
+                (Ok(step), Some(thread)) if wakeups::has_woken(step, thread) => {
+                    let all = wakeups::continuations(product, step, thread, &highest, cutoffs);
+                    outcomes.extend(all.into_iter().map(|it| (event.clone(), Some(it.0), it.1)));
                 }
-                Err(_) => (
-                    ProductState {
-                        is_mistake: true,
-                        ..source.clone()
-                    },
-                    0,
-                    0,
-                    None,
-                ),
-            };
+                _ => outcomes.push((event, None, result)),
+            }
+        }
+        for (event, then, result) in outcomes {
+            crate::cancel::checkpoint();
+            let (mut node, faults, marks) = self.target(&source, result, &mut findings);
+            let symmetry = self.symmetry.as_ref().filter(|_| !node.is_mistake);
+            let permutation = symmetry.map(|it| it.normalise(&mut node));
             let ages = node.state.timers.iter().map(|it| it.age);
             let effect = Effect {
                 event,
                 guard: action.guard,
+                wakes,
+                then,
                 faults,
                 marks,
                 permutation: permutation.unwrap_or_default(),
@@ -350,6 +369,7 @@ impl Automaton {
                     .map(|it| u16::try_from(it).expect("a position"))
                     .collect(),
             };
+            self.has_merged |= node.state.timers.iter().any(|it| it.slack > 0);
             let to = self.intern(&mut node, Some(from));
             // A search follows faults last, if at all.
             if faults == 0 {
@@ -359,6 +379,30 @@ impl Automaton {
         }
         self.source = Some((from, source, highest));
         findings
+    }
+
+    /// The state that an outcome leads to, with its faults and marks.
+    fn target(
+        &self,
+        source: &ProductState,
+        outcome: Result<ObservedStep, ModelError>,
+        findings: &mut Findings,
+    ) -> (ProductState, u32, u32) {
+        let Ok(mut step) = outcome else {
+            let mut error = source.clone();
+            error.is_mistake = true;
+            return (error, 0, 0);
+        };
+        findings.executed.lines.extend(step.lines);
+        findings.executed.branches.extend(step.branches);
+        findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
+        if self.is_relaxed {
+            step.node.state.skip_empty_waits(self.program());
+        }
+        if self.merges_wakeups {
+            step.node.state.postpone_wakeups(self.program());
+        }
+        (step.node, step.faults, step.marks)
     }
 
     pub(super) fn add_edge(&mut self, from: LocationId, to: LocationId, effect: Effect) -> EdgeId {

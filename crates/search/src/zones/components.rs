@@ -86,6 +86,7 @@ impl Acceptance<'_> {
 
     /// The candidate components among the edges that a complete search has taken.
     pub(super) fn components(&self, automaton: &Automaton, reachable: &Reach) -> Vec<Component> {
+        automaton.reserve_for_graph();
         let whole = Component {
             locations: self
                 .facts

@@ -150,11 +150,11 @@ impl Zone {
         }
     }
 
-    pub(super) fn reset(&mut self, clock: usize) {
+    pub(super) fn reset(&mut self, clock: usize, value: Nanos) {
         let x = clock + 1;
         for other in 0..self.size {
-            self.bounds[x * self.size + other] = self.at(0, other);
-            self.bounds[other * self.size + x] = self.at(other, 0);
+            self.bounds[x * self.size + other] = add(self.at(0, other), 2 * value + 1);
+            self.bounds[other * self.size + x] = add(self.at(other, 0), 1 - 2 * value);
         }
         self.bounds[x * self.size + x] = ZERO;
     }

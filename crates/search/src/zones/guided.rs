@@ -22,6 +22,7 @@ pub(super) struct Distances(Vec<Option<Cost>>);
 impl Distances {
     /// The distances along the edges that a search has taken.
     pub(super) fn to(automaton: &Automaton, reachable: &Reach, goals: &[LocationId]) -> Distances {
+        automaton.reserve_for_graph();
         let mut incoming = vec![Vec::new(); automaton.locations()];
         for edge in reachable.taken().map(|it| &automaton.edges[it]) {
             incoming[edge.to].push((edge.from, edge.faults));

@@ -33,6 +33,26 @@ pub(super) fn decide(
     reachable: &Reach,
     facts: &Facts,
 ) -> Answer<Counterexample> {
+    attempt(automaton, property, reachable, facts, &ATTEMPTS)
+}
+
+/// Makes the first attempt on an incomplete search. [`Answer::Impossible`] only means that it has no candidate so far.
+pub(super) fn probe(
+    automaton: &mut Automaton,
+    property: Property,
+    explored: &Reach,
+    facts: &Facts,
+) -> Answer<Counterexample> {
+    attempt(automaton, property, explored, facts, &ATTEMPTS[..1])
+}
+
+fn attempt(
+    automaton: &mut Automaton,
+    property: Property,
+    reachable: &Reach,
+    facts: &Facts,
+    attempts: &[(Loops, Join, usize)],
+) -> Answer<Counterexample> {
     let conditions = automaton.product.loops();
     let mut candidates = Vec::new();
     for condition in conditions.iter().filter(|it| it.property == property) {
@@ -45,11 +65,11 @@ pub(super) fn decide(
         );
     }
     // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
-    // A cycle of renamed locations is no cycle of the program.
-    let only_proves =
-        automaton.program().annotations().may_lack_marks || automaton.symmetry.is_some();
-    let attempts = ATTEMPTS
-        .into_iter()
+    // A cycle of a reduced automaton is no cycle of the program.
+    let only_proves = automaton.program().annotations().may_lack_marks || automaton.is_reduced();
+    let attempts = attempts
+        .iter()
+        .copied()
         .filter(|it| !only_proves || it.0 == Loops::WithoutFaults);
     for (number, (loops, join, rounds)) in attempts.enumerate() {
         for (acceptance, part) in std::mem::take(&mut candidates) {
@@ -67,6 +87,13 @@ pub(super) fn decide(
             return Answer::Impossible;
         }
         if only_proves {
+            // The next attempt would cost more than the lasso that the full automaton probably has.
+            if automaton.symmetry.is_none() && automaton.is_reduced() {
+                return match refine_by_clocks(automaton, candidates, reachable).is_empty() {
+                    true => Answer::Impossible,
+                    false => Answer::Undecided,
+                };
+            }
             continue;
         }
         match find_lasso(automaton, &candidates, reachable, loops) {

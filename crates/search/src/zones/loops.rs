@@ -24,6 +24,11 @@ impl Automaton {
         let thread = match timer.site {
             // No round of a loop lets time pass at a label that takes none.
             Site::Step(thread) if timer.most > 0 && loops != Loops::None => thread,
+            Site::Wait(thread) | Site::Message(thread)
+                if timer.slack > 0 && loops != Loops::None =>
+            {
+                thread
+            }
             Site::Handler(..) => return self.is_relaxed,
             _ => return false,
         };

@@ -13,6 +13,7 @@ mod error;
 mod guided;
 mod liveness;
 mod loops;
+mod outline;
 mod paths;
 mod rates;
 mod reach;
@@ -27,6 +28,7 @@ mod successor;
 mod symmetry;
 mod times;
 mod unroll;
+mod wakeups;
 mod witness;
 
 use std::time::Instant;

@@ -36,21 +36,23 @@ impl Rates {
     /// When a timer can end. A jump of its clock may have covered any part of its distance.
     fn bounds(&self, program: &Program, timer: &Timer) -> (Nanos, Nanos) {
         let own = ((timer.least - timer.ahead).max(0), timer.most + timer.back);
+        let with_slack = |(min, max)| (min, max + timer.slack);
         match (self, timer.clock) {
             (Rates::RelativeTo(reference), clock) if clock == Some(*reference) => {
                 // Executions round the end of a timer up to a nanosecond of true time.
-                let rounding = scaled((1, 1), range(program, *reference).map(inverse)).1;
-                (own.0, own.1 + rounding)
+                let extra = (0, 1 + timer.slack);
+                let extra = scaled(extra, range(program, *reference).map(inverse)).1;
+                (own.0, own.1 + extra)
             }
             (Rates::RelativeTo(reference), _) => scaled(
                 Rates::Any.bounds(program, timer),
                 range(program, *reference).map(inverse),
             ),
-            (_, None) => (timer.least, timer.most),
-            (Rates::Any, Some(clock)) => scaled(own, range(program, clock)),
+            (_, None) => with_slack((timer.least, timer.most)),
+            (Rates::Any, Some(clock)) => with_slack(scaled(own, range(program, clock))),
             (Rates::Fixed(rates), Some(clock)) => (
                 timer.bounds(rates).0,
-                true_time(own.1, rates[usize::from(clock)]).1,
+                true_time(own.1, rates[usize::from(clock)]).1 + timer.slack,
             ),
         }
     }

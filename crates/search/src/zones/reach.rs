@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap, VecDeque};
 
+use fencepost_language::program::ThreadId;
+use fencepost_semantics::interpreter::Event;
 use smallvec::SmallVec;
 
 use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
@@ -18,12 +20,20 @@ pub(super) enum Join {
     Union,
 }
 
+/// A zone, and what keeps it from being joined with others.
+#[derive(Clone)]
+pub(super) struct Part {
+    zone: Zone,
+    /// A thread that the only pause has stopped. A hull across these would let two clients be late at once.
+    delayed: Option<ThreadId>,
+}
+
 /// The zones that have been reached so far.
 pub(super) struct Reach {
     pub(super) abstraction: Abstraction,
     join: Join,
     /// Each zone, and whether it waits to be explored.
-    stored: HashMap<LocationId, SmallVec<[(Zone, bool); 1]>, foldhash::fast::FixedState>,
+    stored: HashMap<LocationId, SmallVec<[(Part, bool); 1]>, foldhash::fast::FixedState>,
     /// Whether new locations with few timers come first. That finds violations sooner, because most need little
     /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
     pub(super) prefers_few_timers: bool,
@@ -74,6 +84,10 @@ impl Reach {
     }
 
     pub(super) fn zones_at(&self, at: LocationId) -> impl Iterator<Item = &Zone> {
+        self.parts_at(at).map(|it| &it.zone)
+    }
+
+    pub(super) fn parts_at(&self, at: LocationId) -> impl Iterator<Item = &Part> {
         self.stored.get(&at).into_iter().flatten().map(|it| &it.0)
     }
 
@@ -86,25 +100,35 @@ impl Reach {
     }
 
     /// Adds a zone, unless a known one subsumes it.
-    pub(super) fn add(&mut self, automaton: &Automaton, at: LocationId, mut zone: Zone) {
+    pub(super) fn add(&mut self, automaton: &Automaton, at: LocationId, zone: Zone) {
+        let delayed = None;
+        self.add_part(automaton, at, Part { zone, delayed });
+    }
+
+    fn add_part(&mut self, automaton: &Automaton, at: LocationId, mut part: Part) {
         let windows = self.abstraction.windows(automaton, at);
         let stored = self.stored.entry(at).or_default();
-        if stored.iter().rev().any(|it| it.0.subsumes(&zone, &windows)) {
+        if stored
+            .iter()
+            .rev()
+            .any(|it| it.0.zone.subsumes(&part.zone, &windows))
+        {
             return;
         }
         if self.join == Join::Hull {
-            stored.iter().for_each(|it| zone.join(&it.0));
+            let alike = stored.iter().filter(|it| it.0.delayed == part.delayed);
+            alike.for_each(|it| part.zone.join(&it.0.zone));
         }
         if stored.iter().all(|it| !it.1) {
             let key = match self.prefers_few_timers && stored.is_empty() {
-                true => zone.clocks(),
+                true => part.zone.clocks(),
                 false => usize::MAX,
             };
             self.waiting.entry(key).or_default().push_back(at);
         }
         self.zones -= stored.len();
-        stored.retain(|it| !zone.subsumes(&it.0, &windows));
-        stored.push((zone, true));
+        stored.retain(|it| !part.zone.subsumes(&it.0.zone, &windows));
+        stored.push((part, true));
         self.zones += stored.len();
     }
 
@@ -113,7 +137,7 @@ impl Reach {
         &mut self,
         automaton: &mut Automaton,
         at: LocationId,
-        zone: &Zone,
+        part: &Part,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) {
         let progress = Progress {
@@ -122,11 +146,15 @@ impl Reach {
             waiting: self.waiting.values().map(VecDeque::len).sum(),
         };
         crate::cancel::report(progress, false);
-        let successors = self.abstraction.successors(automaton, at, zone, allows);
+        let successors = self
+            .abstraction
+            .successors(automaton, at, &part.zone, allows);
         self.taken.resize(automaton.edges.len(), false);
         for (edge, zone) in successors {
             self.taken[edge] = true;
-            self.add(automaton, automaton.edges[edge].to, zone);
+            let edge = &automaton.edges[edge];
+            let delayed = delayed_after(automaton, edge, part.delayed);
+            self.add_part(automaton, edge.to, Part { zone, delayed });
         }
     }
 
@@ -138,12 +166,28 @@ impl Reach {
     ) -> Option<LocationId> {
         let at = self.waiting.values_mut().find_map(VecDeque::pop_front)?;
         let stored = self.stored.entry(at).or_default().iter_mut();
-        let zones: SmallVec<[Zone; 1]> = stored
+        let parts: SmallVec<[Part; 2]> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))
             .collect();
-        zones
+        parts
             .iter()
-            .for_each(|zone| self.expand(automaton, at, zone, allows));
+            .for_each(|part| self.expand(automaton, at, part, allows));
         Some(at)
     }
+}
+
+/// The value of [`Part::delayed`] after an edge.
+fn delayed_after(automaton: &Automaton, edge: &Edge, before: Option<ThreadId>) -> Option<ThreadId> {
+    let program = automaton.program();
+    let thread = match (
+        edge.then.as_ref().unwrap_or(&edge.event),
+        &program.adversary.pauses[..],
+    ) {
+        (Event::Pause(target), [rule]) if rule.count == Some(1) => {
+            program.threads_paused_by(*target).next()?
+        }
+        _ => before?,
+    };
+    let symmetry = automaton.symmetry.as_ref();
+    Some(symmetry.map_or(thread, |it| it.thread(&edge.permutation, thread)))
 }

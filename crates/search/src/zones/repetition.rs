@@ -76,6 +76,8 @@ fn add_edge(automaton: &mut Automaton, at: LocationId, repetition: Repetition) -
     let timers = (1..).zip(automaton.timers(at));
     let edges = repetition.round.iter().map(|it| &automaton.edges[*it]);
     let effect = Effect {
+        wakes: None,
+        then: None,
         event: TimeEvent::Repeat(repetition.length()).into(),
         guard: None,
         faults: 0,

@@ -18,7 +18,7 @@ use super::components::{Facts, Known};
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::{Join, Reach};
-use super::relaxed::{Relaxation, Relaxed};
+use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::scout::Scout;
 use super::sketch::Sketch;
@@ -36,13 +36,15 @@ const COUNTED_FAULTS: u32 = 6;
 /// and whenever the number has doubled.
 pub(crate) const FIRST_PROBE: usize = 1_000;
 
-/// From this many zones on, a round has a [`Scout`]. From twice as many, a relaxation may take turns with it.
+/// From this many zones on, a round has a [`Scout`].
 const LARGE: usize = 8_000;
 
 /// What a round takes over from the previous one.
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
     symmetric: Interchangeable,
+    /// Whether the automaton is reduced, by symmetry and by merging wake-ups with steps.
+    reduces: bool,
     /// The properties that each relaxation has failed on.
     failures: BTreeMap<Relaxation, PropertySet>,
     /// Whether a round has left out executions with too many messages in flight.
@@ -57,11 +59,18 @@ impl Strategy {
     pub(super) fn new(pass: &Pass) -> Strategy {
         Strategy {
             symmetric: symmetry::interchangeable(&pass.program),
+            reduces: pass.program.properties.selected.is_none(),
             fills_links: false,
             needs_one: pass.until == Until::AnyViolated,
             sketch: pass.sketch.clone(),
             failures: BTreeMap::new(),
         }
+    }
+
+    /// What symmetry reduction renames in the current round.
+    fn renamed(&self) -> Interchangeable {
+        let symmetric = self.reduces.then(|| self.symmetric.clone());
+        symmetric.unwrap_or_default()
     }
 }
 
@@ -73,8 +82,6 @@ pub(super) struct Round<'a> {
     pub(super) is_complete: bool,
     facts: Facts,
     scout: Option<Scout>,
-    /// The search of a relaxation that takes turns with the over-approximation.
-    rival: Option<Relaxed>,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
@@ -87,13 +94,14 @@ impl<'a> Round<'a> {
         strategy: &'a mut Strategy,
         findings: &'a mut Findings,
     ) -> Self {
+        let mut automaton = Automaton::new(product, &strategy.renamed());
+        automaton.merges_wakeups = strategy.reduces;
         Round {
-            automaton: Automaton::new(product, &strategy.symmetric),
+            automaton,
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             is_complete: false,
             facts: Facts::new(),
             scout: None,
-            rival: None,
             suspects: BTreeMap::new(),
             strategy,
             findings,
@@ -112,7 +120,7 @@ impl<'a> Round<'a> {
         }
         self.is_complete = true;
         if !self.decide()? {
-            self.strategy.symmetric = Interchangeable::default();
+            self.strategy.reduces = false;
             return Ok(());
         }
         self.record_coverage();
@@ -127,7 +135,7 @@ impl<'a> Round<'a> {
         } = &self.automaton;
         let subjects = product.monitors().subjects();
         self.findings.coverage = Some(Coverage::of(self.automaton.program(), coverage));
-        self.findings.without_subject = subjects.absent(&self.strategy.symmetric.clients);
+        self.findings.without_subject = subjects.absent(&self.strategy.renamed().clients);
     }
 
     /// The properties of this round that have a counterexample.
@@ -143,11 +151,10 @@ impl<'a> Round<'a> {
         let loops = self.reach.abstraction.loops;
         if let Some(sketch) = self.strategy.sketch.take()
             && self.automaton.product.asked.contains(sketch.property)
-            && let Some(witness) = sketch.witness(&self.automaton.product.world.program)
+            && let Some(witness) = sketch.witness(&self.automaton.product)
         {
             let is_cheapest = witness.faults <= faults;
-            self.record(sketch.property, witness.into(), is_cheapest);
-            self.findings.sketch = Some(sketch);
+            self.record_path(sketch.property, witness, is_cheapest);
         }
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             self.decide_safety(property, &|goal, automaton| {
@@ -163,6 +170,9 @@ impl<'a> Round<'a> {
         }
         if self.reach.zones >= LARGE && self.suspects.is_empty() {
             self.look_ahead(faults);
+            if self.probe_liveness().is_break() {
+                return Ok(Break(()));
+            }
         }
         let (asked, violated) = (self.automaton.product.asked, self.violated());
         // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
@@ -183,7 +193,28 @@ impl<'a> Round<'a> {
         Ok(Break(()))
     }
 
-    /// Gives the scout a share of the work, and more after each success. No violation has fewer faults than these.
+    /// Looks for lassos among what has been explored. A reduced automaton has none, so a candidate ends its round.
+    fn probe_liveness(&mut self) -> ControlFlow<()> {
+        let asked = self.automaton.product.asked;
+        for property in asked.iter().filter(|it| it.is_about_loops()) {
+            match liveness::probe(&mut self.automaton, property, &self.reach, &self.facts) {
+                Answer::Found(lasso, _) => {
+                    self.record(property, lasso, false);
+                    if self.strategy.needs_one {
+                        break;
+                    }
+                }
+                Answer::Undecided if self.automaton.is_reduced() => {
+                    self.strategy.reduces = false;
+                    return Break(());
+                }
+                Answer::Undecided | Answer::Impossible => {}
+            }
+        }
+        Continue(())
+    }
+
+    /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
     fn look_ahead(&mut self, faults: u32) {
         let mut steps = self.reach.zones;
         loop {
@@ -205,6 +236,11 @@ impl<'a> Round<'a> {
                 .filter_map(|it| Some((it, scout.refute(&mut self.automaton, it)?)));
             let found = Vec::from_iter(found);
             let is_done = found.is_empty() || self.strategy.needs_one;
+            // Any other violation ends the round, and the next one is smaller.
+            steps = match found.iter().all(|it| it.0 == Property::BeliefOverlap) {
+                true => 2 * steps,
+                false => steps / 4,
+            };
             for (property, witness) in found {
                 let is_cheapest = witness.faults <= faults;
                 self.record_path(property, witness, is_cheapest);
@@ -212,7 +248,6 @@ impl<'a> Round<'a> {
             if is_done {
                 return;
             }
-            steps *= 2;
         }
     }
 
@@ -224,7 +259,7 @@ impl<'a> Round<'a> {
         let is_settled = self.violated().is_empty() && (has_failed || faults > 1);
         let mut pauses = program.adversary.pauses.iter();
         let is_pace_free = pauses.any(|it| it.count.is_none() && it.length.is_none());
-        let (zones, cutoffs) = (self.reach.zones, &self.automaton.product.cutoffs);
+        let cutoffs = &self.automaton.product.cutoffs;
         let fills_links = self.strategy.fills_links || cutoffs.contains(Cutoff::InFlightBound);
         // With message delays, the untimed automaton is usually larger than one whose timing works.
         let untimed = match program.network.is_instant() {
@@ -233,11 +268,9 @@ impl<'a> Round<'a> {
                 (is_settled && has_failed && !is_pace_free && !fills_links).then_some(2 * LARGE)
             }
         };
-        // With bounded pauses, either automaton can be the smaller one.
-        let unpaced = match is_pace_free {
-            true => is_settled.then_some(usize::MAX),
-            false => (is_settled && has_failed && zones >= 2 * LARGE).then_some(4 * zones),
-        };
+        // With bounded pauses, the automaton with merged wake-ups is the smaller one.
+        let unpaced = (is_pace_free && is_settled).then_some(usize::MAX);
+        let renamed = self.strategy.renamed();
         for (relaxation, budget) in [
             (Relaxation::Untimed, untimed),
             (Relaxation::Unpaced, unpaced),
@@ -252,10 +285,7 @@ impl<'a> Round<'a> {
                 continue;
             };
             let is_unpaced = relaxation == Relaxation::Unpaced;
-            let search = self.rival.take_if(|_| is_unpaced);
-            let Some(mut search) =
-                search.or_else(|| relaxation.start(&program, safety, &self.strategy.symmetric))
-            else {
+            let Some(mut search) = relaxation.start(&program, safety, &renamed) else {
                 continue;
             };
             let expected = (is_unpaced && fills_links).then_some(Cutoff::InFlightBound);
@@ -267,7 +297,6 @@ impl<'a> Round<'a> {
                     self.record_coverage();
                     return true;
                 }
-                Ok(false) if is_unpaced => self.rival = Some(search),
                 Ok(false) => *failures = failures.union(safety),
                 Err(failed) => *failures = failures.union(failed),
             }
@@ -310,22 +339,26 @@ impl<'a> Round<'a> {
             let zones = changed
                 .iter()
                 .filter(|_| loops != Loops::All)
-                .flat_map(|at| self.reach.zones_at(*at).map(|zone| (*at, zone.clone())));
-            for (at, zone) in zones.collect::<Vec<_>>() {
+                .flat_map(|at| self.reach.parts_at(*at).map(|part| (*at, part)));
+            let copies = zones.map(|(at, part)| {
+                self.automaton.note_growth();
+                (at, part.clone())
+            });
+            for (at, part) in copies.collect::<Vec<_>>() {
                 self.reach
-                    .expand(&mut self.automaton, at, &zone, &|_, edge| edge.faults > 0);
+                    .expand(&mut self.automaton, at, &part, &|_, edge| edge.faults > 0);
             }
         }
         Ok(Continue(()))
     }
 
     /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round without
-    /// symmetry reduction.
+    /// reductions.
     fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.automaton.product.asked;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             if !self.decide_safety(property, &|goal, automaton| goal.decide(automaton))? {
-                if self.automaton.symmetry.is_some() {
+                if self.automaton.is_reduced() {
                     return Ok(false);
                 }
                 let affected = asked
@@ -339,7 +372,7 @@ impl<'a> Round<'a> {
         for property in asked.iter().filter(|it| it.is_about_loops()) {
             match liveness::decide(&mut self.automaton, property, &self.reach, &self.facts) {
                 Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
-                Answer::Undecided if self.automaton.symmetry.is_some() => return Ok(false),
+                Answer::Undecided if self.automaton.is_reduced() => return Ok(false),
                 Answer::Undecided => {
                     let cause = self.unconfirmed(Undecided::Unconfirmed);
                     self.findings.undecided.insert(property, cause);
@@ -420,7 +453,7 @@ impl<'a> Round<'a> {
 
     fn record_path(&mut self, property: Property, mut witness: Witness, is_cheapest: bool) {
         let Product { asked, world, .. } = &self.automaton.product;
-        if let (Some((events, loops)), None) =
+        if let (Some((events, outline, loops)), None) =
             (witness.origin.take(), &world.program.properties.selected)
         {
             let sketch = Sketch {
@@ -428,6 +461,7 @@ impl<'a> Round<'a> {
                 asked: *asked,
                 loops,
                 events,
+                outline,
             };
             self.findings.sketch.get_or_insert(Arc::new(sketch));
         }

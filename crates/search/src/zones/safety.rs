@@ -6,6 +6,7 @@ use super::Answer;
 use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
+use super::outline::Outline;
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
@@ -122,14 +123,21 @@ impl Goal<'_> {
         false
     }
 
+    /// Undoes the reductions of a path, and looks for its times.
     fn witness(&self, automaton: &mut Automaton, path: &[EdgeId], loops: Loops) -> Option<Witness> {
-        if automaton.symmetry.is_none() {
-            return witness::finite(automaton, path, loops, self.contains);
+        if !automaton.is_reduced() {
+            return witness::finite(automaton, path, loops, self.contains)
+                .or_else(|| Outline::of(automaton, path).witness(automaton, loops, self.contains));
         }
         let mut full = Automaton::new(automaton.product.clone(), &Interchangeable::default());
-        let path = symmetry::lift(automaton, path, &mut full);
-        debug_assert!(path.is_some(), "renaming commutes with every event");
-        let witness = witness::finite(&mut full, &path?, loops, self.contains);
+        let witness = if automaton.symmetry.is_some() {
+            full.merges_wakeups = automaton.merges_wakeups;
+            let path = symmetry::lift(automaton, path, &mut full);
+            debug_assert!(path.is_some(), "renaming commutes with every event");
+            self.witness(&mut full, &path?, loops)
+        } else {
+            Outline::of(automaton, path).witness(&mut full, loops, self.contains)
+        };
         automaton.inexact_ranks = automaton.inexact_ranks.or(full.inexact_ranks);
         witness
     }

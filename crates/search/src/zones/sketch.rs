@@ -9,6 +9,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::outline::Outline;
 use super::times::Constraints;
 use super::witness::{self, Witness};
 
@@ -20,6 +21,7 @@ pub struct Sketch {
     pub(super) asked: PropertySet,
     pub(super) loops: Loops,
     pub(super) events: Vec<Event>,
+    pub(super) outline: Outline,
 }
 
 impl Sketch {
@@ -35,12 +37,12 @@ impl Sketch {
         })
     }
 
-    /// An execution of a program with these events that violates the property.
-    pub(super) fn witness(&self, program: &Arc<Program>) -> Option<Witness> {
-        let (mut automaton, path) = self.follow(program)?;
-        let witness = witness::finite(&mut automaton, &path, self.loops, &|automaton, at| {
-            self.is_goal(automaton, at)
-        });
+    /// An execution of a product with this outline that violates the property.
+    pub(super) fn witness(&self, product: &Product) -> Option<Witness> {
+        let product = Product::new(&product.world.program, product.asked);
+        let mut automaton = Automaton::new(product, &Interchangeable::default());
+        let is_goal = |automaton: &Automaton, at| self.is_goal(automaton, at);
+        let witness = self.outline.witness(&mut automaton, self.loops, &is_goal);
         witness.filter(|_| automaton.inexact_ranks.is_none())
     }
 

@@ -104,7 +104,8 @@ impl Abstraction {
             return zone;
         }
         let mut limits = SmallVec::<[_; 16]>::new();
-        for (clock, window) in self.windows(automaton, at).iter().enumerate() {
+        let windows = self.windows(automaton, at);
+        for (clock, window) in windows.iter().enumerate() {
             limits.push(
                 window
                     .max
@@ -112,10 +113,13 @@ impl Abstraction {
             );
         }
         zone.delay(&limits);
-        // A thread in a busy loop may just have taken a step.
-        (0..limits.len())
-            .filter(|it| limits[*it].is_none())
-            .for_each(|it| zone.reset(it));
+        // A thread in a busy loop may just have taken a step, or just have become ready for it.
+        for clock in (0..limits.len()).filter(|it| limits[*it].is_none()) {
+            match windows[clock] {
+                Window { min: 0, .. } => zone.reset(clock, 0),
+                window => zone = hold(&zone, clock, window),
+            }
+        }
         zone
     }
 
@@ -156,4 +160,18 @@ impl Abstraction {
         }
         successors
     }
+}
+
+/// The part of a zone in which a clock is within its window, joined with the part in which it has stopped at its start.
+fn hold(zone: &Zone, clock: usize, window: Window) -> Zone {
+    let running = window
+        .max
+        .and_then(|max| Zone::at_most(Cow::Borrowed(zone), clock, max));
+    let mut all = running.unwrap_or(Cow::Borrowed(zone)).into_owned();
+    if let Some(stopped) = Zone::at_least(Cow::Borrowed(zone), clock, window.min) {
+        let mut stopped = stopped.into_owned();
+        stopped.reset(clock, window.min);
+        all.join(&stopped);
+    }
+    all
 }

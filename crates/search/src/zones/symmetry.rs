@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_compiler::{Compiled, Options};
-use fencepost_language::program::Program;
+use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
@@ -18,6 +18,12 @@ pub(super) fn interchangeable(program: &Arc<Program>) -> Interchangeable {
     };
     let mut in_ticks = Program::clone(program);
     in_ticks.timing = None;
+    // A fault that never happens tells no clients apart.
+    let faults = program.services.iter().flat_map(|it| &it.faults);
+    for fault in faults.filter(|it| it.budget == Some(0)) {
+        let lines = &mut in_ticks.codes[usize::from(fault.code)].lines;
+        lines.fill(Instruction::End);
+    }
     let compiled = Compiled::new(&Arc::new(in_ticks), PropertySet::EMPTY, options);
     compiled.map_or_else(
         |_| Interchangeable::default(),

@@ -8,6 +8,7 @@ use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::outline::Outline;
 use super::repetition::{Repetition, SHOWN_ROUNDS};
 use super::times::{Clocks, Constraints};
 use super::unroll::Accelerated;
@@ -24,8 +25,8 @@ pub(super) struct Witness {
     pub(super) choices: Vec<usize>,
     pub(super) faults: u32,
     end: ProductState,
-    /// The events of the accelerated path that it was made from, and the level of that acceleration.
-    pub(super) origin: Option<(Vec<Event>, Loops)>,
+    /// The events and the outline of the accelerated path that it was made from, and the level of that acceleration.
+    pub(super) origin: Option<(Vec<Event>, Outline, Loops)>,
     /// The model error that its last event raises.
     pub(super) error: Option<ModelError>,
 }
@@ -158,7 +159,7 @@ pub(super) fn finite(
         .into_iter()
         .find_map(|(path, clocks)| {
             let events = path.iter().map(|it| automaton.edges[*it].event.clone());
-            let origin = Some((events.collect(), loops));
+            let origin = Some((events.collect(), Outline::of(automaton, &path), loops));
             let (path, _) = Accelerated {
                 path: &path,
                 loops,

@@ -44,7 +44,7 @@ impl State {
         }
     }
 
-    fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
+    pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
         let client = program.threads[usize::from(id)].client;
         let kind = program.clients[usize::from(client)].kind;
         !program.kinds[usize::from(kind)].any_pace && !self.is_free(program, id)
@@ -63,7 +63,7 @@ impl State {
         )
     }
 
-    fn line<'p>(&self, program: &'p Program, id: ThreadId) -> Option<&'p Instruction> {
+    pub(super) fn line<'p>(&self, program: &'p Program, id: ThreadId) -> Option<&'p Instruction> {
         let code = program.threads[usize::from(id)].code;
         let pc = self.threads[usize::from(id)].pc;
         program.codes[usize::from(code)].lines.get(usize::from(pc))
@@ -367,6 +367,12 @@ impl Event {
             | Event::Heal
             | Event::Tick => None,
         }
+    }
+
+    /// The event as it is listed before its choices are made.
+    #[must_use]
+    pub fn without_choices(&self) -> Event {
+        self.clone().with(Choices::new())
     }
 
     fn with(self, chosen: Choices) -> Event {

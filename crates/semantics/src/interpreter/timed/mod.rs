@@ -23,6 +23,7 @@ mod skew;
 mod stamp;
 mod symmetry;
 mod transposition;
+mod wakeups;
 
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
@@ -49,6 +50,8 @@ pub struct Timer {
     pub ahead: Nanos,
     /// How far it has jumped backwards.
     pub back: Nanos,
+    /// The true time by which a search may postpone its end, because that only wakes a thread up.
+    pub slack: Nanos,
     /// The true time since the start.
     pub age: Nanos,
     /// The leases of the monitors' ledger that are live while it runs.
@@ -176,6 +179,7 @@ impl Timer {
             clock,
             ahead: 0,
             back: 0,
+            slack: 0,
             age: 0,
             promises: SmallVec::new(),
         }

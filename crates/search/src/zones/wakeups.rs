@@ -1,0 +1,36 @@
+//! Merges each wake-up of a thread with its next step or pause.
+//!
+//! That saves the location between the two, for each thread independently. `docs/soundness.md` has the argument, and
+//! `outline` separates them again in counterexamples.
+
+use fencepost_language::program::ThreadId;
+use fencepost_semantics::interpreter::cutoff::Cutoffs;
+use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::interpreter::{Event, ModelError, ObservedStep, Product};
+
+/// Whether an event has made a thread ready.
+pub(super) fn has_woken(step: &ObservedStep, thread: ThreadId) -> bool {
+    let mut timers = step.node.state.timers.iter();
+    step.faults == 0 && timers.any(|it| it.site == Site::Step(thread) && it.age == 0)
+}
+
+/// The steps and pauses that can follow the wake-up of a thread, each combined with it.
+pub(super) fn continuations(
+    product: &Product,
+    wakeup: &ObservedStep,
+    thread: ThreadId,
+    highest: &[u16],
+    cutoffs: &Cutoffs,
+) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
+    let pauses = product.world.program.pauses_of_thread(thread);
+    let (mut events, _) = product.untimed_events(&wakeup.node);
+    events.retain(|it| match it {
+        Event::Act { thread: own, .. } => *own == thread,
+        Event::Pause(target) => pauses.contains(target),
+        _ => false,
+    });
+    let outcomes = events
+        .iter()
+        .flat_map(|it| product.outcomes(&wakeup.node, highest, it, cutoffs));
+    outcomes.collect()
+}

@@ -1,0 +1,73 @@
+//! Wake-ups: events that only make a blocked thread ready, such as the end of its wait or the arrival of its reply.
+//!
+//! Nothing but the thread's next step or pause depends on a wake-up, so a search can postpone it until then. Its timer
+//! then needs the step's deadline as [slack](super::Timer::slack).
+
+use fencepost_language::program::{Instruction, Program, ThreadId};
+
+use super::Site;
+use super::settle::timer_of;
+use crate::interpreter::{DeliveryStage, Event, State};
+
+impl State {
+    /// The thread that an event wakes up, unless it loses the reply or the thread is paused or ready.
+    pub fn woken_by(&self, program: &Program, event: &Event) -> Option<ThreadId> {
+        let thread = match *event {
+            Event::Deliver { letter, .. } => self
+                .is_reply(program, letter)
+                .then(|| program.sender(letter))?,
+            _ => match self.timers[self.awaited_timer(program, event)?].site {
+                Site::Wait(thread) => thread,
+                _ => return None,
+            },
+        };
+        self.has_wakeups(program, thread).then_some(thread)
+    }
+
+    /// Gives the timers of all wake-ups their slack.
+    pub fn postpone_wakeups(&mut self, program: &Program) {
+        let Some(timing) = &program.timing else {
+            return;
+        };
+        let waits = (0..).zip(&self.threads).map(|it| (it.0, it.1.left));
+        let links = program.network.links.iter().zip(&self.letters);
+        let replies = links.flat_map(|(link, messages)| {
+            messages.iter().filter_map(|it| match it.way {
+                DeliveryStage::Answers { left, .. } => Some((link.from.thread, left)),
+                _ => None,
+            })
+        });
+        for (thread, countdown) in waits.chain(replies) {
+            if let Some(timer) = timer_of(countdown)
+                && self.timers[timer].slack == 0
+                && self.has_wakeups(program, thread)
+            {
+                self.timers[timer].slack = timing.step;
+            }
+        }
+    }
+
+    fn is_reply(&self, program: &Program, message: ThreadId) -> bool {
+        program.network.link_of(message).is_some_and(|link| {
+            let number = usize::from(message - program.network.links[link].first);
+            matches!(
+                self.letters[link][number].way,
+                DeliveryStage::Answers { .. }
+            )
+        })
+    }
+
+    /// Whether a thread is at a wait, or at a call that one reply decides and no fault can cut off.
+    fn has_wakeups(&self, program: &Program, thread: ThreadId) -> bool {
+        self.has_deadline(program, thread)
+            && match self.line(program, thread) {
+                Some(Instruction::Wait { .. }) => true,
+                Some(Instruction::Call(call)) => {
+                    program.services[usize::from(call.service)].servers == 1
+                        && program.adversary.crashes.is_empty()
+                        && program.adversary.partitions().is_none()
+                }
+                _ => false,
+            }
+    }
+}
