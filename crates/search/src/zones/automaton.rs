@@ -33,6 +33,9 @@ pub(super) const INITIAL: LocationId = 0;
 /// Locations and zones between two checks of the memory limit.
 const MEMORY_INTERVAL: usize = 256;
 
+/// The bytes for what a search allocates between two checks, and for its cancellation and report.
+const HEADROOM: usize = 4 << 20;
+
 /// The tables that double when they are full take about this much for each location.
 const BYTES_PER_LOCATION: usize = 256;
 
@@ -185,13 +188,15 @@ impl Automaton {
     pub(super) fn note_growth(&mut self) {
         self.growth += 1;
         if self.growth.is_multiple_of(MEMORY_INTERVAL) {
-            crate::cancel::reserve(BYTES_PER_LOCATION * self.locations());
+            crate::cancel::reserve(HEADROOM + BYTES_PER_LOCATION * self.locations());
         }
     }
 
     /// Cancels the search unless there is room for an algorithm on the graph.
     pub(super) fn reserve_for_graph(&self) {
-        crate::cancel::reserve(BYTES_PER_ELEMENT * (self.locations() + self.edges.len()));
+        crate::cancel::reserve(
+            HEADROOM + BYTES_PER_ELEMENT * (self.locations() + self.edges.len()),
+        );
     }
 
     pub(super) fn locations(&self) -> usize {
