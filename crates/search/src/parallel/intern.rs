@@ -5,7 +5,7 @@
 
 use std::fmt;
 use std::ops::Range;
-use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
+use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::sync::atomic::{AtomicU32, AtomicU64};
 
 use prefetch_index::prefetch_index;
@@ -213,7 +213,7 @@ impl View<'_> {
             self.words[spare as usize].store(word, Relaxed);
             let entry = hash(word).1 & !self.mask | (spare + 1);
             if self.table[place]
-                .compare_exchange(0, entry, Release, Relaxed)
+                .compare_exchange(0, entry, SeqCst, Relaxed)
                 .is_ok()
             {
                 return spare;
@@ -233,7 +233,7 @@ impl View<'_> {
         let (mut at, tag) = hash(word);
         loop {
             let place = (at & self.mask) as usize;
-            let entry = self.table[place].load(Acquire);
+            let entry = self.table[place].load(SeqCst);
             let number = (entry & self.mask).wrapping_sub(1);
             if entry == 0 || (entry ^ tag) & !self.mask == 0 && is_it(number) {
                 return (number, place);
