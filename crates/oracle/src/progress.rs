@@ -25,7 +25,8 @@ pub(super) struct Cycle<'a> {
 }
 
 impl<'a> Cycle<'a> {
-    /// The loop, if it is fair: time passes, no fault happens, and no slow thread stays ready without acting.
+    /// The loop, if it is fair: time passes, no fault happens, and no thread stays ready without acting. A thread
+    /// with deadlines need not act if it is started again before each one.
     pub(super) fn fair(
         history: &'a History<'a>,
         grants: &'a Grants<'a>,
@@ -42,8 +43,14 @@ impl<'a> Cycle<'a> {
             begin,
             ends,
         };
+        let is_restarted = |thread| {
+            let starts =
+                |it: (_, &Signal)| matches!(*it.1, Signal::Starts(_, started) if started == thread);
+            !history.program.kind_of_thread(thread).any_pace && cycle.signals().any(starts)
+        };
         let is_scheduled = |thread| {
             cycle.steps_of(thread).next().is_some()
+                || is_restarted(thread)
                 || steps
                     .iter()
                     .any(|step| step.after.has_nothing_to_do(history.program, thread))
