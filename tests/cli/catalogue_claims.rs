@@ -210,3 +210,14 @@ fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
         }
     }
 }
+
+/// The real client's read timeout does not wait for the answer to a ping.
+#[test]
+#[ignore = "exhaustive"]
+fn zookeepers_client_gives_up_in_time_if_a_delayed_ping_is_lost() {
+    let delay = r#"network.zk.delay=["1ms", "50ms"]"#;
+    let model = ["check", "zookeeper", "--variant", "defaults"];
+    let question = ["--set", delay, "--property", "lost-update"];
+    let output = fencepost(&[&model[..], &question].concat());
+    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+}
