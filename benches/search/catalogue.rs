@@ -1,5 +1,7 @@
 //! The tables that cover the catalogue's systems, with reductions and on two threads.
 
+use std::collections::HashMap;
+
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
@@ -30,15 +32,20 @@ pub(crate) fn systems(options: &Options) -> Fallible<()> {
 
 pub(crate) fn three_clients(options: &Options) -> Fallible<()> {
     let (fencepost, timeout) = (&options.fencepost, options.timeout);
-    let mut all = Vec::new();
+    let (mut all, mut expectations) = (Vec::new(), HashMap::new());
     for (system, variants) in variants_by_system(fencepost)? {
-        all.extend(variants.iter().map(|it| format!("{system} --variant {it}")));
+        for variant in variants {
+            let name = variant["name"].as_str().ok_or("no name")?;
+            let model = format!("{system} --variant {name}");
+            expectations.insert(model.clone(), variant["expect"].clone());
+            all.push(model);
+        }
     }
     let mut models = options.select(all);
     // A model that does not load keeps its row, which shows the error.
     models.retain(|it| !probe(fencepost, it).is_ok_and(|it| it["time_unit"].is_string()));
     let columns = ["States", "Time (s)", "Peak MB"];
-    let decided = table::print(&columns, &models, |model| {
+    let rows = table::print(&columns, &models, |model| {
         let safety = safety_options(&probe(fencepost, model)?)?;
         let run = fencepost.run(&format!(
             "check {model} --clients 3 {safety} --threads 2 --timeout {timeout} --format json"
@@ -57,27 +64,42 @@ pub(crate) fn three_clients(options: &Options) -> Fallible<()> {
             run.seconds,
             run.megabytes()
         );
-        Ok((cells, is_decided))
+        let differences = differences(model, properties, &expectations[model]);
+        Ok((cells, (is_decided, differences)))
     })?;
-    let finished = decided.iter().filter(|it| **it).count();
+    let finished = rows.iter().filter(|it| it.0).count();
     println!(
         "\n{finished} of {} variants ({:.1}%) are decided within {timeout} s each.",
-        decided.len(),
-        100.0 * finished as f64 / decided.len() as f64
+        rows.len(),
+        100.0 * finished as f64 / rows.len() as f64
     );
+    println!("\n| Model | Property | Expected | With three clients |\n|---|---|---|---|");
+    for line in rows.iter().flat_map(|it| &it.1) {
+        println!("{line}");
+    }
     Ok(())
 }
 
+/// A table row for each verdict that is unknown, or not the one that the variant expects with its own clients.
+fn differences(model: &str, properties: &[Value], expect: &Value) -> Vec<String> {
+    let row = |property: &Value| {
+        let (name, verdict) = (property["name"].as_str()?, property["verdict"].as_str()?);
+        let expected = expect[name].as_str().unwrap_or("nothing");
+        (verdict == "unknown" || verdict != expected)
+            .then(|| format!("| `{model}` | `{name}` | {expected} | {verdict} |"))
+    };
+    properties.iter().filter_map(row).collect()
+}
+
 /// The systems in the catalogue of the measured executable, without the study guide.
-fn variants_by_system(fencepost: &Fencepost) -> Fallible<Vec<(String, Vec<String>)>> {
+fn variants_by_system(fencepost: &Fencepost) -> Fallible<Vec<(String, Vec<Value>)>> {
     let catalogue = fencepost.run("models --format json")?.json()?;
     let mut systems = Vec::new();
     for model in catalogue["models"].as_array().ok_or("no models")? {
         let name = model["name"].as_str().ok_or("no name")?;
         if model["path"] == format!("models/{name}.toml") && name != "study-guide" {
             let variants = model["variants"].as_array().into_iter().flatten();
-            let variants = variants.filter_map(|it| it["name"].as_str().map(str::to_owned));
-            systems.push((name.to_owned(), variants.collect()));
+            systems.push((name.to_owned(), variants.cloned().collect()));
         }
     }
     Ok(systems)

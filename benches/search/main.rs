@@ -56,7 +56,7 @@ enum Name {
     Cluster,
     /// All variants of each system, on two threads
     Systems,
-    /// Safety with three clients, for every variant with ticks, on two threads
+    /// Safety with three clients, for every variant with ticks, on two threads, and the verdicts that differ from two
     Three,
 }
 
