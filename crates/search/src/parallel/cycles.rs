@@ -16,7 +16,7 @@
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
-use super::expand::Borrowed;
+use super::expand::Expander;
 use super::paths::{Goal, Path, to_goals};
 use super::recurrent::Recurrent;
 use super::space::Space;
@@ -281,7 +281,7 @@ impl<'a> Cycles<'a> {
 /// Transitions between concrete states whose representatives share a component.
 struct ConcreteSteps<'a> {
     cycles: &'a Cycles<'a>,
-    expander: Borrowed<'a>,
+    expander: Expander,
     scratch: Scratch,
 }
 
@@ -289,7 +289,7 @@ impl ConcreteSteps<'_> {
     fn new<'a>(cycles: &'a Cycles<'a>) -> ConcreteSteps<'a> {
         ConcreteSteps {
             cycles,
-            expander: cycles.space.job.borrow_expander(),
+            expander: Expander::new(&cycles.space.job),
             scratch: Scratch::default(),
         }
     }

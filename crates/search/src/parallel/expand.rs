@@ -1,9 +1,6 @@
 //! Successor generation followed by symmetry reduction, on packed states. Transition order is
 //! preserved.
 
-use std::ops::{Deref, DerefMut};
-use std::sync::Mutex;
-
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Job;
@@ -108,56 +105,6 @@ impl Expander {
         self.successors
             .retain_urgent(urgency_guards, &self.single, &mut urgent);
         !urgent.is_empty()
-    }
-}
-
-/// An expander that returns to its pool when dropped, so that the next phase of a search finds its cache filled.
-pub(super) struct Borrowed<'a> {
-    pool: &'a Mutex<Vec<Expander>>,
-    expander: Option<Expander>,
-}
-
-impl Job {
-    pub(super) fn take_expander(&self) -> Expander {
-        let idle = self.expanders.lock().ok().and_then(|mut it| it.pop());
-        idle.unwrap_or_else(|| Expander::new(self))
-    }
-
-    pub(super) fn borrow_expander(&self) -> Borrowed<'_> {
-        Borrowed {
-            pool: &self.expanders,
-            expander: Some(self.take_expander()),
-        }
-    }
-
-    pub(super) fn return_expander(&self, expander: Expander) {
-        if let Ok(mut idle) = self.expanders.lock() {
-            idle.push(expander);
-        }
-    }
-}
-
-impl Deref for Borrowed<'_> {
-    type Target = Expander;
-
-    #[inline]
-    fn deref(&self) -> &Expander {
-        self.expander.as_ref().expect("only `drop` takes it")
-    }
-}
-
-impl DerefMut for Borrowed<'_> {
-    #[inline]
-    fn deref_mut(&mut self) -> &mut Expander {
-        self.expander.as_mut().expect("only `drop` takes it")
-    }
-}
-
-impl Drop for Borrowed<'_> {
-    fn drop(&mut self) {
-        if let Ok(mut idle) = self.pool.lock() {
-            idle.extend(self.expander.take());
-        }
     }
 }
 

@@ -1,17 +1,19 @@
-//! The context that all workers of a process share: model, state layout, plan and budget.
+//! The context that all workers of a process share: model, state layout, plan, transition cache and budget.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use fencepost_semantics::next_state::NextState;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
 use super::cycles::LivenessMode;
-use super::expand::Expander;
+
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::plan::Plan;
+use super::renaming::Renamings;
+use super::transition_cache::TransitionCache;
 
 use crate::engine::Until;
 use crate::reductions::Reductions;
@@ -40,6 +42,6 @@ pub(crate) struct Job {
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,
     pub(super) cross_check: CrossCheck,
-    /// Expanders that no thread is using.
-    pub(super) expanders: Mutex<Vec<Expander>>,
+    pub(super) cache: Arc<TransitionCache>,
+    pub(super) renamings: Renamings,
 }

@@ -1,19 +1,25 @@
 //! One table of the transition cache: a map from [`Key`]s to numbers other than 0.
+//!
+//! Any number of threads may read a table while one adds to it. A full table stays as it is, and a larger copy replaces it.
+
+use std::sync::Arc;
+use std::sync::atomic::Ordering::{Relaxed, SeqCst};
+use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize};
 
 use super::columns::{BATCH, Column};
 use super::key::Key;
-use super::word::mix;
+use super::word::{hash, split};
 
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(super) enum KeyTable {
     /// Small keys are indices.
-    Dense(Vec<u32>),
-    /// Linear probing. Each key is followed by its value, or by 0 in an empty entry.
+    Dense(Box<[AtomicU32]>),
+    /// Linear probing. Each key is followed by its value, which is written last. It is 0 in an empty entry.
     Hashed {
-        entries: Vec<u64>,
+        entries: Box<[AtomicU64]>,
         /// The number of entries: zero or a power of two.
         capacity: usize,
-        len: usize,
+        len: AtomicUsize,
     },
 }
 
@@ -24,16 +30,19 @@ const MAX_DENSE_KEY: u64 = 1 << 17;
 const MAX_SPARSE_CAPACITY: usize = 1 << 13;
 
 impl KeyTable {
-    pub(super) const HASHED: KeyTable = KeyTable::Hashed {
-        entries: Vec::new(),
-        capacity: 0,
-        len: 0,
-    };
-
     pub(super) fn new(key: &Key) -> KeyTable {
         match key.max().is_some_and(|max| max < MAX_DENSE_KEY) {
-            true => KeyTable::Dense(Vec::new()),
-            false => KeyTable::HASHED,
+            true => KeyTable::Dense(Box::default()),
+            false => KeyTable::hashed(0, 0),
+        }
+    }
+
+    /// An empty table for keys of this many words.
+    pub(super) fn hashed(capacity: usize, words: usize) -> KeyTable {
+        KeyTable::Hashed {
+            entries: (0..capacity * (words + 1)).map(|_| 0.into()).collect(),
+            capacity,
+            len: 0.into(),
         }
     }
 
@@ -44,20 +53,13 @@ impl KeyTable {
         }
     }
 
-    pub(super) fn clear(&mut self) {
-        *self = match self {
-            KeyTable::Dense(_) => KeyTable::Dense(Vec::new()),
-            KeyTable::Hashed { .. } => KeyTable::HASHED,
-        };
-    }
-
     /// Looks up the keys from position `first` on, one for each of `values`. An absent key gives 0.
     #[inline]
     pub(super) fn find(&self, keys: &[Column<u64>], first: usize, values: &mut [u32]) {
         match self {
             KeyTable::Dense(table) => {
                 for (value, key) in values.iter_mut().zip(&keys[0][first..]) {
-                    *value = table.get(index(*key)).copied().unwrap_or(0);
+                    *value = table.get(index(*key)).map_or(0, |it| it.load(SeqCst));
                 }
             }
             KeyTable::Hashed { capacity: 0, .. } => values.fill(0),
@@ -73,69 +75,115 @@ impl KeyTable {
         }
     }
 
-    /// Adds the key at a position. It must be absent.
-    pub(super) fn insert(&mut self, keys: &[Column<u64>], position: usize, value: u32) {
+    /// The value of the key at a position, or 0.
+    pub(super) fn get(&self, keys: &[Column<u64>], position: usize) -> u32 {
+        let mut value = [0];
+        self.find(keys, position, &mut value);
+        value[0]
+    }
+
+    /// Adds the key at a position, unless it is there. Only one thread at a time may do so.
+    pub(super) fn insert(
+        table: &mut Arc<KeyTable>,
+        keys: &[Column<u64>],
+        position: usize,
+        value: u32,
+    ) {
+        if table.get(keys, position) == 0 {
+            let key = keys.iter().map(|column| column[position]);
+            if let Some(larger) = table.larger(keys[0][position], keys.len()) {
+                *table = Arc::new(larger);
+            }
+            table.put(key, value.into());
+        }
+    }
+
+    /// A larger copy, if there is no room for a key with this first word and this length.
+    fn larger(&self, key: u64, words: usize) -> Option<KeyTable> {
+        match self {
+            KeyTable::Dense(values) => (index(key) >= values.len()).then(|| {
+                let value = |at: usize| values.get(at).map_or(0, |it| it.load(Relaxed)).into();
+                KeyTable::Dense(
+                    (0..(index(key) + 1).next_power_of_two())
+                        .map(value)
+                        .collect(),
+                )
+            }),
+            KeyTable::Hashed {
+                entries,
+                capacity,
+                len,
+            } => {
+                let spread = if *capacity < MAX_SPARSE_CAPACITY {
+                    8
+                } else {
+                    2
+                };
+                (spread * len.load(Relaxed) >= *capacity).then(|| {
+                    let larger = KeyTable::hashed((2 * capacity).max(16), words);
+                    let filled = entries
+                        .chunks_exact(words + 1)
+                        .filter(|it| it[words].load(Relaxed) != 0);
+                    for entry in filled {
+                        let key = entry[..words].iter().map(|it| it.load(Relaxed));
+                        larger.put(key, entry[words].load(Relaxed));
+                    }
+                    larger
+                })
+            }
+        }
+    }
+
+    fn put(&self, mut key: impl ExactSizeIterator<Item = u64> + Clone, value: u64) {
         match self {
             KeyTable::Dense(values) => {
-                let at = index(keys[0][position]);
-                values.resize(values.len().max(at + 1), 0);
-                values[at] = value;
+                values[key.next().map_or(0, index)].store(split(value).0, SeqCst)
             }
             KeyTable::Hashed {
                 entries,
                 capacity,
                 len,
             } => {
-                let stride = keys.len() + 1;
-                let spread = if *capacity < MAX_SPARSE_CAPACITY {
-                    8
-                } else {
-                    2
-                };
-                if spread * *len >= *capacity {
-                    *capacity = (2 * *capacity).max(16);
-                    let old = std::mem::replace(entries, vec![0; *capacity * stride]);
-                    let filled = old.chunks_exact(stride).filter(|it| it[stride - 1] != 0);
-                    filled.for_each(|entry| put(entries, *capacity, entry));
+                let (words, mut at) = (key.len(), index(hash(key.clone())));
+                let entry = |at: usize| &entries[(at & (capacity - 1)) * (words + 1)..][..=words];
+                while entry(at)[words].load(Relaxed) != 0 {
+                    at = at.wrapping_add(1);
                 }
-                let key = keys.iter().map(|column| column[position]);
-                let entry: Vec<u64> = key.chain([value.into()]).collect();
-                put(entries, *capacity, &entry);
-                *len += 1;
+                for (to, word) in entry(at).iter().zip(key) {
+                    to.store(word, Relaxed);
+                }
+                entry(at)[words].store(value, SeqCst);
+                len.fetch_add(1, Relaxed);
             }
         }
     }
 }
 
 #[inline(always)]
-fn probe(entries: &[u64], capacity: usize, keys: &[Column<u64>], first: usize, values: &mut [u32]) {
+fn probe(
+    entries: &[AtomicU64],
+    capacity: usize,
+    keys: &[Column<u64>],
+    first: usize,
+    values: &mut [u32],
+) {
     let words = keys.len();
     for (position, value) in (first..).zip(values) {
         let key = keys.iter().map(|column| column[position % BATCH]);
-        let mut at = hash(key.clone());
+        let mut at = index(hash(key.clone()));
         *value = loop {
             let entry = &entries[(at & (capacity - 1)) * (words + 1)..][..=words];
-            let differences = key.clone().zip(entry).map(|(key, known)| key ^ known);
-            if differences.fold(0, |all, it| all | it) == 0 || entry[words] == 0 {
-                break u32::try_from(entry[words]).unwrap_or(0);
+            let value = entry[words].load(SeqCst);
+            let differences = key
+                .clone()
+                .zip(entry)
+                .map(|(key, known)| key ^ known.load(Relaxed));
+            if differences.fold(0, |all, it| all | it) == 0 || value == 0 {
+                break split(value).0;
             }
             at = at.wrapping_add(1);
         };
     }
-}
-
-fn put(entries: &mut [u64], capacity: usize, entry: &[u64]) {
-    let words = entry.len() - 1;
-    let mut at = hash(entry[..words].iter().copied()) & (capacity - 1);
-    while entries[at * entry.len() + words] != 0 {
-        at = (at + 1) & (capacity - 1);
-    }
-    entries[at * entry.len()..][..entry.len()].copy_from_slice(entry);
-}
-
-#[inline(always)]
-fn hash(key: impl Iterator<Item = u64>) -> usize {
-    index(key.fold(0, |hash, word| mix(hash ^ word)))
 }
 
 #[inline(always)]
@@ -152,25 +200,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_are_found_until_the_table_is_cleared() {
-        for (mut table, words) in [
+    fn keys_keep_their_first_value_and_empty_tables_stay_empty() {
+        for (empty, words) in [
             (KeyTable::new(&Key::new(&[0xFFFF])), 1),
-            (KeyTable::HASHED, 1),
-            (KeyTable::HASHED, 5),
+            (KeyTable::hashed(0, 0), 1),
+            (KeyTable::hashed(0, 0), 5),
         ] {
+            let empty = Arc::new(empty);
+            let mut table = Arc::clone(&empty);
             let keys = |number: u32| vec![[u64::from(number) * 3; BATCH]; words];
-            let find = |table: &KeyTable, number| {
-                let mut value = [7];
-                table.find(&keys(number), 9, &mut value);
-                value[0]
-            };
             for number in 0..10_000 {
-                assert_eq!(find(&table, number), 0);
-                table.insert(&keys(number), 9, number + 1);
+                assert_eq!(table.get(&keys(number), 9), 0);
+                KeyTable::insert(&mut table, &keys(number), 9, number + 1);
+                KeyTable::insert(&mut table, &keys(number / 2), 9, 7);
             }
-            assert!((0..10_000).all(|number| find(&table, number) == number + 1));
-            table.clear();
-            assert_eq!((find(&table, 0), table.bytes()), (0, 0));
+            assert!((0..10_000).all(|number| table.get(&keys(number), 9) == number + 1));
+            assert_eq!((empty.get(&keys(0), 9), empty.bytes()), (0, 0));
         }
     }
 }

@@ -51,7 +51,7 @@ mod unpacked;
 mod word;
 mod zeno;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
@@ -63,7 +63,10 @@ use self::locality::Locality;
 use self::normalise::Normaliser;
 use self::pack::Packing;
 use self::plan::Plan;
+use self::renaming::Renamings;
 pub(crate) use self::sample::slot_values;
+use self::symmetry::Symmetry;
+use self::transition_cache::TransitionCache;
 
 pub use super::reductions::Reductions;
 use super::result::SearchResult;
@@ -201,9 +204,13 @@ impl Job {
             Some((slot, violable)) => (Some(slot), violable),
             None => (None, Vec::new()),
         };
+        let plan = Plan::new(&**system, &packing, &names);
+        let budget = Arc::new(Budget::new(limits));
         let mut job = Job {
             threads: threads.max(1),
-            plan: Arc::new(Plan::new(&**system, &packing, &names)),
+            cache: Arc::new(TransitionCache::new(&plan.tables, packing.words(), &budget)),
+            renamings: Renamings::default(),
+            plan: Arc::new(plan),
             locality: Locality::new(&**system, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
@@ -214,15 +221,12 @@ impl Job {
             packing: Arc::new(packing),
             names: Arc::new(names),
             reductions,
-            budget: Arc::new(Budget::new(limits)),
+            budget,
             concrete_initial: initial.clone(),
             initial,
             cross_check: CrossCheck::for_this_thread(),
-            expanders: Mutex::default(),
         };
-        let mut representative = job.initial.clone();
-        job.borrow_expander().canonicalise(&mut representative);
-        job.initial = representative;
+        Symmetry::new(&**system, &job.packing, reductions).canonicalise(&mut job.initial);
         Ok(job)
     }
 }

@@ -9,7 +9,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::expand::after;
+use super::expand::{Expander, after};
 use super::explore::FailedState;
 use super::paged_table::PagedTable;
 use super::space::Space;
@@ -105,7 +105,7 @@ fn failure(space: &Space, failed: &FailedState, path: Option<Path>) -> Failure {
 
 /// The error message of the concrete state, which may differ from its representative's.
 fn error_message(space: &Space, state: &[u64]) -> Option<String> {
-    let mut expander = space.job.borrow_expander();
+    let mut expander = Expander::new(&space.job);
     expander.concrete(state).err().map(|it| it.to_string())
 }
 
@@ -328,7 +328,7 @@ impl<'a> Marked<'a> {
     fn follow(&mut self, goal: usize) -> Option<Path> {
         let to = self.goals[goal]?;
         let job = &self.space.job;
-        let (mut steps, mut reducer) = (job.borrow_expander(), job.borrow_expander());
+        let (mut steps, mut reducer) = (Expander::new(job), Expander::new(job));
         let mut scratch = Scratch::default();
         let mut path = Path {
             choices: Vec::new(),

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::Range;
+use std::sync::Arc;
 
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
@@ -25,7 +26,7 @@ pub(super) struct Plan {
     pub(super) ticks: Vec<Tick>,
     pub(super) facts: Lookup,
     /// The empty tables of a transition cache.
-    pub(super) tables: Vec<KeyTable>,
+    pub(super) tables: Vec<Arc<KeyTable>>,
     /// The bits of the `violated` slot. A transition does not inherit them, so no key has them.
     pub(super) violated: Vec<u64>,
     pub(super) ranked: RankedFields,
@@ -86,7 +87,7 @@ struct Builder<'a> {
     packing: &'a Packing,
     names: &'a Normaliser,
     violated: Vec<u64>,
-    tables: Vec<KeyTable>,
+    tables: Vec<Arc<KeyTable>>,
 }
 
 impl Plan {
@@ -140,7 +141,7 @@ impl Plan {
 
 impl Builder<'_> {
     fn table(&mut self, table: KeyTable) -> usize {
-        self.tables.push(table);
+        self.tables.push(Arc::new(table));
         self.tables.len() - 1
     }
 
@@ -214,7 +215,7 @@ impl Builder<'_> {
                 needs: self.needs(groups.clone()),
                 lookup: self.lookup(&mask),
                 outside: ranked.fields.iter().filter(is_outside).copied().collect(),
-                renaming_table: self.table(KeyTable::HASHED),
+                renaming_table: self.table(KeyTable::hashed(0, 0)),
                 groups,
                 mask,
             }

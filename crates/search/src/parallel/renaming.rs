@@ -5,13 +5,16 @@
 //! extends the cache key.
 
 use std::collections::HashMap;
+use std::sync::{Arc, Mutex};
 
 use fencepost_semantics::next_state::NextState;
 use foldhash::fast::FixedState;
+use indexmap::IndexMap;
 
 use super::columns::{Column, Columns};
 use super::normalise::{Coding, Normaliser, Number, Ranks};
 use super::pack::{Field, Packing, sort_fields};
+use crate::threads;
 
 /// Values per class in a set of live values.
 const MAX_RANKS: u16 = 16;
@@ -114,12 +117,15 @@ impl RankedFields {
     }
 }
 
-/// Interned translation tables. They are few, so they are never cleared.
-#[derive(Debug, Default)]
+/// Interned translation tables, which clones share. They are few, so they are never cleared.
+#[derive(Clone, Debug, Default)]
 pub(super) struct Renamings {
-    tables: Vec<Vec<u16>>,
-    known: HashMap<Ranks, usize, FixedState>,
+    shared: Arc<Mutex<IndexMap<Ranks, Table, FixedState>>>,
+    /// Those that this clone has seen.
+    tables: Vec<Table>,
 }
+
+type Table = Arc<[u16]>;
 
 impl Renamings {
     /// The number of the table that makes `ranks` consecutive. `None` if it changes no live value of `state`.
@@ -130,22 +136,28 @@ impl Renamings {
         ranked: &RankedFields,
         state: &[u64],
     ) -> Option<usize> {
-        let number = self.known.get(ranks).copied().unwrap_or_else(|| {
+        let mut shared = threads::lock(&self.shared);
+        let number = shared.get_index_of(ranks).unwrap_or_else(|| {
             let values = ranked.values.iter();
             let table = values.map(|(coding, value)| names.renamed(*coding, *value, ranks));
-            self.tables.push(table.collect());
-            self.known.insert(ranks.clone(), self.tables.len() - 1);
-            self.tables.len() - 1
+            shared.insert_full(ranks.clone(), table.collect()).0
         });
+        drop(shared);
+        let table = self.table(number);
         let changes = |it: &RankedField| {
             let value = it.field.of(state);
-            self.tables[number][it.first + usize::from(value)] != value
+            table[it.first + usize::from(value)] != value
         };
         ranked.fields.iter().any(changes).then_some(number)
     }
 
     #[inline]
-    pub(super) fn table(&self, number: usize) -> &[u16] {
+    pub(super) fn table(&mut self, number: usize) -> &[u16] {
+        if number >= self.tables.len() {
+            let shared = threads::lock(&self.shared);
+            self.tables
+                .extend(shared[self.tables.len()..].values().cloned());
+        }
         &self.tables[number]
     }
 }

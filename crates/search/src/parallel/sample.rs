@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use fencepost_semantics::next_state::{NextState, SlotType};
 
+use super::expand::Expander;
 use super::word::mix;
 use super::{Goal, Job, LivenessMode, ParallelSearch, Reductions};
 use crate::{Limits, cancel};
@@ -30,7 +31,7 @@ pub(crate) fn slot_values(
         search,
         Goal::complete(LivenessMode::LeaveOpen),
     ) {
-        let (mut expander, mut state) = (job.borrow_expander(), job.initial.clone());
+        let (mut expander, mut state) = (Expander::new(&job), job.initial.clone());
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {
                 cancel::checkpoint();

@@ -3,14 +3,14 @@
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::columns::{BATCH, Column};
-use super::expand::Borrowed;
+use super::expand::Expander;
 use super::space::Space;
 use super::tree::{Input, Root, Scratch, Unfolded};
 use crate::cancel;
 
 pub(super) struct StoredSuccessors<'a> {
     space: &'a Space,
-    expander: Borrowed<'a>,
+    expander: Expander,
     scratch: Scratch,
     /// The states that wait for a full batch.
     numbers: Vec<u32>,
@@ -40,7 +40,7 @@ impl<'a> StoredSuccessors<'a> {
     pub(super) fn new(space: &'a Space) -> StoredSuccessors<'a> {
         StoredSuccessors {
             space,
-            expander: space.job.borrow_expander(),
+            expander: Expander::new(&space.job),
             scratch: Scratch::default(),
             numbers: Vec::new(),
             roots: Vec::new(),

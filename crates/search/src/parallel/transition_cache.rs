@@ -2,10 +2,13 @@
 //!
 //! A group has the same effect in all states that agree on its read set, so each case is computed once. The same holds
 //! for urgency conditions, parts of the tick and liveness facts. Each has its own table, and each result is a list of
-//! words. Most keys share their lists. The cache is cleared when it is full, which affects only speed.
+//! words.
+//!
+//! The threads of a process share the tables, and only a miss takes a lock. Most keys share their lists, so the lists are
+//! few and each thread has a copy. A full cache is replaced by an empty one, which affects only speed.
 
 use std::collections::HashMap;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use foldhash::fast::FixedState;
 
@@ -13,34 +16,98 @@ use super::budget::{Budget, Claim};
 use super::columns::Column;
 use super::key_table::KeyTable;
 use super::word::hash;
+use crate::threads::lock;
 
-#[derive(Debug)]
-pub(super) struct TransitionCache {
-    tables: Vec<KeyTable>,
-    /// The lists, concatenated. The first consists of `padding` zeros, and stands for a result that is not cached.
-    lists: Vec<u64>,
-    padding: usize,
-    /// The start of the list with a given hash.
-    starts: HashMap<u64, u32, FixedState>,
-    /// Whether anything was added since the last check of the size.
-    has_grown: bool,
-    claim: Claim,
-}
+/// The start of the list `[0]`. A result that is not cached has the start 0, where there are only zeros too.
+pub(super) const ZERO_LIST: u32 = 1;
 
 const MAX_BYTES: usize = 64 << 20;
 
+#[derive(Debug)]
+pub(super) struct TransitionCache {
+    empty_tables: Vec<Arc<KeyTable>>,
+    /// The number of zeros that can be read at the start 0.
+    padding: usize,
+    budget: Arc<Budget>,
+    /// `None` before the first use, and after it was full.
+    current: Mutex<Option<Arc<Mutex<Contents>>>>,
+}
+
+#[derive(Debug)]
+struct Contents {
+    tables: Vec<Arc<KeyTable>>,
+    /// The lists, concatenated.
+    lists: Vec<u64>,
+    /// The start of the list with a given hash.
+    starts: HashMap<u64, u32, FixedState>,
+    claim: Claim,
+}
+
+/// One thread's access to the cache. What it has may be out of date, which looks like a miss.
+#[derive(Debug)]
+pub(super) struct CacheHandle {
+    cache: Arc<TransitionCache>,
+    contents: Arc<Mutex<Contents>>,
+    tables: Vec<Arc<KeyTable>>,
+    lists: Vec<u64>,
+    /// Whether it has added anything since the last check of the size.
+    has_added: bool,
+}
+
 impl TransitionCache {
-    pub(super) fn new(tables: Vec<KeyTable>, padding: usize, budget: &Arc<Budget>) -> Self {
+    pub(super) fn new(tables: &[Arc<KeyTable>], padding: usize, budget: &Arc<Budget>) -> Self {
         TransitionCache {
-            tables,
-            lists: vec![0; padding],
+            empty_tables: tables.to_vec(),
             padding,
-            starts: HashMap::default(),
-            has_grown: false,
-            claim: Claim::new(budget),
+            budget: Arc::clone(budget),
+            current: Mutex::default(),
         }
     }
 
+    pub(super) fn handle(self: &Arc<Self>) -> CacheHandle {
+        let zeros = vec![0; self.padding + 1];
+        let empty = || {
+            Arc::new(Mutex::new(Contents {
+                tables: self.empty_tables.clone(),
+                lists: zeros.clone(),
+                starts: [(hash([0]), ZERO_LIST)].into_iter().collect(),
+                claim: Claim::new(&self.budget),
+            }))
+        };
+        let contents = Arc::clone(lock(&self.current).get_or_insert_with(empty));
+        CacheHandle {
+            cache: Arc::clone(self),
+            contents,
+            tables: self.empty_tables.clone(),
+            lists: zeros,
+            has_added: false,
+        }
+    }
+}
+
+impl Contents {
+    fn intern(&mut self, list: &[u64]) -> u32 {
+        let hash = hash(list.iter().copied());
+        if let Some(start) = self.starts.get(&hash)
+            && self.lists[*start as usize..].starts_with(list)
+        {
+            return *start;
+        }
+        let start = u32::try_from(self.lists.len()).expect("a batch adds less than 32 GB");
+        self.lists.extend_from_slice(list);
+        self.starts.entry(hash).or_insert(start);
+        start
+    }
+
+    fn is_full(&mut self, copies: usize) -> bool {
+        let tables: usize = self.tables.iter().map(|it| it.bytes()).sum();
+        let words = copies * self.lists.capacity() + 2 * self.starts.capacity();
+        let bytes = tables + size_of::<u64>() * words;
+        bytes > MAX_BYTES || self.claim.raise_to(bytes).is_err()
+    }
+}
+
+impl CacheHandle {
     #[inline]
     pub(super) fn lists(&self) -> &[u64] {
         &self.lists
@@ -57,7 +124,9 @@ impl TransitionCache {
         learn: &mut dyn FnMut(usize, &mut Vec<u64>) -> bool,
     ) {
         self.tables[table].find(keys, 0, starts);
-        if starts.iter().fold(false, |any, it| any | (*it == 0)) {
+        let last = u32::try_from(self.lists.len() - 1).unwrap_or(u32::MAX);
+        let is_missing = |start: &u32| start.wrapping_sub(1) >= last;
+        if starts.iter().fold(false, |any, it| any | is_missing(it)) {
             self.add_missing(table, keys, starts, learn);
         }
     }
@@ -70,46 +139,33 @@ impl TransitionCache {
         starts: &mut [u32],
         learn: &mut dyn FnMut(usize, &mut Vec<u64>) -> bool,
     ) {
-        let mut list = Vec::new();
+        let (own, mut list) = (&mut self.tables[table], Vec::new());
+        own.clone_from(&lock(&self.contents).tables[table]);
         for (position, start) in starts.iter_mut().enumerate().filter(|it| *it.1 == 0) {
-            // An earlier state of the batch may have had the same key.
-            self.tables[table].find(keys, position, std::slice::from_mut(start));
+            // Another thread, or an earlier state of the batch, may have added the key.
+            *start = own.get(keys, position);
             list.clear();
             if *start == 0 && learn(position, &mut list) {
-                *start = self.intern(&list);
-                self.tables[table].insert(keys, position, *start);
-                self.has_grown = true;
+                let mut contents = lock(&self.contents);
+                *start = contents.intern(&list);
+                KeyTable::insert(&mut contents.tables[table], keys, position, *start);
+                own.clone_from(&contents.tables[table]);
+                self.has_added = true;
             }
         }
+        let contents = lock(&self.contents);
+        self.lists
+            .extend_from_slice(&contents.lists[self.lists.len()..]);
     }
 
-    fn intern(&mut self, list: &[u64]) -> u32 {
-        let hash = hash(list.iter().copied());
-        if let Some(start) = self.starts.get(&hash)
-            && self.lists[*start as usize..].starts_with(list)
-        {
-            return *start;
-        }
-        let start = u32::try_from(self.lists.len()).expect("a batch adds less than 32 GB");
-        self.lists.extend_from_slice(list);
-        self.starts.insert(hash, start);
-        start
-    }
-
-    /// Clears the cache if it is full or memory is short. That invalidates all starts, so call it between batches.
+    /// Replaces the cache if it is full or memory is short. That invalidates all starts, so call it between batches.
     #[inline]
     pub(super) fn trim(&mut self) {
-        if !std::mem::take(&mut self.has_grown) {
-            return;
-        }
-        let tables: usize = self.tables.iter().map(KeyTable::bytes).sum();
-        let bytes =
-            tables + size_of::<u64>() * (self.lists.capacity() + 2 * self.starts.capacity());
-        if bytes > MAX_BYTES || self.claim.raise_to(bytes).is_err() {
-            self.tables.iter_mut().for_each(KeyTable::clear);
-            self.lists = vec![0; self.padding];
-            self.starts = HashMap::default();
-            self.claim.remove(bytes);
+        if std::mem::take(&mut self.has_added)
+            && lock(&self.contents).is_full(Arc::strong_count(&self.contents))
+        {
+            lock(&self.cache.current).take_if(|it| Arc::ptr_eq(it, &self.contents));
+            *self = self.cache.handle();
         }
     }
 }
@@ -117,31 +173,67 @@ impl TransitionCache {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Limits;
     use crate::parallel::columns::BATCH;
+    use crate::{Limits, threads};
+
+    fn cache(memory: Option<usize>) -> Arc<TransitionCache> {
+        let limits = Limits {
+            memory,
+            ..Limits::default()
+        };
+        let (budget, tables) = (
+            Arc::new(Budget::new(&limits)),
+            [Arc::new(KeyTable::hashed(0, 1))],
+        );
+        Arc::new(TransitionCache::new(&tables, 1, &budget))
+    }
+
+    /// Looks up keys whose list is the key itself, except that 0 cannot be cached. Returns how many it learned.
+    fn look_up(handle: &mut CacheHandle, key: impl Fn(u64) -> u64) -> usize {
+        let keys = [std::array::from_fn(|position| key(position as u64))];
+        let (mut starts, mut learned) = ([0; BATCH], 0);
+        handle.find(0, &keys, &mut starts, &mut |position, list| {
+            list.push(keys[0][position]);
+            learned += usize::from(list[0] != 0);
+            list[0] != 0
+        });
+        assert_eq!(starts.map(|it| handle.lists()[it as usize]), keys[0]);
+        handle.trim();
+        learned
+    }
 
     #[test]
     fn each_key_is_learned_once_unless_memory_is_short() {
-        for (memory, expected) in [(None, 10), (Some(1), 20)] {
-            let limits = Limits {
-                memory,
-                ..Limits::default()
-            };
-            let budget = Arc::new(Budget::new(&limits));
-            let mut cache = TransitionCache::new(vec![KeyTable::HASHED], 1, &budget);
-            let keys = [std::array::from_fn(|position| position as u64 % 11)];
-            let mut learned = 0;
-            for _ in 0..2 {
-                let mut starts = [0; BATCH];
-                cache.find(0, &keys, &mut starts, &mut |position, list| {
-                    list.push(keys[0][position]);
-                    learned += usize::from(list[0] != 0);
-                    list[0] != 0
-                });
-                assert_eq!(starts.map(|it| cache.lists()[it as usize]), keys[0]);
-                cache.trim();
-            }
-            assert_eq!(learned, expected);
+        for (memory, expected) in [(None, [10, 0]), (Some(1), [10, 10])] {
+            let mut handle = cache(memory).handle();
+            assert_eq!(
+                [(); 2].map(|()| look_up(&mut handle, |it| it % 11)),
+                expected
+            );
+        }
+    }
+
+    #[test]
+    fn a_handle_finds_what_another_has_learned() {
+        let cache = cache(None);
+        let mut handles = [cache.handle(), cache.handle()];
+        for key in 1..200 {
+            assert_eq!(look_up(&mut handles[0], |_| key), 1);
+            assert_eq!(look_up(&mut handles[1], |_| key), 0);
+            handles.reverse();
+        }
+    }
+
+    #[test]
+    fn threads_get_the_right_lists_while_the_cache_grows_or_is_replaced() {
+        for memory in [None, Some(1)] {
+            let cache = cache(memory);
+            let learned = threads::each(0..3, |_| {
+                let mut handle = cache.handle();
+                let batches = (0..100).map(|batch| look_up(&mut handle, |it| 100 * batch + it));
+                batches.sum::<usize>()
+            });
+            assert!(learned.iter().sum::<usize>() >= 9900 + BATCH - 1);
         }
     }
 }

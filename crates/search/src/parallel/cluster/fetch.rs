@@ -11,7 +11,7 @@ use foldhash::fast::FixedState;
 use super::channel::{Channel, Lists};
 use crate::parallel::Job;
 use crate::parallel::columns::BATCH;
-use crate::parallel::expand::after;
+use crate::parallel::expand::{Expander, after};
 use crate::parallel::explore::Summary;
 use crate::parallel::queue::Queue;
 use crate::parallel::store::Store;
@@ -93,7 +93,7 @@ impl Marks<'_> {
             failed.map(|it| hash(it.state.iter().copied())).collect();
         let may_lead_on = self.hashes.keys().any(|it| it.steps == cost.steps + 1);
 
-        let (mut expander, mut batch) = (self.job.borrow_expander(), self.store.tree.empty_batch());
+        let (mut expander, mut batch) = (Expander::new(self.job), self.store.tree.empty_batch());
         let mut marked = Vec::new();
         for roots in roots.chunks(BATCH) {
             roots.iter().for_each(|_| cancel::checkpoint());

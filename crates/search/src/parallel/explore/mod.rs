@@ -86,7 +86,7 @@ pub(super) fn explore(job: &Job, channel: Option<&mut Channel>) -> Result<Explor
     let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
     let logs: Vec<_> = workers
         .filter_map(|worker| worker.into_inner().ok())
-        .map(|worker| worker.finish(job, &mut summary))
+        .map(|worker| worker.finish(&mut summary))
         .collect();
     summary.states = shared.store.len();
     Ok(Explored {

@@ -6,7 +6,7 @@ use super::Shared;
 use super::lane::Task;
 use super::sink::Sink;
 use super::summary::{FailedState, Summary};
-use crate::parallel::Job;
+
 use crate::parallel::columns::BATCH;
 use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
@@ -56,7 +56,7 @@ impl Worker {
         let (job, (process, processes)) = (shared.job, shared.process);
         Worker {
             index,
-            expander: job.take_expander(),
+            expander: Expander::new(job),
             time_check: TimeCheck::new(job),
             batch: shared.store.tree.empty_batch(),
             scratch: Scratch::default(),
@@ -173,8 +173,7 @@ impl Worker {
         stored
     }
 
-    pub(super) fn finish(self, job: &Job, summary: &mut Summary) -> Option<EdgeLog> {
-        job.return_expander(self.expander);
+    pub(super) fn finish(self, summary: &mut Summary) -> Option<EdgeLog> {
         summary.merge(self.summary);
         self.recorder.map(Recorder::into_log)
     }

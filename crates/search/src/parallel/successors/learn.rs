@@ -40,7 +40,7 @@ impl Learner {
             unpacked: Unpacked::new(&job.system, &job.packing, &job.names),
             before: Vec::new(),
             packed: vec![0; job.packing.words()],
-            renamings: Renamings::default(),
+            renamings: job.renamings.clone(),
         }
     }
 

@@ -7,14 +7,14 @@ use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Column, Columns};
 use crate::parallel::pack::ExpandError;
 use crate::parallel::plan::{Bundle, Lookup, Plan};
-use crate::parallel::transition_cache::TransitionCache;
+use crate::parallel::transition_cache::CacheHandle;
 
 /// Writes the list for the learner's state. Returns `false` if it cannot be cached.
 type Learn<'a> = dyn Fn(&mut Learner, &mut Vec<u64>) -> Result<bool, ExpandError> + 'a;
 
 #[derive(Debug)]
 pub(super) struct Lookups {
-    cache: TransitionCache,
+    pub(super) cache: CacheHandle,
     keys: Vec<Column<u64>>,
     pub(super) learner: Learner,
     /// The first [`Exception`](super::Exception) of each state. Such a state gets a list of zeros.
@@ -25,7 +25,7 @@ impl Lookups {
     pub(super) fn new(job: &Job) -> Lookups {
         let words = job.packing.words();
         Lookups {
-            cache: TransitionCache::new(job.plan.tables.clone(), words, &job.budget),
+            cache: job.cache.handle(),
             keys: vec![[0; BATCH]; words + job.plan.ranked.words],
             learner: Learner::new(job),
             exceptions: BTreeMap::new(),

@@ -64,7 +64,7 @@ impl Successors {
         out: &mut Transitions,
     ) {
         self.find_moves(bundle, states);
-        let (lists, stride) = (self.lookups.lists(), 2 * out.words + 1);
+        let (lists, stride) = (self.lookups.cache.lists(), 2 * out.words + 1);
         for (source, start) in self.enabled.iter().zip(&self.starts) {
             let (count, moves) = (lists[*start as usize], &lists[*start as usize + 1..]);
             for number in 0..usize::try_from(count).unwrap_or(0) {

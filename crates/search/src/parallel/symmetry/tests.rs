@@ -13,6 +13,7 @@ use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model};
 
 use crate::Limits;
+use crate::parallel::expand::Expander;
 use crate::parallel::{Goal, Job, LivenessMode, ParallelSearch, Reductions};
 use crate::tests::load;
 
@@ -55,7 +56,7 @@ fn compare_on_random_walk(
     };
     let goal = Goal::complete(LivenessMode::LeaveOpen);
     let job = Job::new(&system, &Limits::default(), search, goal).unwrap();
-    let (mut expander, mut reducer) = (job.borrow_expander(), job.borrow_expander());
+    let (mut expander, mut reducer) = (Expander::new(&job), Expander::new(&job));
     let mut reduce = |state: &[u64]| {
         let mut state = state.to_vec();
         reducer.canonicalise(&mut state);
