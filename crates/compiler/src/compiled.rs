@@ -238,8 +238,8 @@ impl NextState for Compiled {
         &self.system.groups
     }
 
-    fn needs_nonzero(&self, group: usize) -> Option<u16> {
-        self.system.commands[group].nonzero
+    fn disabling_values(&self, group: usize) -> Option<(u16, &[u16])> {
+        self.system.commands[group].disabling
     }
 
     fn parts(&self) -> &[TickPart] {

@@ -108,8 +108,8 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn slots(&self) -> &[Slot];
     /// The groups, in the order in which a state lists its transitions.
     fn groups(&self) -> &[Group];
-    /// A slot that is not zero wherever a group is enabled. Like [`Group::needs`], it saves looking at the group.
-    fn needs_nonzero(&self, _: usize) -> Option<u16> {
+    /// A slot, and values of it at which a group is disabled. Like [`Group::needs`], it saves looking at the group.
+    fn disabling_values(&self, _: usize) -> Option<(u16, &[u16])> {
         None
     }
     /// The parts of the tick.

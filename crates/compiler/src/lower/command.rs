@@ -60,7 +60,7 @@ impl Builder<'_> {
         });
         self.out.commands.push(Command {
             guard,
-            nonzero: None,
+            disabling: None,
             body,
             marks: 0,
             actor: None,

@@ -54,6 +54,39 @@ impl Columns {
     }
 }
 
+/// One bit for each state of a batch.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct StateSet(pub(super) [u64; BATCH / 64]);
+
+impl StateSet {
+    #[inline]
+    pub(super) fn of(indices: &[u8]) -> StateSet {
+        if indices.len() == BATCH {
+            return StateSet([u64::MAX; BATCH / 64]);
+        }
+        let mut set = StateSet::default();
+        for index in indices {
+            set.0[usize::from(index / 64)] |= 1 << (index % 64);
+        }
+        set
+    }
+
+    #[inline]
+    pub(super) fn and(self, other: StateSet) -> StateSet {
+        StateSet(std::array::from_fn(|at| self.0[at] & other.0[at]))
+    }
+
+    #[inline]
+    pub(super) fn or(self, other: StateSet) -> StateSet {
+        StateSet(std::array::from_fn(|at| self.0[at] | other.0[at]))
+    }
+
+    #[inline]
+    pub(super) fn without(self, other: StateSet) -> StateSet {
+        StateSet(std::array::from_fn(|at| self.0[at] & !other.0[at]))
+    }
+}
+
 /// Ascending indices into a batch.
 #[derive(Clone, Debug)]
 pub(super) struct Selection {
@@ -96,6 +129,19 @@ impl Selection {
         self.len = len;
     }
 
+    /// Sets this to the members of a set.
+    #[inline]
+    pub(super) fn assign(&mut self, set: StateSet) {
+        let mut len = 0;
+        for (first, mut bits) in [0, 64, 128, 192].into_iter().zip(set.0) {
+            while bits != 0 {
+                self.indices[len % BATCH] = first | bits.trailing_zeros().to_le_bytes()[0];
+                (len, bits) = (len + 1, bits & (bits - 1));
+            }
+        }
+        self.len = len;
+    }
+
     /// Keeps the members that pass a test. It gets each one's position in the selection, and its index.
     #[inline]
     pub(super) fn retain(&mut self, mut keeps: impl FnMut(usize, u8) -> bool) {
@@ -131,5 +177,7 @@ mod tests {
         assert_eq!(*selection, [0, 85, 170, 255]);
         selection.retain(|position, _| position != 1);
         assert_eq!(*selection, [0, 170, 255]);
+        selection.assign(StateSet::of(&selection).without(StateSet::of(&[0, 1])));
+        assert_eq!(*selection, [170, 255]);
     }
 }

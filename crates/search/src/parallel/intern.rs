@@ -11,6 +11,7 @@ use std::sync::atomic::{AtomicU32, AtomicU64};
 use prefetch_index::prefetch_index;
 
 use super::budget::Claim;
+use super::compact_set::LOOKAHEAD;
 use super::huge_pages::{Atomics32, Atomics64, Pages};
 use super::word::mix;
 use crate::Limit;
@@ -88,10 +89,10 @@ impl Interner {
     }
 
     #[inline]
-    pub(super) fn get_all(&self, numbers: &[u32], words: &mut [u64]) {
+    pub(super) fn get_all(&self, numbers: impl Iterator<Item = u32>, words: &mut [u64]) {
         let view = self.view();
         for (word, number) in words.iter_mut().zip(numbers) {
-            *word = view.get(*number);
+            *word = view.get(number);
         }
     }
 
@@ -104,18 +105,26 @@ impl Interner {
             }
             return;
         }
-        // Each pass loads what the next one needs.
-        for word in words {
-            prefetch_index(view.table, (hash(*word).0 & view.mask) as usize);
-        }
-        for (number, word) in numbers.iter_mut().zip(words) {
-            *number = view.probe(*word, |_| true).0;
-            prefetch_index(view.words, (*number as usize).min(view.words.len() - 1));
-        }
-        for (number, word) in numbers.iter_mut().zip(words) {
-            let known = &view.words[(*number as usize).min(view.words.len() - 1)];
-            if (*number != ABSENT) & (known.load(Relaxed) != *word) {
-                *number = view.find(*word).0;
+        // Three stages, each of which prefetches what the next one needs.
+        let word_at = |number: u32| (number as usize).min(view.words.len() - 1);
+        for first in 0..words.len() + 2 * LOOKAHEAD {
+            let stage = |behind: usize| {
+                words
+                    .get(first.wrapping_sub(behind))
+                    .map(|it| (first - behind, *it))
+            };
+            if let Some((_, word)) = stage(0) {
+                prefetch_index(view.table, (hash(word).0 & view.mask) as usize);
+            }
+            if let Some((at, word)) = stage(LOOKAHEAD) {
+                numbers[at] = view.probe(word, |_| true).0;
+                prefetch_index(view.words, word_at(numbers[at]));
+            }
+            if let Some((at, word)) = stage(2 * LOOKAHEAD)
+                && (numbers[at] != ABSENT)
+                    & (view.words[word_at(numbers[at])].load(Relaxed) != word)
+            {
+                numbers[at] = view.find(word).0;
             }
         }
     }

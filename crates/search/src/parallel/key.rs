@@ -16,6 +16,8 @@ struct Piece {
     mask: u64,
     rotation: u32,
     to: usize,
+    /// Whether no earlier piece goes to the same word.
+    is_first: bool,
 }
 
 impl Key {
@@ -32,13 +34,14 @@ impl Key {
             let found = used.iter().enumerate().find_map(place);
             let (to, rotation) = found.unwrap_or((used.len(), 0));
             used.resize(used.len().max(to + 1), 0);
-            used[to] |= mask.rotate_left(rotation);
             pieces.push(Piece {
                 from,
                 mask,
                 rotation,
                 to,
+                is_first: used[to] == 0,
             });
+            used[to] |= mask.rotate_left(rotation);
         }
         Key { pieces, used }
     }
@@ -55,13 +58,19 @@ impl Key {
     /// Writes the keys of the selected states, by their positions in the selection.
     #[inline]
     pub(super) fn write(&self, states: &Columns, selection: &[u8], keys: &mut [Column<u64>]) {
-        for column in keys.iter_mut() {
-            column[..selection.len()].fill(0);
+        if self.pieces.is_empty() {
+            keys[0][..selection.len()].fill(0);
         }
         for piece in &self.pieces {
-            let (from, to) = (&states.words[piece.from], &mut keys[piece.to]);
-            for (key, index) in to.iter_mut().zip(selection) {
-                *key |= (from[usize::from(*index)] & piece.mask).rotate_left(piece.rotation);
+            let (from, to) = (
+                &states.words[piece.from],
+                keys[piece.to].iter_mut().zip(selection),
+            );
+            let bits =
+                |index: &u8| (from[usize::from(*index)] & piece.mask).rotate_left(piece.rotation);
+            match piece.is_first {
+                true => to.for_each(|(key, index)| *key = bits(index)),
+                false => to.for_each(|(key, index)| *key |= bits(index)),
             }
         }
     }

@@ -6,6 +6,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::{Relaxed, SeqCst};
 use std::sync::atomic::{AtomicU32, AtomicU64, AtomicUsize};
 
+use prefetch_index::prefetch_index;
+
 use super::columns::{BATCH, Column};
 use super::key::Key;
 use super::word::{hash, split};
@@ -27,7 +29,7 @@ pub(super) enum KeyTable {
 const MAX_DENSE_KEY: u64 = 1 << 17;
 
 /// Tables with fewer entries are kept sparse, so that most lookups need one probe.
-const MAX_SPARSE_CAPACITY: usize = 1 << 13;
+const MAX_SPARSE_CAPACITY: usize = 1 << 12;
 
 impl KeyTable {
     pub(super) fn new(key: &Key) -> KeyTable {
@@ -168,20 +170,24 @@ fn probe(
     values: &mut [u32],
 ) {
     let words = keys.len();
-    for (position, value) in (first..).zip(values) {
-        let key = keys.iter().map(|column| column[position % BATCH]);
-        let mut at = index(hash(key.clone()));
+    let key = |at: usize| keys.iter().map(move |column| column[(first + at) % BATCH]);
+    let offset = |hash: u32| (hash as usize & (capacity - 1)) * (words + 1);
+    // The hashes come first, so that their cache misses overlap.
+    for (at, value) in values.iter_mut().enumerate() {
+        *value = split(hash(key(at))).0;
+        prefetch_index(entries, offset(*value));
+    }
+    for (at, value) in values.iter_mut().enumerate() {
         *value = loop {
-            let entry = &entries[(at & (capacity - 1)) * (words + 1)..][..=words];
-            let value = entry[words].load(SeqCst);
-            let differences = key
-                .clone()
+            let entry = &entries[offset(*value)..][..=words];
+            let found = entry[words].load(SeqCst);
+            let differences = key(at)
                 .zip(entry)
                 .map(|(key, known)| key ^ known.load(Relaxed));
-            if differences.fold(0, |all, it| all | it) == 0 || value == 0 {
-                break split(value).0;
+            if differences.fold(0, |all, it| all | it) == 0 || found == 0 {
+                break split(found).0;
             }
-            at = at.wrapping_add(1);
+            *value = value.wrapping_add(1);
         };
     }
 }

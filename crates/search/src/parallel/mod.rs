@@ -27,6 +27,7 @@ mod job;
 mod key;
 mod key_table;
 mod locality;
+mod needs;
 mod normalise;
 mod pack;
 mod paged_table;

@@ -5,7 +5,7 @@
 //! value dies.
 
 use std::collections::BTreeMap;
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use fencepost_semantics::next_state::{IDS_PER_POOL, NextState, SlotType, Slots};
 
@@ -31,7 +31,7 @@ pub(super) struct Coding {
     is_id: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Number {
     pub(super) class: u16,
     pub(super) number: u16,
@@ -156,6 +156,11 @@ impl Coding {
             class: self.class + number / self.stride,
             number: number % self.stride,
         })
+    }
+
+    /// The classes of a slot with this maximum.
+    pub(super) fn classes(self, max: u16) -> RangeInclusive<u16> {
+        self.class..=self.class + max.saturating_sub(self.offset) / self.stride
     }
 
     #[inline]

@@ -67,7 +67,7 @@ impl fmt::Display for ExpandError {
 const ONE_WORD: u32 = u64::BITS;
 
 /// Target bits per word in multi-word states.
-const EVENLY: u32 = 48;
+const EVENLY: u32 = 60;
 
 /// The width from which a timer is long.
 const LONG_TIMER_BITS: u32 = 6;

@@ -12,6 +12,7 @@ use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 use super::columns::Columns;
 use super::key::Key;
 use super::key_table::KeyTable;
+use super::needs::{Needs, Tests};
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::renaming::{RankedField, RankedFields};
@@ -19,6 +20,7 @@ use super::renaming::{RankedField, RankedFields};
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     pub(super) bundles: Vec<Bundle>,
+    pub(super) tests: Tests,
     /// The bits that each group may write.
     pub(super) writes: Vec<Vec<u64>>,
     /// Urgency conditions, which block the tick.
@@ -48,22 +50,12 @@ pub(super) struct Bundle {
     pub(super) groups: Range<usize>,
     /// The bits read.
     pub(super) mask: Vec<u64>,
-    /// Necessary for any of the groups to be enabled. The most selective comes first.
-    pub(super) needs: Vec<Conjunct>,
+    pub(super) needs: Needs,
     pub(super) lookup: Lookup,
     /// Counters and ids outside the mask.
     pub(super) outside: Vec<RankedField>,
     /// For transitions that change a counter or id. Its keys also have the values that `outside` keeps alive.
     pub(super) renaming_table: usize,
-}
-
-/// The test `(state[word] & mask == bits) == is_equal`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Conjunct {
-    pub(super) word: usize,
-    pub(super) mask: u64,
-    pub(super) bits: u64,
-    pub(super) is_equal: bool,
 }
 
 /// Tick parts that are cached together.
@@ -87,6 +79,7 @@ struct Builder<'a> {
     packing: &'a Packing,
     names: &'a Normaliser,
     violated: Vec<u64>,
+    tests: Tests,
     tables: Vec<Arc<KeyTable>>,
 }
 
@@ -97,6 +90,7 @@ impl Plan {
             packing,
             names,
             violated: packing.mask(system.violated().map(|it| it.0).as_slice()),
+            tests: Tests::default(),
             tables: Vec::new(),
         };
         let ranked = RankedFields::new(system, packing, names);
@@ -123,6 +117,7 @@ impl Plan {
                 .collect(),
             ticks: builder.ticks(),
             facts: builder.lookup(&builder.reads(&fact_reads)),
+            tests: builder.tests,
             tables: builder.tables,
             violated: builder.violated,
             timed_lists: packing.lists(is_timed),
@@ -212,7 +207,7 @@ impl Builder<'_> {
         let bundle = |(groups, mask, _): (Range<usize>, Vec<u64>, u32)| {
             let is_outside = |it: &&RankedField| it.field.of(&mask) == 0;
             Bundle {
-                needs: self.needs(groups.clone()),
+                needs: self.tests.needs(self.system, self.packing, groups.clone()),
                 lookup: self.lookup(&mask),
                 outside: ranked.fields.iter().filter(is_outside).copied().collect(),
                 renaming_table: self.table(KeyTable::hashed(0, 0)),
@@ -238,42 +233,6 @@ impl Builder<'_> {
             }
         }
         self.without_violated(&mask)
-    }
-
-    /// The groups have equal guard conjuncts.
-    fn needs(&self, groups: Range<usize>) -> Vec<Conjunct> {
-        let mut needs: Vec<Conjunct> = Vec::new();
-        for (slot, number) in &self.system.groups()[groups.start].needs {
-            let Some(field) = self.packing.field(*slot) else {
-                continue;
-            };
-            let (word, mask) = (usize::from(field.word), field.mask());
-            let bits = u64::from(*number) << field.shift & mask;
-            match needs.iter_mut().find(|it| it.word == word) {
-                Some(it) => (it.mask, it.bits) = (it.mask | mask, it.bits | bits),
-                None => needs.push(Conjunct {
-                    word,
-                    mask,
-                    bits,
-                    is_equal: true,
-                }),
-            }
-        }
-        needs.extend(self.nonzero(groups));
-        needs
-    }
-
-    /// That one of the groups' [`NextState::needs_nonzero`] slots is not zero, if they lie in one word.
-    fn nonzero(&self, groups: Range<usize>) -> Option<Conjunct> {
-        let fields = groups.map(|group| self.packing.field(self.system.needs_nonzero(group)?));
-        let fields: Vec<_> = fields.collect::<Option<_>>()?;
-        let word = fields.first()?.word;
-        fields.iter().all(|it| it.word == word).then(|| Conjunct {
-            word: word.into(),
-            mask: fields.iter().fold(0, |mask, field| mask | field.mask()),
-            bits: 0,
-            is_equal: false,
-        })
     }
 }
 

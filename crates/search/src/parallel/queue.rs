@@ -26,15 +26,16 @@ impl Queue {
         self.full.len() * BATCH + self.last.len()
     }
 
-    #[inline]
-    pub(super) fn push(&mut self, root: Root, budget: &Budget) -> Result<(), Limit> {
-        if self.last.len() == BATCH {
+    pub(super) fn extend(&mut self, mut roots: &[Root], budget: &Budget) -> Result<(), Limit> {
+        while let Some((first, rest)) = roots.split_at_checked(BATCH - self.last.len()) {
+            self.last.extend_from_slice(first);
             let chunk = PackedRoots::of(&self.last);
             budget.claim(chunk.bytes())?;
             self.full.push_back(chunk);
             self.last.clear();
+            roots = rest;
         }
-        self.last.push(root);
+        self.last.extend_from_slice(roots);
         Ok(())
     }
 
@@ -130,7 +131,10 @@ mod tests {
         ];
         for root in roots {
             let mut queue = Queue::default();
-            (0..10_000).for_each(|number| queue.push(root(number), &budget).unwrap());
+            let roots: Vec<_> = (0..10_000).map(root).collect();
+            roots
+                .chunks(300)
+                .for_each(|it| queue.extend(it, &budget).unwrap());
             assert_eq!((queue.len(), queue.iter().count()), (10_000, 10_000));
             assert!(queue.iter().eq((0..10_000).map(root)));
             let (mut all, mut taken) = (Vec::new(), Vec::new());

@@ -16,7 +16,7 @@ use super::normalise::{Coding, Normaliser, Number, Ranks};
 use super::pack::{Field, Packing, sort_fields};
 use crate::threads;
 
-/// Values per class in a set of live values.
+/// Bits per class in a set of live values. The last stands for all higher values.
 const MAX_RANKS: u16 = 16;
 
 const CLASSES_PER_WORD: u16 = 64 / MAX_RANKS;
@@ -27,12 +27,8 @@ pub(super) struct RankedFields {
     pub(super) fields: Vec<RankedField>,
     /// Every value of every coding in use. A translation table has an entry for each.
     values: Vec<(Coding, u16)>,
-    /// For each of `values`, its word and bit in a set of live values. The bit is 0 if it is no counter or id.
-    alive: Vec<(u16, u64)>,
-    /// Words per set of live values.
-    pub(super) words: usize,
-    /// The word that is not 0 if a value is too large for the set.
-    overflow: Option<usize>,
+    /// For each word of a set of live values, the bit of each of `values`, or 0.
+    alive: Vec<Vec<u64>>,
     /// Sorted lists with weak slots, which renaming can reorder.
     lists: Vec<Vec<Field>>,
 }
@@ -44,67 +40,85 @@ pub(super) struct RankedField {
     pub(super) keeps: bool,
     /// The position of its value 0 in [`RankedFields::values`].
     first: usize,
+    /// The first and the last word of a set of live values in which its values lie.
+    words: (u16, u16),
 }
 
 impl RankedFields {
     pub(super) fn new(system: &dyn NextState, packing: &Packing, names: &Normaliser) -> Self {
         let (mut fields, mut values, mut firsts) = (Vec::new(), Vec::new(), HashMap::new());
+        // From the last class on, so that the pools of ids, which all their slots can hold, share a word.
+        let position = |class: u16| super::pack::narrow(names.classes) - 1 - class;
         for named in &names.named {
             let max = system.slots()[usize::from(named.slot)].most;
             let first = *firsts.entry((named.coding, max)).or_insert_with(|| {
                 values.extend((0..=max).map(|value| (named.coding, value)));
                 values.len() - usize::from(max) - 1
             });
+            let classes = named.coding.classes(max);
             let (field, keeps) = (packing.field(named.slot), named.keeps);
             fields.extend(field.map(|field| RankedField {
                 field,
                 keeps,
                 first,
+                words: (
+                    position(*classes.end()) / CLASSES_PER_WORD,
+                    position(*classes.start()) / CLASSES_PER_WORD,
+                ),
             }));
         }
         let words = super::pack::narrow(names.classes).div_ceil(CLASSES_PER_WORD);
-        let alive = |(coding, value): &(Coding, u16)| match coding.number(*value) {
-            None => (0, 0),
-            Some(Number { number, .. }) if number >= MAX_RANKS => (words, 1),
-            Some(Number { class, number }) => (
-                class / CLASSES_PER_WORD,
-                1 << (number + MAX_RANKS * (class % CLASSES_PER_WORD)),
-            ),
+        let alive = |word| {
+            let bit = |(coding, value): &(Coding, u16)| match coding.number(*value) {
+                Some(Number { class, number }) if position(class) / CLASSES_PER_WORD == word => {
+                    1 << (number.min(MAX_RANKS - 1)
+                        + MAX_RANKS * (position(class) % CLASSES_PER_WORD))
+                }
+                _ => 0,
+            };
+            values.iter().map(bit).collect()
         };
-        let alive: Vec<_> = values.iter().map(alive).collect();
-        let overflow = alive.contains(&(words, 1)).then_some(words.into());
         let is_weak = |slot| names.named.iter().any(|it| it.slot == slot && !it.keeps);
         RankedFields {
             fields,
+            alive: (0..words).map(alive).collect(),
             values,
-            alive,
-            words: usize::from(words) + usize::from(overflow.is_some()),
-            overflow,
             lists: packing.lists(is_weak),
         }
     }
 
-    /// Adds the values that `fields` hold in the selected states to `sets`, by the states' positions in the selection.
+    /// Words per set of live values.
+    pub(super) fn words(&self) -> usize {
+        self.alive.len()
+    }
+
+    /// Writes the set of values that `fields` hold in each selected state, by its position in the selection.
     #[inline]
-    pub(super) fn add_alive(
+    pub(super) fn write_alive(
         &self,
         fields: &[RankedField],
         states: &Columns,
         selection: &[u8],
         sets: &mut [Column<u64>],
     ) {
-        for ranked in fields.iter().filter(|it| it.keeps) {
-            let (value_of, alive) = (states.field(ranked.field), &self.alive[ranked.first..]);
-            for (position, index) in (0..=u8::MAX).zip(selection) {
-                let (word, bit) = alive[usize::from(value_of(*index))];
-                sets[usize::from(word)][usize::from(position)] |= bit;
+        for (word, (sets, alive)) in (0..).zip(sets.iter_mut().zip(&self.alive)) {
+            sets[..selection.len()].fill(0);
+            for ranked in fields
+                .iter()
+                .filter(|it| it.keeps && (it.words.0..=it.words.1).contains(&word))
+            {
+                let (value_of, alive) = (states.field(ranked.field), &alive[ranked.first..]);
+                for (set, index) in sets.iter_mut().zip(selection) {
+                    *set |= alive[usize::from(value_of(*index))];
+                }
             }
         }
     }
 
-    /// Whether the set at a position holds all the values that were added.
-    pub(super) fn is_exact(&self, sets: &[Column<u64>], position: usize) -> bool {
-        self.overflow.is_none_or(|word| sets[word][position] == 0)
+    /// Whether the set at a position tells all its values apart.
+    pub(super) fn is_exact(sets: &[Column<u64>], position: usize) -> bool {
+        let last_bits = u64::MAX / ((1 << MAX_RANKS) - 1) * (1 << (MAX_RANKS - 1));
+        sets.iter().all(|it| it[position] & last_bits == 0)
     }
 
     /// Translates `fields` of a state by a table of [`Renamings`].

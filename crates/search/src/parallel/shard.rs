@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use super::budget::{Budget, Claim};
-use super::columns::BATCH;
-use super::compact_set::{CompactSet, Insertion, MAX_KEY_BITS, Position, prefetching};
+
+use super::compact_set::{CompactSet, MAX_KEY_BITS, Position, Presence};
 use super::tree::{Root, Widths};
 use crate::Limit;
 
@@ -105,26 +105,22 @@ impl Shard {
         Shard { keys, set, claim }
     }
 
-    /// Inserts roots as pending or settled. The callbacks get a root's index.
+    /// Inserts roots, each with the faults of its transition, and writes what it knew of each. A fault makes a new state
+    /// pending.
     #[inline]
     pub(super) fn insert(
         &mut self,
-        roots: &[Root],
-        is_pending: impl Fn(usize) -> bool,
-        mut visit: impl FnMut(usize, Insertion) -> Result<(), Limit>,
+        roots: &[(Root, u8)],
+        before: &mut Vec<Presence>,
     ) -> Result<(), Limit> {
-        let all = roots.iter().fold(0, |all, root| all | root);
+        let all = roots.iter().fold(0, |all, (root, _)| all | root);
         if !self.keys.widths.holds(all) {
             self.widen(Widths::of(all))?;
         }
+        before.resize(roots.len(), Presence::Absent);
         let keys = self.keys;
-        let locate = |shard: &Shard, index: usize| shard.set.locate(keys.key(roots[index]));
-        prefetching(self, roots.len(), locate, |shard, index, home| {
-            if let Some(bytes) = shard.set.growth() {
-                shard.claim.add(bytes)?;
-            }
-            visit(index, shard.set.put(home, is_pending(index))?)
-        })
+        let entry = |(root, faults): &(Root, u8)| (keys.key(*root), *faults > 0);
+        self.set.insert(roots, entry, before, &mut self.claim)
     }
 
     #[cold]
@@ -136,22 +132,10 @@ impl Shard {
         if keys.bits() > MAX_KEY_BITS {
             return Err(Limit::States(self.set.len() << keys.sharding.bits));
         }
-        // Both sets exist for a moment.
-        let before = self.set.bytes();
-        self.claim.add(before)?;
-        let mut set = self.set.empty_with(keys.bits())?;
-        let mut entries = self.set.keys().peekable();
-        while entries.peek().is_some() {
-            let batch: Vec<_> = entries.by_ref().take(4 * BATCH).collect();
-            let locate = |set: &CompactSet, at: usize| set.locate(keys.key(old.root(batch[at].0)));
-            prefetching(&mut set, batch.len(), locate, |set, at, home| {
-                set.put(home, batch[at].1).map(drop)
-            })?;
-        }
-        drop(entries);
-        (self.keys, self.set) = (keys, set);
-        self.claim.remove(2 * before);
-        self.claim.add(self.set.bytes())
+        self.set
+            .widen(keys.bits(), |key| keys.key(old.root(key)), &mut self.claim)?;
+        self.keys = keys;
+        Ok(())
     }
 
     /// Hashes one of this shard's roots and prefetches its bucket. `None` if it is wider than any that is stored.
@@ -201,11 +185,14 @@ mod tests {
                 own.retain(|root| sharding.shard(*root) == index);
                 assert!(2 * own.len() * sharding.shards() > roots.len());
                 for batch in own.chunks(7) {
-                    let is_new = |_, insertion| {
-                        assert_eq!(insertion, Insertion::New);
-                        Ok(())
-                    };
-                    shard.insert(batch, |_| false, is_new).unwrap();
+                    let mut before = Vec::new();
+                    shard
+                        .insert(
+                            &batch.iter().map(|it| (*it, 0)).collect::<Vec<_>>(),
+                            &mut before,
+                        )
+                        .unwrap();
+                    assert_eq!(before, vec![Presence::Absent; batch.len()]);
                 }
                 let stored = (0..shard.positions()).filter_map(|it| shard.root_at(it));
                 assert_eq!(

@@ -1,10 +1,9 @@
 //! Read-only view of the store after exploration. Every state has a unique number; the numbering has gaps.
 
-use std::convert::Infallible;
 use std::sync::{Arc, PoisonError};
 
 use super::Job;
-use super::compact_set::prefetching;
+use super::compact_set::LOOKAHEAD;
 use super::shard::{Shard, Sharding};
 use super::store::Store;
 use super::tree::{Root, Scratch, Tree};
@@ -60,23 +59,25 @@ impl Space {
     /// Visits the index and the number of each root that is stored, in order.
     #[inline]
     pub(super) fn numbers(&self, roots: &[Root], mut visit: impl FnMut(usize, u32)) {
-        let locate = |(): &(), index: usize| {
-            let shard = self.sharding.shard(roots[index]);
-            (shard, self.shards[shard].locate(roots[index]))
-        };
-        let Ok(()) = prefetching(&mut (), roots.len(), locate, |(), index, (shard, home)| {
-            let position = home.and_then(|home| self.shards[shard].find(home));
-            if let Some(position) = position.and_then(|it| u32::try_from(it).ok()) {
-                visit(index, self.bases[shard] + position);
+        // Locating runs ahead, so that its prefetches overlap.
+        let mut ring = [(0, None); LOOKAHEAD];
+        for ahead in 0..roots.len() + LOOKAHEAD {
+            let (shard, hash) = ring[ahead % LOOKAHEAD];
+            if let Some(root) = roots.get(ahead) {
+                let shard = self.sharding.shard(*root);
+                ring[ahead % LOOKAHEAD] = (shard, self.shards[shard].locate(*root));
             }
-            Ok::<(), Infallible>(())
-        });
+            let position = hash.and_then(|hash| self.shards[shard].find(hash));
+            if let Some(position) = position.and_then(|it| u32::try_from(it).ok()) {
+                visit(ahead - LOOKAHEAD, self.bases[shard] + position);
+            }
+        }
     }
 
     /// The number of a packed representative.
     pub(super) fn find(&self, scratch: &mut Scratch, state: &[u64]) -> Option<u32> {
         let mut found = None;
-        let roots = self.tree.find(state.into(), scratch);
+        let roots = self.tree.find(state, scratch);
         self.numbers(roots, |_, number| found = Some(number));
         found
     }

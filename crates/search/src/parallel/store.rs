@@ -43,11 +43,13 @@ impl Store {
 
     /// Compresses concatenated states, and inserts them as settled.
     pub(super) fn add(&self, states: &[u64], scratch: &mut Scratch) -> Result<(), Limit> {
-        let all = self.tree.intern(states.into(), scratch)?;
+        let all = self.tree.intern(states, scratch)?;
         for (index, shard) in self.shards.iter().enumerate() {
-            let mut roots = all.to_vec();
-            roots.retain(|root| self.sharding.shard(*root) == index);
-            threads::lock(shard).insert(&roots, |_| false, |_, _| Ok(()))?;
+            let own = all
+                .iter()
+                .filter(|root| self.sharding.shard(**root) == index);
+            let roots: Vec<_> = own.map(|root| (*root, 0)).collect();
+            threads::lock(shard).insert(&roots, &mut Vec::new())?;
         }
         Ok(())
     }

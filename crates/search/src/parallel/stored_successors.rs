@@ -2,10 +2,10 @@
 
 use fencepost_semantics::next_state::TransitionLabel;
 
-use super::columns::{BATCH, Column};
+use super::columns::{BATCH, Column, Columns};
 use super::expand::Expander;
 use super::space::Space;
-use super::tree::{Input, Root, Scratch, Unfolded};
+use super::tree::{Root, Scratch};
 use crate::cancel;
 
 pub(super) struct StoredSuccessors<'a> {
@@ -15,7 +15,7 @@ pub(super) struct StoredSuccessors<'a> {
     /// The states that wait for a full batch.
     numbers: Vec<u32>,
     roots: Vec<Root>,
-    batch: Unfolded,
+    batch: Columns,
     facts: Box<Column<u64>>,
 }
 
@@ -44,7 +44,7 @@ impl<'a> StoredSuccessors<'a> {
             scratch: Scratch::default(),
             numbers: Vec::new(),
             roots: Vec::new(),
-            batch: space.tree.empty_batch(),
+            batch: Columns::new(space.job.packing.words()),
             facts: Box::new([0; BATCH]),
         }
     }
@@ -54,9 +54,7 @@ impl<'a> StoredSuccessors<'a> {
         let root = |number: &u32| self.space.root(*number).expect("the state is stored");
         let roots: Vec<_> = numbers.iter().map(root).collect();
         self.space.tree.unfold(&roots, &mut self.batch);
-        self.expander
-            .successors
-            .facts(&self.batch.states, &mut self.facts);
+        self.expander.successors.facts(&self.batch, &mut self.facts);
         &self.facts[..numbers.len()]
     }
 
@@ -104,13 +102,13 @@ impl<'a> StoredSuccessors<'a> {
         roots.iter().for_each(|_| cancel::checkpoint());
         space.tree.unfold(roots, batch);
         match filter.needs_facts() {
-            true => expander.successors.facts(&batch.states, facts),
+            true => expander.successors.facts(batch, facts),
             false => facts[..roots.len()].fill(0),
         }
         let keeps = |source: u8, kind| filter.allows(facts[usize::from(source)], kind);
         // The exploration has recorded the errors.
-        expander.expand(&batch.states, &batch.states.all(), keeps, |transitions| {
-            let targets = space.tree.find(Input::of(transitions, batch), scratch);
+        expander.expand(batch, &batch.all(), keeps, |transitions| {
+            let targets = space.tree.find(&transitions.targets, scratch);
             space.numbers(targets, |index, to| {
                 let from = numbers[usize::from(transitions.sources[index])];
                 visit(from, transitions.kinds[index], to);

@@ -7,10 +7,10 @@ use std::ops::Range;
 use std::sync::{Arc, PoisonError, RwLock, RwLockReadGuard};
 
 use super::budget::{Budget, Claim};
-use super::columns::{BATCH, Column, Columns};
-use super::intern::{ABSENT, Full, Interner};
+use super::columns::{BATCH, Columns};
+use super::intern::{Full, Interner};
 use super::pack::Packing;
-use super::transitions::Transitions;
+
 use super::word::split;
 use crate::Limit;
 
@@ -74,140 +74,56 @@ struct Shape {
     root: (usize, usize),
 }
 
-/// A batch of decompressed states, with the index of each of their parts.
-#[derive(Clone, Debug)]
-pub(super) struct Unfolded {
-    pub(super) states: Columns,
-    numbers: Vec<Column<u32>>,
-}
-
-/// Packed states to compress.
-#[derive(Clone, Copy)]
-pub(super) struct Input<'a> {
-    /// Concatenated.
-    pub(super) states: &'a [u64],
-    /// A batch from the same tree, and the index of a similar state in it for each. Only the parts that differ from
-    /// that *base* need a lookup.
-    pub(super) bases: Option<(&'a Unfolded, &'a [u8])>,
-}
-
-impl<'a> Input<'a> {
-    /// The targets of transitions from a batch.
-    pub(super) fn of(transitions: &'a Transitions, sources: &'a Unfolded) -> Input<'a> {
-        Input {
-            states: &transitions.targets,
-            bases: Some((sources, &transitions.sources)),
-        }
-    }
-}
-
-impl<'a> From<&'a [u64]> for Input<'a> {
-    fn from(states: &'a [u64]) -> Input<'a> {
-        Input {
-            states,
-            bases: None,
-        }
-    }
-}
-
 /// One thread's buffers for compressing states in one tree, which goes table by table.
 #[derive(Debug, Default)]
 pub(super) struct Scratch {
     /// For each part, its index in each state.
     numbers: Vec<Vec<u32>>,
-    /// The values to look up in one table, and the states that have them.
+    /// The values to look up in one table, and at last the roots.
     values: Vec<u64>,
-    owners: Vec<usize>,
-    found: Vec<u32>,
-    roots: Vec<Root>,
     /// For each table, the indices that this thread has reserved.
     spare: Vec<Range<u32>>,
 }
 
 impl Scratch {
-    /// Writes the roots. `look_up` gets a part, values and the reserved indices, and writes the values' indices. If it
-    /// fails, that part is returned.
+    /// Writes the roots of concatenated states. `look_up` gets a part, values and the reserved indices, and writes the
+    /// values' indices. If it fails, that part is returned.
     #[inline]
     fn compress(
         &mut self,
         shape: &Shape,
-        input: Input<'_>,
+        states: &[u64],
         mut look_up: impl FnMut(usize, &[u64], &mut [u32], &mut Range<u32>) -> Result<(), Full>,
     ) -> Result<(), usize> {
-        self.roots.clear();
-        if shape.words == 1 {
-            self.roots.extend(input.states);
-            return Ok(());
-        }
-        let (len, parts) = (input.states.len() / shape.words, shape.parts());
-        self.spare.resize(parts, 0..0);
-        self.numbers.resize(parts, Vec::new());
-        for part in 0..parts {
-            let count = self.list_changed(shape, part, input, len);
-            self.found.resize(self.found.len().max(count), 0);
-            let (values, found) = (&self.values[..count], &mut self.found[..count]);
-            look_up(part, values, found, &mut self.spare[part]).map_err(|Full| part)?;
-            let numbers = &mut self.numbers[part][..];
-            for (owner, number) in self.owners[..count].iter().zip(&self.found) {
-                numbers[*owner] = *number;
+        self.spare.resize(shape.parts(), 0..0);
+        self.numbers.resize(shape.parts(), Vec::new());
+        for part in 0..shape.parts() {
+            match part.checked_sub(shape.words) {
+                None => self.list_words(states, shape.words, part),
+                Some(node) => self.list_pairs(shape.nodes[node]),
             }
+            let numbers = &mut self.numbers[part];
+            numbers.resize(self.values.len(), 0);
+            look_up(part, &self.values, numbers, &mut self.spare[part]).map_err(|Full| part)?;
         }
-        let halves = self.numbers[shape.root.0][..len]
-            .iter()
-            .zip(&self.numbers[shape.root.1]);
-        self.roots
-            .extend(halves.map(|(left, right)| pair(*left, *right)));
+        match shape.words {
+            1 => self.list_words(states, 1, 0),
+            _ => self.list_pairs(shape.root),
+        }
         Ok(())
     }
 
-    /// Gives each state its base's index of a part. Lists the values that differ, and returns their count.
-    #[inline]
-    fn list_changed(&mut self, shape: &Shape, part: usize, input: Input<'_>, len: usize) -> usize {
-        let (done, numbers) = self.numbers.split_at_mut(part);
-        numbers[0].resize(numbers[0].len().max(len), 0);
-        self.values.resize(self.values.len().max(len), 0);
-        self.owners.resize(self.values.len(), 0);
-        let (values, owners, mut count) = (&mut self.values[..len], &mut self.owners[..len], 0);
-        // Whether a part differs is unpredictable, so this has no branch.
-        let mut list = |owner: usize, value: u64, differs: bool| {
-            (values[count], owners[count]) = (value, owner);
-            count += usize::from(differs);
-        };
-        let words = input.states.chunks_exact(shape.words).map(|it| it[part]);
-        let pairs = |(left, right): (usize, usize)| {
-            let children = done[left][..len].iter().zip(&done[right]);
-            children.map(|(left, right)| pair(*left, *right))
-        };
-        let children = part.checked_sub(shape.words).map(|node| shape.nodes[node]);
-        match (input.bases, children) {
-            (None, None) => words.enumerate().for_each(|(at, it)| list(at, it, true)),
-            (None, Some(children)) => pairs(children)
-                .enumerate()
-                .for_each(|(at, it)| list(at, it, true)),
-            (Some((bases, indices)), None) => {
-                let (own, known) = (&bases.numbers[part], &bases.states.words[part]);
-                for (at, ((value, number), base)) in
-                    words.zip(&mut numbers[0]).zip(indices).enumerate()
-                {
-                    *number = own[usize::from(*base)];
-                    list(at, value, value != known[usize::from(*base)]);
-                }
-            }
-            (Some((bases, indices)), Some(children)) => {
-                let [own, left, right] =
-                    [part, children.0, children.1].map(|it| &bases.numbers[it]);
-                for (at, ((value, number), base)) in pairs(children)
-                    .zip(&mut numbers[0])
-                    .zip(indices)
-                    .enumerate()
-                {
-                    let base = usize::from(*base);
-                    *number = own[base];
-                    list(at, value, value != pair(left[base], right[base]));
-                }
-            }
-        }
-        count
+    fn list_words(&mut self, states: &[u64], words: usize, word: usize) {
+        self.values.clear();
+        self.values
+            .extend(states.chunks_exact(words).map(|it| it[word]));
+    }
+
+    fn list_pairs(&mut self, (left, right): (usize, usize)) {
+        let children = self.numbers[left].iter().zip(&self.numbers[right]);
+        self.values.clear();
+        self.values
+            .extend(children.map(|(left, right)| pair(*left, *right)));
     }
 }
 
@@ -256,40 +172,32 @@ impl Tree {
         self.tables.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn empty_batch(&self) -> Unfolded {
-        Unfolded {
-            states: Columns::new(self.shape.words),
-            numbers: vec![[ABSENT; BATCH]; self.shape.parts()],
+    /// Decompresses at most [`BATCH`] states.
+    pub(super) fn unfold(&self, roots: &[Root], to: &mut Columns) {
+        to.len = roots.len();
+        match self.shape.words {
+            1 => to.words[0][..roots.len()].copy_from_slice(roots),
+            _ => self.unfold_pairs(&self.read().0, roots, self.shape.root, to),
         }
     }
 
-    /// Decompresses at most [`BATCH`] states.
-    pub(super) fn unfold(&self, roots: &[Root], to: &mut Unfolded) {
-        let (Unfolded { states, numbers }, shape, len) = (to, &self.shape, roots.len());
-        states.len = len;
-        if shape.words == 1 {
-            return states.words[0][..len].copy_from_slice(roots);
-        }
-        let tables = &self.read().0;
-        let distribute =
-            |pairs: &[u64], (left, right): (usize, usize), numbers: &mut [Column<u32>]| {
-                numbers[left]
-                    .iter_mut()
-                    .zip(pairs)
-                    .for_each(|(to, pair)| *to = split(*pair).0);
-                numbers[right]
-                    .iter_mut()
-                    .zip(pairs)
-                    .for_each(|(to, pair)| *to = split(*pair).1);
-            };
-        distribute(roots, shape.root, numbers);
-        for (part, children) in (shape.words..tables.len()).zip(&shape.nodes).rev() {
-            let pairs = &mut states.words[0][..len]; // A buffer until the words are written.
-            tables[part].get_all(&numbers[part], pairs);
-            distribute(pairs, *children, numbers);
-        }
-        for ((column, numbers), table) in states.words.iter_mut().zip(numbers).zip(tables) {
-            table.get_all(numbers, &mut column[..len]);
+    fn unfold_pairs(
+        &self,
+        tables: &[Interner],
+        pairs: &[u64],
+        children: (usize, usize),
+        to: &mut Columns,
+    ) {
+        for (part, shift) in [(children.0, 0), (children.1, u32::BITS)] {
+            let numbers = pairs.iter().map(|pair| split(pair >> shift).0);
+            match part.checked_sub(self.shape.words) {
+                None => tables[part].get_all(numbers, &mut to.words[part]),
+                Some(node) => {
+                    let mut inner = [0; BATCH];
+                    tables[part].get_all(numbers, &mut inner);
+                    self.unfold_pairs(tables, &inner[..pairs.len()], self.shape.nodes[node], to);
+                }
+            }
         }
     }
 
@@ -320,35 +228,35 @@ impl Tree {
         }
     }
 
-    /// Compresses states.
+    /// Compresses concatenated states.
     pub(super) fn intern<'a>(
         &self,
-        input: Input<'_>,
+        states: &[u64],
         scratch: &'a mut Scratch,
     ) -> Result<&'a [Root], Limit> {
         loop {
             let tables = self.read();
-            let result = scratch.compress(&self.shape, input, |part, values, numbers, spare| {
+            let result = scratch.compress(&self.shape, states, |part, values, numbers, spare| {
                 tables.0[part].intern_all(values, numbers, spare)
             });
             drop(tables);
             let Err(full) = result else {
-                return Ok(&scratch.roots);
+                return Ok(&scratch.values);
             };
             let (tables, claim) = &mut *self.tables.write().unwrap_or_else(PoisonError::into_inner);
             tables[full].grow(claim)?;
         }
     }
 
-    /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index [`ABSENT`].
-    pub(super) fn find<'a>(&self, input: Input<'_>, scratch: &'a mut Scratch) -> &'a [Root] {
+    /// Like [`Tree::intern`], but adds nothing. An unknown half gets the index [`ABSENT`](super::intern::ABSENT).
+    pub(super) fn find<'a>(&self, states: &[u64], scratch: &'a mut Scratch) -> &'a [Root] {
         let tables = &self.read().0;
-        let result = scratch.compress(&self.shape, input, |part, values, numbers, _| {
+        let result = scratch.compress(&self.shape, states, |part, values, numbers, _| {
             tables[part].find_all(values, numbers);
             Ok(())
         });
         result.expect("looking up cannot fail");
-        &scratch.roots
+        &scratch.values
     }
 }
 

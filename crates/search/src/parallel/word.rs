@@ -1,5 +1,7 @@
 //! Operations on 64-bit words.
 
+use wide::u8x16;
+
 /// A hash of one word, which is the same in every process.
 #[inline]
 #[allow(clippy::cast_possible_truncation, reason = "it folds both halves")]
@@ -18,4 +20,15 @@ pub(super) fn split(word: u64) -> (u32, u32) {
 #[inline]
 pub(super) fn hash(words: impl IntoIterator<Item = u64>) -> u64 {
     words.into_iter().fold(0, |hash, word| mix(hash ^ word))
+}
+
+/// One bit for each of the bytes, which is set if the byte has this value.
+#[inline(always)]
+pub(super) fn equal_bytes(bytes: &[[u8; 16]], value: u8) -> u64 {
+    let equal = |bytes: &[u8; 16]| u8x16::new(*bytes).cmp_eq(u8x16::splat(value)).move_mask();
+    let masks = bytes
+        .iter()
+        .rev()
+        .map(|it| u64::from(equal(it).cast_unsigned()));
+    masks.fold(0, |all, mask| all << 16 | mask)
 }

@@ -1,9 +1,11 @@
 //! Zeno check on packed states: reports a model error if time can never advance without a fault
 //! (see [`fencepost_semantics::trap`]).
 
+use std::hint::select_unpredictable;
+
 use fencepost_semantics::trap::{MESSAGE, Traps};
 
-use super::columns::{Columns, Selection};
+use super::columns::{BATCH, Columns, Selection};
 use super::expand::Expander;
 use super::job::Job;
 use super::pack::ExpandError;
@@ -15,6 +17,8 @@ const GREEDY_STEPS: usize = 8;
 /// One worker's check for stopped time. A state is *busy* if a recurring urgency condition holds in it.
 pub(super) struct TimeCheck {
     urgency_guards: Vec<usize>,
+    /// The bits that they read.
+    reads: Vec<u64>,
     expander: Expander,
     traps: Traps<Vec<u64>>,
     /// A descendant of each suspect, at the suspect's index.
@@ -26,8 +30,14 @@ impl TimeCheck {
     /// `None` if the rules cannot stop time.
     pub(super) fn new(job: &Job) -> Option<TimeCheck> {
         let urgency_guards = job.system.recurring_dues();
+        let reads = urgency_guards
+            .iter()
+            .filter_map(|it| job.system.dues().get(*it))
+            .flatten();
+        let reads = job.packing.mask(reads);
         (!urgency_guards.is_empty()).then(|| TimeCheck {
             urgency_guards,
+            reads,
             expander: Expander::new(job),
             traps: Traps::default(),
             descendants: Columns::new(job.packing.words()),
@@ -52,6 +62,7 @@ impl TimeCheck {
     fn suspects(&mut self, states: &Columns, first: &Transitions) -> Selection {
         let TimeCheck {
             urgency_guards,
+            reads,
             expander: Expander { successors, .. },
             descendants,
             transitions,
@@ -73,7 +84,12 @@ impl TimeCheck {
                     transitions,
                 );
             }
-            follow_first(if step > 0 { transitions } else { first }, descendants);
+            follow(
+                if step > 0 { transitions } else { first },
+                reads,
+                &suspects,
+                descendants,
+            );
             successors.retain_urgent(urgency_guards, descendants, &mut suspects);
         }
         suspects
@@ -103,16 +119,46 @@ impl TimeCheck {
     }
 }
 
-/// Replaces each source by the target of its first fault-free transition, if it has one.
-fn follow_first(transitions: &Transitions, states: &mut Columns) {
-    let steps = transitions
+/// Moves each suspect along one of its fault-free transitions, if it has any. The one that most lowers the bits of `reads` is
+/// the likeliest to end the urgency, and one that keeps them the least likely.
+fn follow(transitions: &Transitions, reads: &[u64], suspects: &[u8], states: &mut Columns) {
+    let mut is_suspect = [false; BATCH];
+    suspects
+        .iter()
+        .for_each(|it| is_suspect[usize::from(*it)] = true);
+    let (mut numbers, mut len) = (vec![0; transitions.len()], 0);
+    for (number, (source, kind)) in transitions
         .sources
         .iter()
         .zip(&transitions.kinds)
-        .enumerate();
-    for (number, (source, _)) in steps.rev().filter(|(_, (_, kind))| kind.faults == 0) {
-        for (column, word) in states.words.iter_mut().zip(transitions.target(number)) {
-            column[usize::from(*source)] = *word;
+        .enumerate()
+    {
+        numbers[len] = number;
+        len += usize::from(is_suspect[usize::from(*source)] & (kind.faults == 0));
+    }
+    let mut best = [(u64::MAX, None); BATCH];
+    for number in numbers.into_iter().take(len) {
+        let source = transitions.sources[number];
+        let (mut changed, mut sum) = (0, 0_u64);
+        for ((before, after), read) in states
+            .state(source)
+            .zip(transitions.target(number))
+            .zip(reads)
+        {
+            changed |= (before ^ after) & read;
+            sum = sum.wrapping_add(after & read);
+        }
+        let (score, best) = (
+            select_unpredictable(changed == 0, u64::MAX, sum),
+            &mut best[usize::from(source)],
+        );
+        *best = select_unpredictable(score <= best.0, (score, Some(number)), *best);
+    }
+    for index in suspects.iter().copied().map(usize::from) {
+        if let Some(number) = best[index].1 {
+            for (column, word) in states.words.iter_mut().zip(transitions.target(number)) {
+                column[index] = *word;
+            }
         }
     }
 }

@@ -10,7 +10,7 @@ use foldhash::fast::FixedState;
 
 use super::channel::{Channel, Lists};
 use crate::parallel::Job;
-use crate::parallel::columns::BATCH;
+use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::expand::{Expander, after};
 use crate::parallel::explore::Summary;
 use crate::parallel::queue::Queue;
@@ -93,12 +93,15 @@ impl Marks<'_> {
             failed.map(|it| hash(it.state.iter().copied())).collect();
         let may_lead_on = self.hashes.keys().any(|it| it.steps == cost.steps + 1);
 
-        let (mut expander, mut batch) = (Expander::new(self.job), self.store.tree.empty_batch());
+        let (mut expander, mut batch) = (
+            Expander::new(self.job),
+            Columns::new(self.job.packing.words()),
+        );
         let mut marked = Vec::new();
         for roots in roots.chunks(BATCH) {
             roots.iter().for_each(|_| cancel::checkpoint());
             self.store.tree.unfold(roots, &mut batch);
-            let (states, mut leads_on) = (&batch.states, [false; BATCH]);
+            let (states, mut leads_on) = (&batch, [false; BATCH]);
             if may_lead_on {
                 let has_marks = |_, kind| self.hashes.contains_key(&after(cost, kind));
                 // The exploration has recorded the errors.

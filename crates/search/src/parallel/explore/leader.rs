@@ -205,7 +205,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         }
         let (mut level, budget) = (Queue::default(), &self.shared.job.budget);
         let mut roots = workers.iter().flat_map(|it| it.sink.next.iter());
-        if let Err(limit) = roots.try_for_each(|root| level.push(root, budget)) {
+        if let Err(limit) = roots.try_for_each(|root| level.extend(&[root], budget)) {
             self.cut_off(limit);
         }
         self.levels.push((self.round.filled, level));

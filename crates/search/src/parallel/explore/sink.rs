@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering;
 
 use super::Shared;
 use crate::Limit;
-use crate::parallel::compact_set::Insertion;
+use crate::parallel::compact_set::Presence;
 use crate::parallel::queue::Queue;
 use crate::parallel::shard::Shard;
 use crate::parallel::tree::Root;
@@ -22,20 +22,16 @@ pub(super) struct Sink {
     pub(super) next: Queue,
     /// The pending states that it has found, by their cost so far.
     pub(super) later: BTreeMap<Cost, Queue>,
-    buffers: Vec<Buffer>,
-    /// The states of a buffer that became pending, each with the faults of its transition.
-    deferred: Vec<(u8, Root)>,
-}
-
-#[derive(Clone, Debug, Default)]
-struct Buffer {
-    roots: Vec<Root>,
-    /// The faults of each one's transition.
-    faults: Vec<u8>,
+    /// For each shard, roots with the faults of their transition.
+    buffers: Vec<Vec<(Root, u8)>>,
+    /// What the set knew of each root of a buffer.
+    before: Vec<Presence>,
+    /// The roots of a buffer that go to one queue.
+    selected: Vec<Root>,
 }
 
 /// Fewer roots are not worth a lock, and give the prefetching too little to do.
-const MIN_FLUSH: usize = 256;
+const MIN_FLUSH: usize = 512;
 
 impl Sink {
     pub(super) fn new(shared: &Shared<'_>) -> Sink {
@@ -43,8 +39,9 @@ impl Sink {
             cost: Cost::default(),
             next: Queue::default(),
             later: BTreeMap::new(),
-            buffers: vec![Buffer::default(); shared.store.shards.len()],
-            deferred: Vec::new(),
+            buffers: vec![Vec::new(); shared.store.shards.len()],
+            before: Vec::new(),
+            selected: Vec::new(),
         }
     }
 
@@ -58,9 +55,7 @@ impl Sink {
     ) -> Result<(), Limit> {
         let (sharding, mut all_faults) = (shared.store.sharding, 0);
         for (root, faults) in roots.iter().zip(faults) {
-            let buffer = &mut self.buffers[sharding.shard(*root)];
-            buffer.roots.push(*root);
-            buffer.faults.push(faults);
+            self.buffers[sharding.shard(*root)].push((*root, faults));
             all_faults |= faults;
         }
         if all_faults > 1 {
@@ -74,7 +69,7 @@ impl Sink {
     pub(super) fn flush(&mut self, shared: &Shared<'_>) -> Result<(), Limit> {
         self.flush_unlocked(shared, 1)?;
         for (index, shard) in shared.store.shards.iter().enumerate() {
-            if !self.buffers[index].roots.is_empty() {
+            if !self.buffers[index].is_empty() {
                 self.insert(shared, index, &mut threads::lock(shard))?;
             }
         }
@@ -83,7 +78,7 @@ impl Sink {
 
     fn flush_unlocked(&mut self, shared: &Shared<'_>, min: usize) -> Result<(), Limit> {
         for (index, shard) in shared.store.shards.iter().enumerate() {
-            if self.buffers[index].roots.len() >= min
+            if self.buffers[index].len() >= min
                 && let Ok(mut shard) = shard.try_lock()
             {
                 self.insert(shared, index, &mut shard)?;
@@ -98,35 +93,38 @@ impl Sink {
         index: usize,
         shard: &mut Shard,
     ) -> Result<(), Limit> {
-        let (Buffer { roots, faults }, budget) = (&mut self.buffers[index], &shared.job.budget);
+        let (buffer, budget) = (&mut self.buffers[index], &shared.job.budget);
         let has_multi_faults = shared.has_multi_faults.load(Ordering::Relaxed);
-        let before = self.next.len();
-        let is_pending = |at: usize| faults[at] > 0;
-        let inserted = shard.insert(roots, is_pending, |at, insertion| {
-            match (insertion, faults[at]) {
-                (Insertion::Known, _) => {}
-                (_, 0) => self.next.push(roots[at], budget)?,
-                (Insertion::Pending, _) if !has_multi_faults => {}
-                (_, faults) => self.deferred.push((faults, roots[at])),
+        shard.insert(buffer, &mut self.before)?;
+        self.selected
+            .resize(self.selected.len().max(buffer.len()), 0);
+        for count in 0..=buffer.iter().map(|it| it.1).max().unwrap_or(0) {
+            // A pending state is queued again if this transition may be cheaper than its first.
+            let known = match count == 0 || has_multi_faults {
+                true => Presence::Settled,
+                false => Presence::Pending,
+            };
+            let (selected, mut len) = (&mut self.selected[..], 0);
+            for ((root, faults), before) in buffer.iter().zip(&self.before) {
+                selected[len] = *root;
+                len += usize::from((*faults == count) & (*before < known));
             }
-            Ok(())
-        });
-        shared.store.count(self.next.len() - before);
-        roots.clear();
-        faults.clear();
-        inserted?;
-        for same in self.deferred.chunk_by(|one, next| one.0 == next.0) {
-            let faults = self.cost.faults + u32::from(same[0].0);
-            let queue = self
-                .later
-                .entry(Cost {
-                    faults,
-                    ..self.cost
-                })
-                .or_default();
-            same.iter().try_for_each(|it| queue.push(it.1, budget))?;
+            if count == 0 {
+                shared.store.count(len);
+                self.next.extend(&selected[..len], budget)?;
+            } else if len > 0 {
+                let faults = self.cost.faults + u32::from(count);
+                let queue = self
+                    .later
+                    .entry(Cost {
+                        faults,
+                        ..self.cost
+                    })
+                    .or_default();
+                queue.extend(&selected[..len], budget)?;
+            }
         }
-        self.deferred.clear();
+        buffer.clear();
         Ok(())
     }
 }

@@ -7,12 +7,12 @@ use super::lane::Task;
 use super::sink::Sink;
 use super::summary::{FailedState, Summary};
 
-use crate::parallel::columns::BATCH;
+use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
 use crate::parallel::locality::Outbox;
 use crate::parallel::pack::ExpandError;
-use crate::parallel::tree::{Input, Root, Scratch, Unfolded};
+use crate::parallel::tree::{Root, Scratch};
 use crate::parallel::zeno::TimeCheck;
 use crate::sequential::{Cost, guarded};
 use crate::{Limit, Progress, cancel, threads};
@@ -24,7 +24,7 @@ pub(super) struct Worker {
     expander: Expander,
     time_check: Option<TimeCheck>,
     /// The states being expanded.
-    batch: Unfolded,
+    batch: Columns,
     scratch: Scratch,
     recorder: Option<Recorder>,
     round: Round,
@@ -58,7 +58,7 @@ impl Worker {
             index,
             expander: Expander::new(job),
             time_check: TimeCheck::new(job),
-            batch: shared.store.tree.empty_batch(),
+            batch: Columns::new(job.packing.words()),
             scratch: Scratch::default(),
             recorder: Recorder::new(job).filter(|_| processes == 1),
             round: Round::default(),
@@ -89,7 +89,7 @@ impl Worker {
             match task {
                 Task::Store(faults, states) => {
                     let tree = &shared.store.tree;
-                    let roots = tree.intern(states[..].into(), &mut self.scratch)?;
+                    let roots = tree.intern(&states, &mut self.scratch)?;
                     self.sink.add(shared, roots, repeat(faults))?;
                 }
                 Task::Settle => self.sink.add(shared, &roots, repeat(0))?,
@@ -128,7 +128,7 @@ impl Worker {
     pub(super) fn load(&mut self, shared: &Shared<'_>, roots: &[Root], cost: Cost) {
         shared.store.tree.unfold(roots, &mut self.batch);
         let violated = shared.job.violated.map_or(0, |field| {
-            let words = &self.batch.states.words[usize::from(field.word)][..roots.len()];
+            let words = &self.batch.words[usize::from(field.word)][..roots.len()];
             field.in_word(words.iter().fold(0, |all, it| all | it))
         });
         for bit in (0..shared.job.violable.len()).filter(|bit| violated >> bit & 1 == 1) {
@@ -137,7 +137,7 @@ impl Worker {
     }
 
     fn expand(&mut self, shared: &Shared<'_>, sources: &[Root]) -> Result<(), Limit> {
-        let (job, batch, states) = (shared.job, &self.batch, &self.batch.states);
+        let (job, states) = (shared.job, &self.batch);
         self.summary.expanded += sources.len() as u64;
         if let Some(recorder) = &mut self.recorder {
             recorder.begin(&mut self.expander, states);
@@ -151,8 +151,7 @@ impl Worker {
             self.summary.transitions += all.len() as u64;
             let own = self.outbox.as_mut().map_or(all, |it| it.route(job, all));
             stored = stored.and_then(|()| {
-                let input = Input::of(own, batch);
-                let roots = shared.store.tree.intern(input, &mut self.scratch)?;
+                let roots = shared.store.tree.intern(&own.targets, &mut self.scratch)?;
                 if let Some(recorder) = &mut self.recorder {
                     recorder.add(own, roots);
                 }

@@ -1,13 +1,14 @@
 //! Handles a miss of the transition cache: evaluates the rules in one unpacked state, and encodes the result.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_semantics::next_state::{NextState, TransitionLabel};
+use fencepost_semantics::next_state::{NextState, Slots, TransitionLabel};
 
 use super::moves::trailer;
 use crate::parallel::Job;
 use crate::parallel::columns::Columns;
-use crate::parallel::normalise::{Normaliser, Ranks};
+use crate::parallel::normalise::{Normaliser, RankedSlot, Ranks};
 use crate::parallel::pack::{ExpandError, Packing};
 use crate::parallel::plan::{Bundle, Plan, Tick};
 use crate::parallel::renaming::Renamings;
@@ -98,7 +99,7 @@ impl Learner {
         self.packing.pack(&state, packed)
     }
 
-    /// Writes a bundle's list of [moves](super::moves). Returns whether one of them changes a counter or id; `None` if
+    /// Writes a bundle's list of [moves](super::moves). Returns whether one of them may rename counters or ids; `None` if
     /// they cannot be cached.
     pub(super) fn moves(
         &mut self,
@@ -117,9 +118,7 @@ impl Learner {
                 return Ok(None);
             }
             for number in 0..count {
-                let (before, after) = (&self.unpacked.state, self.unpacked.after(number));
-                let mut slots = self.names.named.iter().map(|it| usize::from(it.slot));
-                let changes = slots.any(|slot| before[slot] != after[slot]);
+                let changes = self.may_rename(bundle, self.unpacked.after(number));
                 let kind = self.unpacked.kind(number);
                 let ranks = self.unpacked.take(number, &mut self.packed)?;
                 let renaming = changes.then(|| {
@@ -139,6 +138,30 @@ impl Learner {
         }
         list[0] = total as u64;
         Ok(Some(renames))
+    }
+
+    /// Whether normalising a successor may change it. It does not if the bundle's slots keep the same values alive, and no
+    /// other ranked slot has changed.
+    fn may_rename(&self, bundle: &Bundle, after: &Slots) -> bool {
+        let before = &self.unpacked.state[..];
+        let keeps_inside = |it: &&RankedSlot| {
+            it.keeps
+                && self
+                    .packing
+                    .field(it.slot)
+                    .is_some_and(|it| it.of(&bundle.mask) != 0)
+        };
+        let alive = |state: &Slots| -> BTreeSet<_> {
+            let inside = self.names.named.iter().filter(keeps_inside);
+            inside
+                .filter_map(|it| it.coding.number(state[usize::from(it.slot)]))
+                .collect()
+        };
+        let has_changed =
+            |it: &&RankedSlot| before[usize::from(it.slot)] != after[usize::from(it.slot)];
+        let mut changed = self.names.named.iter().filter(has_changed).peekable();
+        changed.peek().is_some()
+            && (!changed.all(|it| keeps_inside(&it)) || alive(before) != alive(after))
     }
 
     /// Computes a transition's keep and flip masks, except for slots written without being read.

@@ -7,6 +7,7 @@ use crate::parallel::Job;
 use crate::parallel::columns::{BATCH, Column, Columns};
 use crate::parallel::pack::ExpandError;
 use crate::parallel::plan::{Bundle, Lookup, Plan};
+use crate::parallel::renaming::RankedFields;
 use crate::parallel::transition_cache::CacheHandle;
 
 /// Writes the list for the learner's state. Returns `false` if it cannot be cached.
@@ -26,7 +27,7 @@ impl Lookups {
         let words = job.packing.words();
         Lookups {
             cache: job.cache.handle(),
-            keys: vec![[0; BATCH]; words + job.plan.ranked.words],
+            keys: vec![[0; BATCH]; words + job.plan.ranked.words()],
             learner: Learner::new(job),
             exceptions: BTreeMap::new(),
         }
@@ -77,13 +78,13 @@ impl Lookups {
         starts: &mut Column<u32>,
     ) {
         let (key, ranked) = (&bundle.lookup.key, &plan.ranked);
-        let keys = &mut self.keys[..key.words() + ranked.words];
+        let keys = &mut self.keys[..key.words() + ranked.words()];
         key.write(states, selection, keys);
-        ranked.add_alive(&bundle.outside, states, selection, &mut keys[key.words()..]);
+        ranked.write_alive(&bundle.outside, states, selection, &mut keys[key.words()..]);
         let mut learn = |position: usize, list: &mut Vec<u64>| {
             let (index, is_exact) = (
                 selection[position],
-                ranked.is_exact(&keys[key.words()..], position),
+                RankedFields::is_exact(&keys[key.words()..], position),
             );
             let learn = |it: &mut Learner| Ok(is_exact && it.moves(bundle, list)?.is_some());
             record(

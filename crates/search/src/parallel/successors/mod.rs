@@ -14,7 +14,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 
 use self::lookups::Lookups;
 use super::Job;
-use super::columns::{BATCH, Column, Columns, Selection};
+use super::columns::{BATCH, Column, Columns, Selection, StateSet};
 use super::cross_check::CrossCheck;
 use super::pack::ExpandError;
 use super::plan::Plan;
@@ -25,10 +25,14 @@ use super::transitions::Transitions;
 pub(super) struct Successors {
     plan: Arc<Plan>,
     lookups: Lookups,
+    /// The states that pass each of the plan's tests.
+    passed: Vec<StateSet>,
     /// The states in which a bundle may be enabled.
     enabled: Selection,
     /// The start of each one's list in the cache.
     starts: Column<u32>,
+    /// The moves of a bundle, each with its source and its position in the cache.
+    moves: Vec<(u8, usize)>,
     tick_kind: TransitionLabel,
     cross_check: CrossCheck,
 }
@@ -41,8 +45,10 @@ impl Successors {
         Successors {
             plan: Arc::clone(&job.plan),
             lookups: Lookups::new(job),
+            passed: Vec::new(),
             enabled: Selection::default(),
             starts: [0; BATCH],
+            moves: Vec::new(),
             tick_kind: job.system.tick_kind(),
             cross_check: job.cross_check,
         }
@@ -60,8 +66,12 @@ impl Successors {
         let plan = Arc::clone(&self.plan);
         out.clear();
         self.lookups.begin();
+        let end = selection.last().map_or(0, |it| usize::from(*it) + 1);
+        plan.tests.evaluate(states, end, &mut self.passed);
+        let selected = StateSet::of(selection);
         for bundle in &plan.bundles {
-            self.select_enabled(bundle, states, selection);
+            self.enabled
+                .assign(bundle.needs.filter(selected, &self.passed));
             if !self.enabled.is_empty() {
                 self.fire(bundle, states, keeps, out);
             }

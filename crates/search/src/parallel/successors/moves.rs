@@ -6,8 +6,9 @@
 use fencepost_semantics::next_state::TransitionLabel;
 
 use super::Successors;
-use crate::parallel::columns::{BATCH, Columns, Selection};
-use crate::parallel::plan::{Bundle, Conjunct};
+use crate::parallel::columns::{BATCH, Column, Columns, Selection};
+use crate::parallel::plan::Bundle;
+use crate::parallel::transition_cache::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 
 /// Instead of a number of moves: look in [`Bundle::renaming_table`].
@@ -35,25 +36,6 @@ fn from_trailer(trailer: u64) -> (TransitionLabel, Option<usize>) {
 }
 
 impl Successors {
-    #[inline]
-    pub(super) fn select_enabled(&mut self, bundle: &Bundle, states: &Columns, selection: &[u8]) {
-        let test = |&Conjunct {
-                        word,
-                        mask,
-                        bits,
-                        is_equal,
-                    }| {
-            let column = &states.words[word];
-            move |index: u8| (column[usize::from(index)] & mask == bits) == is_equal
-        };
-        let mut tests = bundle.needs.iter().map(test);
-        match tests.next() {
-            Some(test) => self.enabled.select(selection, test),
-            None => self.enabled.select(selection, |_| true),
-        }
-        tests.for_each(|test| self.enabled.retain(|_, index| test(index)));
-    }
-
     /// Adds the bundle's transitions in the states of `self.enabled`.
     #[inline]
     pub(super) fn fire(
@@ -65,25 +47,35 @@ impl Successors {
     ) {
         self.find_moves(bundle, states);
         let (lists, stride) = (self.lookups.cache.lists(), 2 * out.words + 1);
+        let (first, moves) = (out.len(), &mut self.moves);
+        moves.clear();
         for (source, start) in self.enabled.iter().zip(&self.starts) {
-            let (count, moves) = (lists[*start as usize], &lists[*start as usize + 1..]);
-            for number in 0..usize::try_from(count).unwrap_or(0) {
-                let step = &moves[number * stride..][..stride];
-                let (kind, renaming) = from_trailer(step[stride - 1]);
-                if !keeps(*source, kind) {
-                    continue;
+            let start = *start as usize;
+            for number in 0..usize::try_from(lists[start]).unwrap_or(0) {
+                let at = start + 1 + number * stride;
+                if keeps(*source, from_trailer(lists[at + stride - 1]).0) {
+                    moves.push((*source, at));
                 }
-                let first = out.targets.len();
-                let words = states.words.iter().zip(step.as_chunks().0);
-                let target = words
-                    .map(|(column, [kept, flipped])| column[usize::from(*source)] & kept ^ flipped);
-                out.push(*source, kind, target);
-                if let Some(renaming) = renaming {
-                    let table = self.lookups.learner.renamings.table(renaming);
-                    self.plan
-                        .ranked
-                        .translate(&bundle.outside, table, &mut out.targets[first..]);
-                }
+            }
+        }
+        let trailers = moves
+            .iter()
+            .map(|(_, at)| from_trailer(lists[at + stride - 1]));
+        out.sources.extend(moves.iter().map(|it| it.0));
+        out.kinds.extend(trailers.clone().map(|it| it.0));
+        out.targets.resize(out.len() * out.words, 0);
+        let targets = &mut out.targets[first * out.words..];
+        // The usual lengths are constants for the optimiser.
+        match out.words {
+            1 => apply(&states.words[..1], lists, moves, targets),
+            2 => apply(&states.words[..2], lists, moves, targets),
+            3 => apply(&states.words[..3], lists, moves, targets),
+            _ => apply(&states.words, lists, moves, targets),
+        }
+        for (target, (_, renaming)) in targets.chunks_exact_mut(out.words).zip(trailers) {
+            if let Some(renaming) = renaming {
+                let table = self.lookups.learner.renamings.table(renaming);
+                self.plan.ranked.translate(&bundle.outside, table, target);
             }
         }
     }
@@ -104,16 +96,18 @@ impl Successors {
             }
             Ok(renames.is_some())
         });
-        let (lists, mut kept, mut renames) = (lookups.lists(), 0, false);
+        let mut kept = 0;
         enabled.retain(|position, _| {
             let start = starts[position];
-            let count = lists[start as usize];
             starts[kept % BATCH] = start;
-            kept += usize::from(count != 0);
-            renames |= count == RENAMES;
-            count != 0
+            kept += usize::from(start > ZERO_LIST);
+            start > ZERO_LIST
         });
-        if renames {
+        let lists = lookups.lists();
+        if starts[..kept]
+            .iter()
+            .any(|it| lists[*it as usize] == RENAMES)
+        {
             let mut positions = Selection::first(enabled.len());
             positions.retain(|position, _| lists[starts[position] as usize] == RENAMES);
             let (mut indices, mut found) = ([0; BATCH], [0; BATCH]);
@@ -130,6 +124,18 @@ impl Successors {
             for (position, start) in positions.iter().zip(found) {
                 starts[usize::from(*position)] = start;
             }
+        }
+    }
+}
+
+/// Writes the targets of moves, each given by its source and its position in `lists`.
+#[inline(always)]
+fn apply(sources: &[Column<u64>], lists: &[u64], moves: &[(u8, usize)], targets: &mut [u64]) {
+    let words = sources.len();
+    for (target, (source, at)) in targets.chunks_exact_mut(words).zip(moves) {
+        let masks = lists[*at..][..2 * words].as_chunks().0;
+        for ((target, column), [kept, flipped]) in target.iter_mut().zip(sources).zip(masks) {
+            *target = column[usize::from(*source)] & kept ^ flipped;
         }
     }
 }

@@ -5,6 +5,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::Successors;
 use crate::parallel::columns::{BATCH, Columns, Selection};
 use crate::parallel::pack::{Field, sort_fields};
+use crate::parallel::transition_cache::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 
 impl Successors {
@@ -47,8 +48,7 @@ impl Successors {
                     Ok(true)
                 },
             );
-            let lists = lookups.lists();
-            enabled.retain(|position, _| lists[starts[position] as usize] == 0);
+            enabled.retain(|position, _| starts[position] <= ZERO_LIST);
         }
     }
 
@@ -78,10 +78,15 @@ impl Successors {
             ..
         } = self;
         let (first, words) = (out.targets.len(), out.words);
-        for source in enabled.iter().copied() {
-            out.push(source, self.tick_kind, plan.source(states, source));
-        }
+        out.sources.extend_from_slice(enabled);
+        out.kinds.resize(out.sources.len(), self.tick_kind);
+        out.targets.resize(out.len() * words, 0);
         let targets = &mut out.targets[first..];
+        for (word, (column, violated)) in states.words.iter().zip(&plan.violated).enumerate() {
+            for (target, source) in targets.chunks_exact_mut(words).zip(enabled.iter()) {
+                target[word] = column[usize::from(*source)] & !violated;
+            }
+        }
         for tick in &plan.ticks {
             lookups.find(&tick.lookup, states, enabled, starts, &|learner, list| {
                 learner.flips(tick, list).map(|()| true)

@@ -1,0 +1,264 @@
+//! The buckets of a compact set, and the operations on single entries.
+//!
+//! ```text
+//! count (8 bits) │ tags (8 remainder bits each) │ the rest of each entry
+//! ```
+//!
+//! The rest has the other bits of the remainder, the entry's distance from its home bucket, and its pending flag. Vacant
+//! places are zero. Whether a key is new is unpredictable, so nothing branches on that.
+
+use std::hint::select_unpredictable;
+
+use prefetch_index::prefetch_index;
+
+use super::{LOOKAHEAD, Presence};
+use crate::parallel::word::equal_bytes;
+
+pub(super) const BUCKET: usize = 64;
+
+pub(super) type Bucket = [u8; BUCKET];
+
+const DISTANCE_BITS: u32 = 4;
+const MAX_DISTANCE: usize = (1 << DISTANCE_BITS) - 1;
+
+const TAG_BITS: u32 = 8;
+
+/// Entries per bucket whose tags are compared at once.
+const MAX_PLACES: usize = 32;
+
+/// Bits for the distance and the pending flag.
+const EXTRA: u32 = DISTANCE_BITS + 1;
+
+/// The bucket count and entry layout of a set.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Layout {
+    /// There are `eighths << log` home buckets.
+    pub(super) eighths: u64,
+    log: u32,
+    /// The home bucket of `hash` is `hash * eighths >> shift`.
+    shift: u32,
+    /// Fixed-point reciprocal of `eighths`.
+    inverse: u64,
+    /// Entries per bucket.
+    pub(super) places: usize,
+    /// Bits per entry, excluding the tag.
+    rest: u32,
+}
+
+/// A hash, divided into its home bucket and the entry that it would have there.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Query {
+    pub(super) home: usize,
+    tag: u8,
+    rest: u64,
+}
+
+/// Where an entry is or belongs.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Place {
+    pub(super) bucket: usize,
+    pub(super) index: usize,
+    pub(super) is_vacant: bool,
+    /// The rest that is stored there.
+    stored: u64,
+}
+
+impl Layout {
+    pub(super) fn smallest(eighths: u64, bits: u32) -> Layout {
+        // An entry must fit into one 64-bit read.
+        Layout::of(eighths, bits.saturating_sub(54).max(1), bits)
+    }
+
+    fn of(eighths: u64, log: u32, bits: u32) -> Layout {
+        let shift = bits.saturating_sub(log);
+        let max = ((1_u64 << shift) - 1) / eighths;
+        let remainder = (u64::BITS - max.leading_zeros()).max(TAG_BITS);
+        let rest = remainder - TAG_BITS + EXTRA;
+        Layout {
+            eighths,
+            log,
+            shift,
+            inverse: u64::MAX / eighths + 1,
+            places: MAX_PLACES.min((8 * (BUCKET - 1)) / (TAG_BITS + rest) as usize),
+            rest,
+        }
+    }
+
+    pub(super) fn larger(self) -> Layout {
+        Layout::of(self.eighths, self.log + 1, self.shift + self.log)
+    }
+
+    /// Includes the overflow buckets at the end.
+    pub(super) fn buckets(self) -> usize {
+        (usize::try_from(self.eighths).unwrap_or(8) << self.log) + MAX_DISTANCE
+    }
+
+    pub(super) fn bytes(self) -> usize {
+        self.buckets() * BUCKET
+    }
+
+    /// How many entries it should hold at most.
+    pub(super) fn capacity(self) -> usize {
+        (self.buckets() - MAX_DISTANCE) * self.places * 7 / 8
+    }
+
+    #[inline(always)]
+    #[allow(
+        clippy::cast_possible_truncation,
+        reason = "the results are small, and the tag is the low byte"
+    )]
+    pub(super) fn query(self, hash: u64, is_pending: bool) -> Query {
+        let scaled = hash.wrapping_mul(self.eighths);
+        let offset = scaled & ((1 << self.shift) - 1);
+        let remainder = ((u128::from(offset) * u128::from(self.inverse)) >> 64) as u64;
+        Query {
+            home: (scaled >> self.shift) as usize,
+            tag: remainder as u8,
+            rest: (remainder >> TAG_BITS) << EXTRA | u64::from(is_pending),
+        }
+    }
+
+    /// The least hash with this home bucket.
+    #[inline(always)]
+    fn first_hash(self, home: usize) -> u64 {
+        ((home as u64) << self.shift).div_ceil(self.eighths)
+    }
+
+    /// The word that holds an entry's rest: its byte offset, and the shift within it.
+    #[inline(always)]
+    #[allow(clippy::cast_possible_truncation, reason = "a bucket has 512 bits")]
+    fn rest_at(self, index: usize) -> (usize, u32) {
+        let bits = 8 * (1 + self.places) + index * self.rest as usize;
+        let byte = (bits / 8).min(BUCKET - 8);
+        (byte, (bits - 8 * byte) as u32)
+    }
+
+    /// The result has no meaning if `index` is `self.places`.
+    #[inline(always)]
+    fn rest(self, bucket: &Bucket, index: usize) -> u64 {
+        let (byte, shift) = self.rest_at(index);
+        let word = bucket[byte..]
+            .first_chunk()
+            .map_or(0, |it| u64::from_le_bytes(*it));
+        word.wrapping_shr(shift) & ((1 << self.rest) - 1)
+    }
+
+    /// `None` if the entry is absent, and all buckets within reach are full.
+    #[inline(always)]
+    pub(super) fn probe(self, buckets: &[Bucket], query: Query) -> Option<Place> {
+        for distance in 0..MAX_DISTANCE + 1 {
+            let bucket = &buckets[query.home + distance];
+            let settled = query.rest & !1 | (distance as u64) << 1;
+            // The places with the same tag, up to the first vacant one.
+            let filled = usize::from(bucket[0]);
+            let mut candidates =
+                equal_bytes(bucket[1..=MAX_PLACES].as_chunks().0, query.tag) | 1 << filled;
+            loop {
+                let index = candidates.trailing_zeros() as usize;
+                if index >= self.places {
+                    break;
+                }
+                let (stored, is_vacant) = (self.rest(bucket, index), index == filled);
+                if stored & !1 == select_unpredictable(is_vacant, 0, settled) {
+                    return Some(Place {
+                        bucket: query.home + distance,
+                        index,
+                        is_vacant,
+                        stored,
+                    });
+                }
+                candidates &= candidates - 1;
+            }
+        }
+        None
+    }
+
+    /// Writes entries that are known to be absent. `None` if one finds no place.
+    #[inline(never)]
+    pub(super) fn append(self, buckets: &mut [Bucket], queries: &[Query]) -> Option<()> {
+        for (count, query) in queries.iter().enumerate() {
+            if let Some(ahead) = queries.get(count + LOOKAHEAD) {
+                prefetch_index(&*buckets, ahead.home);
+            }
+            let has_room = |at: &usize| usize::from(buckets[*at][0]) < self.places;
+            let bucket = (query.home..query.home + MAX_DISTANCE + 1).find(has_room)?;
+            let place = Place {
+                bucket,
+                index: buckets[bucket][0].into(),
+                is_vacant: true,
+                stored: 0,
+            };
+            self.write(buckets, *query, place);
+        }
+        Some(())
+    }
+
+    /// Fills a vacant place, or settles its entry unless the query is pending. Returns what was there.
+    #[inline(always)]
+    fn write(self, buckets: &mut [Bucket], query: Query, place: Place) -> Presence {
+        let (bucket, distance) = (
+            &mut buckets[place.bucket],
+            (place.bucket - query.home) as u64,
+        );
+        let flips = select_unpredictable(
+            place.is_vacant,
+            query.rest | distance << 1,
+            place.stored & !query.rest & 1,
+        );
+        let (byte, shift) = self.rest_at(place.index);
+        if let Some(word) = bucket[byte..].first_chunk_mut() {
+            *word = (u64::from_le_bytes(*word) ^ flips << shift).to_le_bytes();
+        }
+        bucket[1 + place.index % MAX_PLACES] = query.tag;
+        bucket[0] += u8::from(place.is_vacant);
+        let present =
+            select_unpredictable(place.stored & 1 == 1, Presence::Pending, Presence::Settled);
+        select_unpredictable(place.is_vacant, Presence::Absent, present)
+    }
+
+    /// Writes entries until one finds no place, and what was there before. Returns how many it wrote.
+    #[inline(never)]
+    pub(super) fn insert(
+        self,
+        buckets: &mut [Bucket],
+        queries: &[Query],
+        before: &mut [Presence],
+    ) -> usize {
+        for query in queries.iter().take(LOOKAHEAD) {
+            prefetch_index(&*buckets, query.home);
+        }
+        for (count, (query, before)) in queries.iter().zip(before).enumerate() {
+            if let Some(ahead) = queries.get(count + LOOKAHEAD) {
+                prefetch_index(&*buckets, ahead.home);
+            }
+            let Some(place) = self.probe(buckets, *query) else {
+                return count;
+            };
+            *before = self.write(buckets, *query, place);
+        }
+        queries.len()
+    }
+
+    /// The hash and the pending flag of each entry of a bucket, from an index on.
+    #[inline(always)]
+    pub(super) fn entries(
+        self,
+        buckets: &[Bucket],
+        at: usize,
+        first: usize,
+    ) -> impl Iterator<Item = (u64, bool)> {
+        let (bucket, at_home) = (
+            &buckets[at],
+            self.first_hash(at.min(self.buckets() - MAX_DISTANCE - 1)),
+        );
+        (first..usize::from(bucket[0])).map(move |index| {
+            let rest = self.rest(bucket, index);
+            let base = match usize::try_from(rest >> 1).unwrap_or(0) & MAX_DISTANCE {
+                0 => at_home,
+                distance => self.first_hash(at - distance),
+            };
+            let remainder = (rest >> EXTRA) << TAG_BITS | u64::from(bucket[1 + index]);
+            (base + remainder, rest & 1 == 1)
+        })
+    }
+}

@@ -1,0 +1,52 @@
+//! An invertible hash function.
+
+/// A bijection on the keys of this many bits.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Mix {
+    pub(super) bits: u32,
+}
+
+impl Mix {
+    fn mask(self) -> u64 {
+        u64::MAX >> (u64::BITS - self.bits)
+    }
+
+    #[inline]
+    pub(super) fn mix(self, key: u64) -> u64 {
+        let (mask, half) = (self.mask(), self.bits.div_ceil(2));
+        let first = key.wrapping_mul(ODD[0]) & mask;
+        (first ^ first >> half).wrapping_mul(ODD[1]) & mask
+    }
+
+    pub(super) fn unmix(self, mixed: u64) -> u64 {
+        let (mask, half) = (self.mask(), self.bits.div_ceil(2));
+        let folded = mixed.wrapping_mul(const { inverse(ODD[1]) }) & mask;
+        (folded ^ folded >> half).wrapping_mul(const { inverse(ODD[0]) }) & mask
+    }
+}
+
+const ODD: [u64; 2] = [0x9E37_79B9_7F4A_7C15, 0xD6E8_FEB8_6659_FD93];
+
+/// Multiplicative inverse modulo 2^64, by Newton iteration.
+const fn inverse(odd: u64) -> u64 {
+    let mut known = odd;
+    while odd.wrapping_mul(known) != 1 {
+        known = known.wrapping_mul(2_u64.wrapping_sub(odd.wrapping_mul(known)));
+    }
+    known
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_hash_is_invertible() {
+        for bits in [16, 17, 40, 63, 64] {
+            let mix = Mix { bits };
+            for key in (0..40_000).map(|it| crate::parallel::word::mix(it) & mix.mask()) {
+                assert_eq!(mix.unmix(mix.mix(key)), key);
+            }
+        }
+    }
+}
