@@ -7,14 +7,15 @@
     reason = "a program that prints its measurements"
 )]
 
-use std::error::Error;
-use std::process::Command;
+mod command;
 
 use fencepost_loader::Override;
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
-type Fallible<T> = Result<T, Box<dyn Error>>;
+use command::{Fallible, Fencepost};
+
+const TABLES: [&str; 4] = ["question", "two", "three", "scale"];
 
 /// The models of the smaller tables.
 const SYSTEMS: [&str; 6] = [
@@ -35,30 +36,29 @@ const QUESTION: [&str; 3] = [
 
 const LIMITS: [&str; 4] = ["--timeout", "120", "--max-memory", "4096"];
 
+#[derive(clap::Parser)]
+struct Options {
+    /// The tables to print
+    #[arg(value_parser = TABLES, default_values = TABLES)]
+    tables: Vec<String>,
+    #[command(flatten)]
+    fencepost: Fencepost,
+}
+
 fn main() -> Fallible<()> {
-    let words: Vec<String> = std::env::args()
-        .skip(1)
-        .filter(|it| !it.starts_with('-'))
-        .collect();
-    let is_selected = |table: &str| words.is_empty() || words.iter().any(|it| it == table);
-    if is_selected("question") {
-        question()?;
-    }
-    for (table, clients) in [("two", 2), ("three", 3)] {
-        if is_selected(table) {
-            sizes(clients)?;
-        }
-    }
-    if is_selected("scale") {
-        scale()?;
-    }
-    Ok(())
+    let Options { tables, fencepost } = command::options();
+    tables.iter().try_for_each(|table| match table.as_str() {
+        "question" => question(&fencepost),
+        "two" => sizes(&fencepost, 2),
+        "three" => sizes(&fencepost, 3),
+        _ => scale(&fencepost),
+    })
 }
 
 struct Run {
     report: Value,
     seconds: f64,
-    peak_mb: usize,
+    peak_mb: f64,
 }
 
 impl Run {
@@ -83,28 +83,30 @@ impl Run {
     }
 }
 
-/// Runs the command on a `defaults` variant, and samples its peak memory.
-fn run(arguments: &[&str]) -> Fallible<Run> {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_fencepost"));
-    command
-        .args(arguments)
-        .args(["--variant", "defaults", "--format", "json"]);
-    let measured = fencepost_test_support::process::measure(&mut [command])?;
+/// Runs the command on a `defaults` variant.
+fn run(fencepost: &Fencepost, arguments: &[&str]) -> Fallible<Run> {
+    let mut command = fencepost.command(arguments);
+    command.args(["--variant", "defaults", "--format", "json"]);
+    let run = command::Run::of(&mut [command])?;
     Ok(Run {
-        report: serde_json::from_str(&measured.output)
-            .map_err(|_| format!("no report from {arguments:?}"))?,
-        seconds: measured.seconds,
-        peak_mb: measured.bytes >> 20,
+        report: run.json()?,
+        seconds: run.seconds,
+        peak_mb: run.megabytes(),
     })
 }
 
 /// Checks every safety property that applies.
-fn safety(system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
-    on_safety(&["check", system], clients, settings)
+fn safety(fencepost: &Fencepost, system: &str, clients: usize, settings: &[&str]) -> Fallible<Run> {
+    on_safety(fencepost, &["check", system], clients, settings)
 }
 
 /// Runs a command, whose second word is the model, on the safety properties. A margin leaves out notes.
-fn on_safety(command: &[&str], clients: usize, settings: &[&str]) -> Fallible<Run> {
+fn on_safety(
+    fencepost: &Fencepost,
+    command: &[&str],
+    clients: usize,
+    settings: &[&str],
+) -> Fallible<Run> {
     let (is_margin, system) = (command[0] == "margin", command[1]);
     let file = fencepost::catalogue::get(system).ok_or("unknown model")?;
     let overrides = settings
@@ -124,12 +126,12 @@ fn on_safety(command: &[&str], clients: usize, settings: &[&str]) -> Fallible<Ru
     }
     arguments.extend(asked.flat_map(|it| ["--property", it.name()]));
     arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
-    run(&arguments)
+    run(fencepost, &arguments)
 }
 
 /// The question for every `defaults` variant. The targets are 30 s for each command, and 2 s for `redis-single` and
 /// `kubernetes-lease`.
-fn question() -> Fallible<()> {
+fn question(fencepost: &Fencepost) -> Fallible<()> {
     println!(
         "\n| Model | Zones | `check` (s) | Peak MB | `margin … pause` | Time (s) | With progress (s) |\n|---|--:|--:|--:|---|--:|--:|"
     );
@@ -152,13 +154,13 @@ fn question() -> Fallible<()> {
             .collect();
         let mut arguments = [&["margin", system, "pause"], &LIMITS[..]].concat();
         arguments.extend(settings.iter().flat_map(|it| ["--set", it]));
-        let runs = safety(system, 2, &settings).and_then(|check| {
-            let margin = on_safety(&["margin", system, "pause"], 2, &settings)?;
-            Ok((check, margin, run(&arguments)?))
+        let runs = safety(fencepost, system, 2, &settings).and_then(|check| {
+            let margin = on_safety(fencepost, &["margin", system, "pause"], 2, &settings)?;
+            Ok((check, margin, run(fencepost, &arguments)?))
         });
         match runs {
             Ok((check, margin, with_progress)) => println!(
-                "| `{system}` | {} | {:.1} | {} | {} | {:.1} | {:.1} |",
+                "| `{system}` | {} | {:.1} | {:.0} | {} | {:.1} | {:.1} |",
                 check.zones(),
                 check.seconds,
                 check.peak_mb,
@@ -166,21 +168,29 @@ fn question() -> Fallible<()> {
                 margin.seconds,
                 with_progress.seconds
             ),
-            Err(error) => println!("| `{system}` | | | | {error} | | |"),
+            Err(error) => println!(
+                "| `{system}` | | | | {} | | |",
+                error.to_string().replace('\n', " ")
+            ),
         }
     }
     Ok(())
 }
 
-fn sizes(clients: usize) -> Fallible<()> {
+fn sizes(fencepost: &Fencepost, clients: usize) -> Fallible<()> {
     println!(
         "\n| {clients} clients | Pauses | Zones | Time (s) | Peak MB |\n|---|---|--:|--:|--:|"
     );
     for system in SYSTEMS {
         for pauses in ["none", "any"] {
-            let run = safety(system, clients, &[&format!("adversary.pauses={pauses}")])?;
+            let run = safety(
+                fencepost,
+                system,
+                clients,
+                &[&format!("adversary.pauses={pauses}")],
+            )?;
             println!(
-                "| `{system}` | {pauses} | {} | {:.1} | {} |",
+                "| `{system}` | {pauses} | {} | {:.1} | {:.0} |",
                 run.zones(),
                 run.seconds,
                 run.peak_mb
@@ -190,14 +200,17 @@ fn sizes(clients: usize) -> Fallible<()> {
     Ok(())
 }
 
-fn scale() -> Fallible<()> {
+fn scale(fencepost: &Fencepost) -> Fallible<()> {
     println!("\n| Model | From | To | Ratio of zones | Ratio of time |\n|---|---|---|--:|--:|");
     let steps = SYSTEMS.map(|it| (it, "time.step=100ms", "time.step=1ms"));
     for (system, from, to) in steps
         .into_iter()
         .chain([("redis-single", "ttl=30s", "ttl=1h")])
     {
-        let (before, after) = (safety(system, 2, &[from])?, safety(system, 2, &[to])?);
+        let (before, after) = (
+            safety(fencepost, system, 2, &[from])?,
+            safety(fencepost, system, 2, &[to])?,
+        );
         let zones = |run: &Run| run.report["runs"][0]["states"].as_f64().ok_or("no count");
         println!(
             "| `{system}` | `{from}` | `{to}` | {:.2} | {:.2} |",

@@ -1,8 +1,6 @@
 //! The tables of peak memory, which needs no repetition.
 
-use std::fmt::Write as _;
-use std::net::TcpListener;
-
+use fencepost_harness::server::free_ports;
 use tempfile::NamedTempFile;
 
 use crate::check::Check;
@@ -73,14 +71,10 @@ pub(crate) fn cluster(options: &Options) -> Fallible<()> {
     Ok(())
 }
 
-/// A file for `--hosts`, with ports that the system has just found free.
+/// A file for `--hosts`.
 fn loopback_hosts() -> Fallible<NamedTempFile> {
-    let listeners = (0..PROCESSES).map(|_| TcpListener::bind("127.0.0.1:0"));
-    let mut text = String::new();
-    for listener in listeners.collect::<Result<Vec<_>, _>>()? {
-        writeln!(text, "{}", listener.local_addr()?)?;
-    }
+    let lines = free_ports::<PROCESSES>()?.map(|port| format!("127.0.0.1:{port}\n"));
     let file = NamedTempFile::new()?;
-    std::fs::write(&file, text)?;
+    std::fs::write(&file, lines.concat())?;
     Ok(file)
 }
