@@ -35,7 +35,12 @@ pub mod human {
     /// Renders one run. A run checked against expectations shows only unexpected counterexamples.
     #[must_use]
     pub fn run(run: &Run, options: &ReportOptions) -> String {
-        text::configuration(&check_of(run, &[]), options, true)
+        let check = check_of(run, &[]);
+        let mut text = text::configuration(&check, options, true);
+        if check.plan.checks_expectations() {
+            text += &crate::report::warning::about_code(&[&check], options);
+        }
+        text
     }
 
     /// Renders all runs and the summary.

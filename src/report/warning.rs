@@ -4,9 +4,9 @@ use fencepost_loader::FileFormat;
 use fencepost_search::Verdict;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
+use indexmap::IndexSet;
 
 use super::annotations;
-use super::colour::Paint;
 use super::options::{ReportOptions, wrapped};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Status};
 
@@ -57,20 +57,24 @@ pub(crate) fn older_rule(id: PropertyId) -> String {
     )
 }
 
-/// All warnings of a check for the text report, with the expectations in one block to paste.
+fn located(origin: &str, line: usize, message: &str, options: &ReportOptions) -> String {
+    let text = format!("warning: {}:{line}: {message}", printable(origin));
+    options.paint().note(&wrapped(&text, "    ", "    ")) + "\n"
+}
+
+/// The distinct warnings about the code of these checks, for the text report.
+pub(super) fn about_code(checks: &[&CheckResult], options: &ReportOptions) -> String {
+    let all = checks.iter().flat_map(|it| it.plan.model.warnings());
+    let distinct: IndexSet<_> = all
+        .map(|it| located(&it.origin, it.line, &printable(&it.message), options))
+        .collect();
+    distinct.into_iter().collect()
+}
+
+/// The other warnings and the notes of a check, with the expectations in one block to paste.
 pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
-    let located = |origin: &str, line: usize, message: &str| {
-        let text = format!("warning: {}:{line}: {message}", printable(origin));
-        let paint = Paint {
-            color: options.color,
-        };
-        paint.note(&wrapped(&text, "    ", "    ")) + "\n"
-    };
-    let paragraph = |message: &str| located(&check.plan.origin, check.plan.line, message);
+    let paragraph = |message: &str| located(&check.plan.origin, check.plan.line, message, options);
     let mut text = String::new();
-    for it in check.plan.model.warnings() {
-        text += &located(&it.origin, it.line, &printable(&it.message));
-    }
     for rounded in check.plan.model.rounded() {
         text += &(wrapped(&printable(&format!("note: {rounded}")), "    ", "    ") + "\n");
     }

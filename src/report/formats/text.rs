@@ -21,7 +21,8 @@ use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
 use crate::report::{clients, coverage, property_table, variant_table, verdict, warning};
 
-/// One configuration. If it is checked against expectations, only unexpected counterexamples are shown.
+/// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
+/// warnings about its code are left to the caller.
 pub(in crate::report) fn configuration(
     check: &CheckResult,
     options: &ReportOptions,
@@ -92,6 +93,7 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
         "\n{}",
         variant_table::render(variants, options.paint())
     );
+    text += &warning::about_code(variants, options);
     for variant in variants {
         let has_warning = variant.rows().any(PropertyResult::is_warning);
         if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
@@ -284,6 +286,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) 
     // An empty check has nothing else to show, and the details give its cause.
     let verbose = verbose || check.empty_check().is_some();
     text += &property_table::render(check, options.paint(), verbose);
+    text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
     let _ = writeln!(text, "\n{}", wrapped(&search_summary(check), "", ""));
     text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
