@@ -1,7 +1,7 @@
 //! The [`stateright::Model`] behind the Explorer. It has the action indices of the first search.
 
 use std::fmt;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, OnceLock, Weak};
 
 use fencepost_search::memory::{self, MemoryGuard};
 use fencepost_semantics::property::PropertyId;
@@ -28,11 +28,19 @@ struct Safety {
     first: OnceLock<Arc<State>>,
 }
 
-/// An action carries its state because `format_action` is not given one.
-#[derive(Clone, PartialEq)]
+/// An action refers to its state because `format_action` is not given one.
+#[derive(Clone)]
 pub(super) struct Action {
     index: usize,
-    from: Arc<State>,
+    /// Weak, because stateright's timer thread never ends and keeps the actions of a recent path.
+    from: Weak<State>,
+}
+
+/// Only actions of one state are compared.
+impl PartialEq for Action {
+    fn eq(&self, other: &Action) -> bool {
+        self.index == other.index
+    }
 }
 
 impl fmt::Debug for Action {
@@ -91,7 +99,7 @@ impl Model for Fencepost {
         let count = self.failure.guard(|| state.action_count());
         actions.extend((0..count).map(|index| Action {
             index,
-            from: Arc::clone(state),
+            from: Arc::downgrade(state),
         }));
     }
 
@@ -128,8 +136,11 @@ impl Model for Fencepost {
     }
 
     fn format_action(&self, action: &Action) -> String {
-        self.failure
-            .guard(|| view::label(&action.from.successor(action.index)))
+        self.failure.guard(|| {
+            let from = action.from.upgrade();
+            let from = from.expect("stateright holds a state while it lists its actions");
+            view::label(&from.successor(action.index))
+        })
     }
 
     fn format_step(&self, state: &Arc<State>, action: Action) -> Option<String> {
@@ -141,5 +152,22 @@ impl Model for Fencepost {
 
     fn as_svg(&self, path: Path<Arc<State>, Action>) -> Option<String> {
         Some(self.failure.guard(|| view::drawing(path.last_state())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::explore::content::tests::content;
+
+    #[test]
+    fn an_action_does_not_keep_its_model_in_memory() {
+        let content = Arc::new(content(""));
+        let model = Fencepost::new(Arc::clone(&content), Failure::default());
+        let mut actions = Vec::new();
+        model.actions(&model.initial, &mut actions);
+        assert!(!model.format_action(&actions[0]).is_empty());
+        drop(model);
+        assert_eq!(Arc::strong_count(&content), 1);
     }
 }

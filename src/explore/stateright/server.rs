@@ -80,7 +80,8 @@ impl Stateright {
         Ok(server)
     }
 
-    /// Ends stateright's search and closes its port. Only its sleeping timer thread remains.
+    /// Ends stateright's search and closes its port. Only its timer thread remains, which nothing can end. It
+    /// holds no state and no model.
     pub(in crate::explore) fn stop(&self) {
         self.failure.stop();
         // The server's thread enters the model, and unwinds, when it answers this.
