@@ -115,7 +115,7 @@ fn executed(program: &Arc<Program>, rng: &mut Rng) -> Vec<&'static str> {
 #[test]
 fn a_bound_variable_shadows_no_local() {
     for text in [random_model::text(618), random_model::timed(618)] {
-        assert!(text.contains("n = any m") && text.contains("-found = any"));
+        assert!(text.contains("retried = any") && text.contains("-found = any"));
         load(&text).expect(&text);
     }
 }

@@ -19,7 +19,7 @@ impl Generator {
         let mut body = Vec::from_iter(self.rng.once_in(2).then(|| "wait any".to_owned()));
         body.push(self.labelled("@want lock.owner"));
         body.extend(self.acquire(lock, &mut items));
-        let mut data_flows = self.data_flows(lock, &mut items);
+        let data_flows = self.data_flows(lock, &mut items);
         let mut work = vec![
             fragments
                 .iter()
@@ -27,14 +27,7 @@ impl Generator {
                 .collect::<Vec<_>>(),
         ];
         work[0].extend(self.block(thread, 3 - self.clients));
-        let position = self.rng.below(2);
-        // A bound variable cannot have the name of an earlier local.
-        if position > 0 && work[0].iter().any(|it| it.contains("n = any m")) {
-            for flow in &mut data_flows {
-                *flow = flow.replace("n in 0..2 where n", "m in 0..2 where m");
-            }
-        }
-        work.insert(position, data_flows);
+        work.insert(self.rng.below(2), data_flows);
         if self.rng.below(3) > 0 {
             let access = self.labelled("@store.read\n@store.write");
             work.insert(self.rng.one(&[0, 0, 2]), vec![access]);

@@ -447,7 +447,7 @@ pub(super) const CLIENT: &[Fragment] = &[
     Fragment {
         variable: "tried: set of 0..1 at most 2",
         statements: &[
-            "n = any m in tried where m < 1\nif n is none\n  push 1 to tried",
+            "retried = any n in tried where n < 1\nif retried is none\n  push 1 to tried",
             "push 0 to tried",
         ],
         conditions: &["0 in tried"],
