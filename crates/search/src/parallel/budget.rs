@@ -99,6 +99,11 @@ impl Budget {
     pub(super) fn is_over(&self) -> Option<Limit> {
         self.limits.is_over(self.begin)
     }
+
+    /// Fails once the search [is over](Budget::is_over).
+    pub(super) fn check_time(&self) -> Result<(), Limit> {
+        self.is_over().map_or(Ok(()), Err)
+    }
 }
 
 /// A claim on the memory budget, released on drop.

@@ -136,7 +136,7 @@ impl Components {
             loop {
                 steps += 1;
                 if steps.is_multiple_of(STRIDE) {
-                    budget.is_over().map_or(Ok(()), Err)?;
+                    budget.check_time()?;
                     stacks.raise_to(dfs.bytes())?;
                 }
                 let Some(frame) = dfs.path.pop() else { break };

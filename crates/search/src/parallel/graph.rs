@@ -6,16 +6,15 @@
 //! a log, one thread computes the transitions again.
 
 use std::ops::Range;
+use std::sync::atomic::Ordering;
 
 use prefetch_index::prefetch_index;
-use zerocopy::FromBytes;
 
-use super::budget::{Budget, Claim};
-
+use super::budget::Claim;
 use super::components::{Components, Edge, Seen, Subgraph};
 use super::edge_log::{Block, EdgeLog, Repeatable};
 use super::edges::Edges;
-use super::huge_pages::Pages;
+use super::huge_pages::{Atomics32, Pages};
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use crate::{Limit, threads};
@@ -81,6 +80,36 @@ fn narrow(count: usize) -> u32 {
     u32::try_from(count).unwrap_or(u32::MAX)
 }
 
+/// The node of each state number in a graph on some of the states.
+pub(super) struct NodeTable {
+    /// The node plus one, or else zero.
+    entries: Atomics32,
+    _claim: Claim,
+}
+
+impl NodeTable {
+    /// The nodes are the positions in `states`.
+    pub(super) fn new(space: &Space, states: &[u32]) -> Result<NodeTable, Limit> {
+        let bytes = size_of::<u32>() * space.end() as usize;
+        let mut claim = Claim::new(&space.job.budget);
+        claim.add(bytes)?;
+        let entries = Atomics32::of(Pages::zeroed(bytes)?);
+        for (state, entry) in states.iter().zip(1..) {
+            entries.get()[*state as usize].store(entry, Ordering::Relaxed);
+        }
+        Ok(NodeTable {
+            entries,
+            _claim: claim,
+        })
+    }
+
+    #[inline]
+    pub(super) fn get(&self, state: u32) -> Option<u32> {
+        let entry = self.entries.get()[state as usize].load(Ordering::Relaxed);
+        entry.checked_sub(1)
+    }
+}
+
 /// The states with a recorded transition, and the transitions among them.
 struct Graph {
     /// The state number of each node.
@@ -95,27 +124,19 @@ impl Graph {
             &space.job.budget,
             blocks.len().div_ceil(space.job.threads).max(1),
         );
-        let (mut claim, mut temporary) = (Claim::new(budget), Claim::new(budget));
+        let mut claim = Claim::new(budget);
         let words = blocks.iter().map(|it| 2 * it.sources.len() + it.from.len());
         claim.add(size_of::<u32>() * words.sum::<usize>())?;
         let states = threads::each(blocks.chunks(share), |blocks| source_numbers(space, blocks));
         let states = states.into_iter().collect::<Result<Vec<_>, _>>()?.concat();
-
-        // For each state number, its node plus one, or else zero.
-        let bytes = size_of::<u32>() * space.end() as usize;
-        temporary.add(bytes)?;
-        let mut pages = Pages::zeroed(bytes)?;
-        let nodes = <[u32]>::mut_from_bytes(&mut pages).expect("pages are aligned");
-        for (state, node) in states.iter().zip(1..) {
-            nodes[*state as usize] = node;
-        }
+        let nodes = NodeTable::new(space, &states)?;
 
         let firsts = (0..blocks.len()).step_by(share).rev();
         let shares: Vec<_> = firsts.map(|first| blocks.split_off(first)).collect();
         let parts = threads::each(shares.into_iter().rev(), |blocks| {
-            edges(space, nodes, blocks)
+            edges(space, &nodes, blocks)
         });
-        drop((pages, claims));
+        drop((nodes, claims));
         let edges = parts
             .into_iter()
             .try_fold(Edges::default(), |all, part| all.join(part?))?;
@@ -127,15 +148,11 @@ impl Graph {
     }
 }
 
-fn is_in_time(budget: &Budget) -> Result<(), Limit> {
-    budget.is_over().map_or(Ok(()), Err)
-}
-
 fn source_numbers(space: &Space, blocks: &[Block]) -> Result<Vec<u32>, Limit> {
     let mut numbers = Vec::with_capacity(blocks.iter().map(|it| it.sources.len()).sum());
     let mut roots = Vec::new();
     for block in blocks {
-        is_in_time(&space.job.budget)?;
+        space.job.budget.check_time()?;
         block.sources.unpack(&mut roots);
         let first = numbers.len();
         space.numbers(&roots, |_, number| numbers.push(number));
@@ -149,25 +166,25 @@ fn source_numbers(space: &Space, blocks: &[Block]) -> Result<Vec<u32>, Limit> {
 }
 
 /// The edges of the nodes of some blocks.
-fn edges(space: &Space, nodes: &[u32], blocks: Vec<Block>) -> Result<Edges<u32>, Limit> {
+fn edges(space: &Space, nodes: &NodeTable, blocks: Vec<Block>) -> Result<Edges<u32>, Limit> {
     let count = |of: fn(&Block) -> usize| blocks.iter().map(of).sum();
     let mut all = Edges::with_capacity(count(|it| it.sources.len()), count(|it| it.from.len()));
     let (mut roots, mut edges) = (Vec::new(), Vec::new());
     for block in blocks {
-        is_in_time(&space.job.budget)?;
+        space.job.budget.check_time()?;
         block.targets.unpack(&mut roots);
         edges.clear();
         space.numbers(&roots, |index, state| {
-            prefetch_index(nodes, state as usize);
+            prefetch_index(nodes.entries.get(), state as usize);
             edges.push((usize::from(block.from[index]), state));
         });
         assert_eq!(edges.len(), roots.len(), "successors are stored");
         // Whether a target is a node is unpredictable, so this has no branch.
         let mut kept = 0;
         for at in 0..edges.len() {
-            let (from, node) = (edges[at].0, nodes[edges[at].1 as usize]);
-            edges[kept] = (from, node.wrapping_sub(1));
-            kept += usize::from(node != 0);
+            let (from, node) = (edges[at].0, nodes.get(edges[at].1));
+            edges[kept] = (from, node.unwrap_or(u32::MAX));
+            kept += usize::from(node.is_some());
         }
         all.add(block.sources.len(), &edges[..kept])?;
     }

@@ -7,13 +7,13 @@ use super::budget::Claim;
 use super::columns::BATCH;
 use super::components::Edge;
 use super::edges::Edges;
+use super::graph::NodeTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use crate::{Limit, threads};
 
 pub(super) struct Recurrent {
-    /// For each state number, its node plus one, or else zero.
-    nodes: Vec<u32>,
+    nodes: NodeTable,
     /// The liveness facts of each node.
     pub(super) facts: Vec<u64>,
     pub(super) edges: Edges<Edge>,
@@ -23,19 +23,14 @@ pub(super) struct Recurrent {
 impl Recurrent {
     /// The nodes are the positions in `states`.
     pub(super) fn new(space: &Space, states: &[u32]) -> Result<Recurrent, Limit> {
-        let mut claim = Claim::new(&space.job.budget);
-        claim.add(size_of::<u32>() * space.end() as usize)?;
-        let mut nodes = vec![0; space.end() as usize];
-        for (state, node) in states.iter().zip(1..) {
-            nodes[*state as usize] = node;
-        }
+        let nodes = NodeTable::new(space, states)?;
         let share = states.len().div_ceil(space.job.threads).max(4 * BATCH);
         let parts = threads::each(states.chunks(share), |states| part(space, &nodes, states));
         let mut all = Recurrent {
             nodes,
             facts: Vec::new(),
             edges: Edges::default(),
-            claims: vec![claim],
+            claims: Vec::new(),
         };
         for part in parts {
             let (facts, edges, claim) = part?;
@@ -47,26 +42,27 @@ impl Recurrent {
     }
 
     pub(super) fn node(&self, state: u32) -> Option<u32> {
-        self.nodes[state as usize].checked_sub(1)
+        self.nodes.get(state)
     }
 }
 
 /// The facts and edges of consecutive nodes.
 fn part(
     space: &Space,
-    nodes: &[u32],
+    nodes: &NodeTable,
     states: &[u32],
 ) -> Result<(Vec<u64>, Edges<Edge>, Claim), Limit> {
     let (mut stored, mut claim) = (StoredSuccessors::new(space), Claim::new(&space.job.budget));
     let (mut facts, mut edges, mut found) = (Vec::new(), Edges::default(), Vec::new());
+    let node = |state| nodes.get(state).expect("a recurrent state is a node");
     for batch in states.chunks(BATCH) {
-        let first = nodes[batch[0] as usize];
+        let first = node(batch[0]);
         facts.extend_from_slice(stored.facts(batch));
         found.clear();
         let is_fault_free = |kind: TransitionLabel| kind.faults == 0;
         stored.steps_where(batch.iter().copied(), &is_fault_free, |from, kind, to| {
-            if let Some(to) = nodes[to as usize].checked_sub(1) {
-                let from = (nodes[from as usize] - first) as usize;
+            if let Some(to) = nodes.get(to) {
+                let from = (node(from) - first) as usize;
                 found.push((
                     from,
                     Edge {
