@@ -1,9 +1,10 @@
 //! The claims of the table that compares the systems, `models/comparison.json`.
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use fencepost::catalogue;
-use fencepost_loader::VariantKind;
+use fencepost_loader::{ModelFile, VariantKind};
 use serde_json::Value;
 
 use crate::process::{fencepost, stderr, stdout};
@@ -26,6 +27,15 @@ const SLOW_WITH_THREE: [(&str, &str); 15] = [
     ("redlock", "defaults"),
     ("zookeeper", "defaults"),
 ];
+
+/// The model file of a system. The tests share these, because loading all of them takes seconds.
+fn file(name: &str) -> &'static ModelFile {
+    static FILES: LazyLock<Vec<ModelFile>> = LazyLock::new(|| {
+        let load = |row: &Value| catalogue::get(text(row, "model")).unwrap();
+        rows().iter().map(load).collect()
+    });
+    FILES.iter().find(|it| it.name == name).expect(name)
+}
 
 fn rows() -> Vec<Value> {
     serde_json::from_str(include_str!("../../models/comparison.json")).unwrap()
@@ -95,7 +105,7 @@ fn every_system_is_compared_and_has_real_durations_unless_time_does_not_matter()
             continue;
         }
         let row = rows.iter().find(|row| row["model"] == *name).expect(name);
-        let variants = catalogue::get(name).unwrap().variants;
+        let variants = &file(name).variants;
         assert!(variants.iter().all(|it| it.kind.is_some()), "{name}");
         let shipped = Some(VariantKind::AsShipped);
         assert!(variants.iter().any(|it| it.kind == shipped), "{name}");
@@ -119,7 +129,7 @@ fn no_variant_has_a_warning() {
 #[test]
 fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
     for row in rows() {
-        let file = catalogue::get(text(&row, "model")).unwrap();
+        let file = file(text(&row, "model"));
         let is_in = |column: &str, claim| row[column].as_array().unwrap().contains(claim);
         for (claim, is_proof) in claims(&row) {
             let variant = file.variant(text(claim, "variant")).unwrap();
@@ -167,7 +177,7 @@ fn unbounded_pauses_and_delays_change_no_claim_of_an_untimed_system() {
 
 /// The settings for three clients. Arbitrarily slow clients take the place of unbounded pauses.
 fn three_clients(model: &str, claim: &Value) -> Vec<String> {
-    let file = catalogue::get(model).unwrap();
+    let file = file(model);
     let configured = file.settings(Some(text(claim, "variant")), &[]).unwrap();
     let mut faults = configured.faults();
     let has_any_pause = claim["pause"] == "any"

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_test_support::effort::sample;
+
 use crate::process::{check_text, fencepost, stderr, stdout};
 
 /// The counterexample in a report, and the table that it starts with.
@@ -117,7 +119,7 @@ fn every_case_shows_its_bug() {
         .filter(|it| it != "README")
         .collect();
     assert_eq!(files, BUGS.iter().map(|it| it.0.to_string()).collect());
-    for (model, variant, property, expected) in BUGS {
+    for (model, variant, property, expected) in sample(BUGS) {
         let (_, table) = counterexample(&[model, "--variant", variant, "--property", property]);
         assert_rows(&table, expected);
     }

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{check_text, fencepost, stderr, stdout};
 
 const DRIFT: &str = "tests/timed/drift.toml --property belief-overlap";
 const GAP: &str = "tests/timed/pause-gap.toml --property belief-overlap";
@@ -105,6 +105,7 @@ fn margin_and_sweep_vary_the_drift() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn margin_varies_the_offset() {
     // The holder stops within 5.12 s of reading its clock, and its successor needs 2 ms: 30 s - 5.118 s.
     let model = "tests/timed/stamps.toml --set clock-of=client --property belief-overlap";
@@ -264,6 +265,34 @@ fn a_time_without_a_unit_is_a_warning() {
     let page = format!("{check} --trace-format html");
     shows(&page, 0, &["<strong>Warning:</strong>", ".toml:20: "]);
     assert!(!shows(&format!("check {GAP}"), 0, &[]).contains("warning"));
+}
+
+#[test]
+fn the_report_of_all_variants_has_each_distinct_warning_once() {
+    let model = |expected: &str| {
+        let variant = |name: &str, step: &str| {
+            format!(
+                "[[variant]]\nname = '{name}'\nset = {{ time.step = '{step}' }}\nexpect.assertions = '{expected}'\n"
+            )
+        };
+        let start = "format = 4\nname = 'bare'\ntime.step = '10ms'\n\
+            service.idle.code = \"operation ping\\n  return\"\n\
+            [client.worker]\ncopies = 1\ncode = '''\nd = 1s\nwait 1\nassert d > 0\n'''\n";
+        let variants = [("a", "10ms"), ("b", "20ms"), ("c", "10ms")];
+        start.to_owned() + &variants.map(|(name, step)| variant(name, step)).concat()
+    };
+    for (expected, options, code) in [
+        ("proved", &[][..], 0),
+        ("proved", &["--verbose"], 0),
+        ("violated", &[], 1),
+    ] {
+        let output = check_text(&model(expected), options);
+        let text = stdout(&output) + &stderr(&output);
+        assert_eq!(output.status.code(), Some(code), "{text}");
+        for part in ["means 10 ms", "means 20 ms"] {
+            assert_eq!(text.matches(part).count(), 1, "{text}");
+        }
+    }
 }
 
 /// Runs [`shows`] on a model of one client with this code and a `limit` of 5 s. The model is the first argument.

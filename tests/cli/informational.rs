@@ -45,6 +45,7 @@ fn models_lists_the_catalogue_as_text() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn models_lists_the_catalogue_as_json() {
     let catalogue: Value = serde_json::from_str(&stdout(&["models", "--format", "json"])).unwrap();
     let models = catalogue["models"].as_array().unwrap();

@@ -6,7 +6,6 @@ use std::process::Output;
 
 use fencepost::schedule::ScheduleFile;
 use fencepost_test_support::catalogue;
-use fencepost_test_support::effort::sample;
 use fencepost_trace::describe_event;
 
 use crate::process::{fencepost, stderr, stdout};
@@ -79,10 +78,11 @@ fn round_trip(arguments: &[&str]) -> usize {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn counterexamples_of_the_cases_run_again() {
     let is_case = |name: &&String| Path::new(&format!("models/cases/{name}.toml")).exists();
     let cases = catalogue::entries().iter().map(|it| &it.0).filter(is_case);
-    for name in sample(cases) {
+    for name in cases {
         assert!(round_trip(&[name]) > 0, "{name}");
     }
 }

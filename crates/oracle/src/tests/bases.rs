@@ -79,7 +79,7 @@ fn the_oracle_agrees_on_every_use_of_a_basis() {
 
 #[test]
 fn compiled_models_of_data_match_the_interpreter() {
-    let states = each_seed(seeds(10, 300), |seed| {
+    let states = each_seed(seeds(4, 300), |seed| {
         let text = text(seed);
         let program = model(&text)?.program;
         match program.has_ambiguous_snapshots() {

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use fencepost_search::{Cause, Fast, Findings, Limits};
 use fencepost_semantics::property::PropertySet;
-use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{random_model, random_stamps};
 
@@ -236,9 +235,9 @@ fn agrees(text: &str) -> Result<Checked, String> {
         model => model?.program,
     };
     let effort = Effort {
-        states: scale(1_000, 10_000),
+        states: 10_000,
         executions: 10,
-        walks: scale(1, 3),
+        walks: 3,
         ..effort()
     };
     let limits = Limits {
@@ -256,17 +255,16 @@ fn agrees(text: &str) -> Result<Checked, String> {
     if !is_exact(&zones) {
         return Ok(Checked::Inexact);
     }
-    Ok(
-        match agrees_with_grid(&program, &zones, scale(2_000, 30_000))? {
-            true => Checked::WholeGrid,
-            false => Checked::PartOfGrid,
-        },
-    )
+    Ok(match agrees_with_grid(&program, &zones, 30_000)? {
+        true => Checked::WholeGrid,
+        false => Checked::PartOfGrid,
+    })
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn programs_with_instants_agree_with_a_grid_and_with_the_oracle() {
-    let results = each_seed(seeds(6, 40), |seed| {
+    let results = each_seed(seeds(40, 40), |seed| {
         let text = match seed % 8 {
             7 => random_model::timed_with_instants(seed),
             _ => random_stamps::text(seed),

@@ -75,8 +75,9 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
 
 /// Safety properties alone take other passes than all properties together, and so do user properties.
 #[test]
+#[ignore = "exhaustive"]
 fn zones_agree_with_a_grid_on_single_properties() {
-    let compared = each_seed(seeds(4, 30), |seed| {
+    let compared = each_seed(seeds(30, 30), |seed| {
         let text = random_property::timed(seed);
         let model = model(&text)?;
         let stated = PropertyId::stated_in(&model.program)
@@ -87,13 +88,13 @@ fn zones_agree_with_a_grid_on_single_properties() {
             .filter(|it| !it.is_about_loops())
             .collect();
         let limits = Limits {
-            states: Some(scale(200, 1_000)),
+            states: Some(1_000),
             ..Limits::default()
         };
         let compare = |(asked, program)| match check_program(&Reference, &program, asked, &limits) {
             Ok((zones, program)) if zones.limit().is_none() && is_exact(&zones) => {
                 confirm_all(&program, &zones)?;
-                agrees_with_grid(&program, &zones, scale(1_000, 6_000)).map(usize::from)
+                agrees_with_grid(&program, &zones, 6_000).map(usize::from)
             }
             Err(failure) if failure.cause != Cause::Model => Err(failure.message),
             _ => Ok(0),

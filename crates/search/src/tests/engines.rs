@@ -11,6 +11,7 @@ use fencepost_loader::ModelFile;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::naive;
 use fencepost_semantics::property::PropertySet;
+use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
 
@@ -122,14 +123,18 @@ fn equal<T: std::fmt::Debug + PartialEq>(name: &str, one: &T, other: &T) -> Resu
 
 #[test]
 fn all_engines_agree_on_random_programs() {
-    let explored = each_random_program(seeds(6, 120), |program| {
+    let explored = each_random_program(seeds(4, 120), |program| {
         // The compiled program shows much sooner than the interpreter that there are too many states.
-        match naive::walk(&Compiled::new(program, all(), whole())?, MAX_STATES) {
+        match naive::walk(
+            &Compiled::new(program, all(), whole())?,
+            scale(1_000, MAX_STATES),
+        ) {
             Ok(summary) if !summary.is_complete => Ok(0),
             _ => agree(program),
         }
     });
-    assert!(explored.iter().filter(|states| **states > 0).count() * 3 > explored.len());
+    let compared = explored.iter().filter(|states| **states > 0).count();
+    assert!(compared * 3 > explored.len(), "{explored:?}");
 }
 
 #[test]

@@ -140,7 +140,7 @@ mod tests {
             states: Some(500),
             ..Limits::default()
         };
-        let violations = each_seed(seeds(24, 200), |seed| {
+        let violations = each_seed(seeds(8, 200), |seed| {
             let text = random_model::timed(seed);
             let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
             let model = model.expect(&text);

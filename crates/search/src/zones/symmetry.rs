@@ -85,7 +85,7 @@ mod tests {
     use fencepost_semantics::interpreter::timed::Symmetry;
     use fencepost_semantics::interpreter::{ObservedStep, Product, ProductState};
     use fencepost_semantics::property::Property;
-    use fencepost_test_support::effort::scale;
+    use fencepost_test_support::effort::{sample, scale};
     use fencepost_test_support::rng::{Rng, each_seed, seeds};
     use fencepost_test_support::{catalogue, random_model};
 
@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn renaming_commutes_with_the_events_of_the_catalogue() {
-        for (name, client, fault) in [
+        for (name, client, fault) in sample([
             ("redis-single", "worker", "adversary.redis.restart=1"),
             (
                 "redlock",
@@ -186,7 +186,7 @@ mod tests {
             ("zookeeper", "worker", "adversary.zk.lose-leader=any"),
             ("kubernetes-lease", "candidate", "speed=5"),
             ("consul", "worker", "fencing=reads"),
-        ] {
+        ]) {
             let copies = format!("client.{client}.copies=3");
             let settings =
                 [&copies, "adversary.pauses=any", fault].map(|it| Override::parse(it).unwrap());

@@ -238,7 +238,7 @@ fn visible_step(
 /// A missed use changes a verdict only in a few models, but it changes a step in most.
 #[test]
 fn resetting_dead_variables_changes_no_step() {
-    let lengths = random_model::each(seeds(56, 600), |text| {
+    let lengths = random_model::each(seeds(20, 600), |text| {
         let program = model(text)?.program;
         let mut keeping = Program::clone(&program);
         for point in keeping.codes.iter_mut().flat_map(|it| &mut it.rests) {

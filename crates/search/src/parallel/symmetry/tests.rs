@@ -112,7 +112,7 @@ fn assert_some_are_symmetric(renamed: &[usize]) {
 
 #[test]
 fn renaming_preserves_the_transitions_of_random_programs() {
-    assert_some_are_symmetric(&each_seed(seeds(120, 600), |seed| {
+    assert_some_are_symmetric(&each_seed(seeds(40, 600), |seed| {
         let text = random_model::text(seed);
         compare(&load(&text)?, seed).map_err(|why| format!("{why}\n{text}"))
     }));

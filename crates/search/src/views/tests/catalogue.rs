@@ -49,7 +49,9 @@ fn expected(subject: &Subject) -> PropertySet {
 fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
     let asked = [GrantOverlap, DoubleGrant, StaleOverwrite, LostUpdate];
     for (fencing, proved) in [("off", 2), ("on", 3), ("reads", 4)] {
-        let subject = subject("study-guide", None).with("resource.fencing", fencing);
+        let subject = subject("study-guide", None)
+            .with("resource.fencing", fencing)
+            .with("lock.ttl", scale("3", "10"));
         let findings = subject.prove(set(&asked));
         assert_eq!(findings.proved, set(&asked[..proved]), "{fencing}");
         assert_eq!((findings.from, findings.unsupported), (2, None));
@@ -67,6 +69,7 @@ fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn an_election_that_a_third_client_breaks_is_not_proved() {
     let subject = subject("etcd-election", Some("recheck-before-the-revoke"));
     assert!(!subject.violated(2).contains(LostUpdate));
@@ -91,12 +94,13 @@ fn the_views_of_the_study_guide_cover_three_and_four_clients() {
 
 /// `FENCEPOST_VIEWS` sets the number of views up to which a variant is checked.
 #[test]
+#[ignore = "exhaustive"]
 fn the_views_of_the_catalogue_cover_three_and_four_clients() {
     let views = std::env::var("FENCEPOST_VIEWS").map_or(700, |it| it.parse().unwrap());
     let mut comparisons = Vec::new();
     for (name, _) in COVERED {
         let mut subject = subject(name, None);
-        for variant in sample(subject.file.variants.clone()) {
+        for variant in subject.file.variants.clone() {
             subject.variant = Some(variant.name);
             let comparison = subject.compare(expected(&subject), views, usize::MAX);
             comparisons
@@ -112,6 +116,6 @@ fn the_views_of_the_catalogue_cover_three_and_four_clients() {
         "{} variants, {in_scope} in scope, {exhaustive} checked",
         comparisons.len()
     );
-    assert!(in_scope >= scale(20, 140), "{in_scope}");
-    assert!(exhaustive >= scale(4, 25), "{exhaustive}");
+    assert!(in_scope >= 140, "{in_scope}");
+    assert!(exhaustive >= 25, "{exhaustive}");
 }

@@ -3,6 +3,7 @@
 //! Each client registers once. The lock is correct until `broken` is set, which takes `clients` registrations.
 
 use fencepost_semantics::property::Property::{BeliefOverlap, DoubleGrant, GrantOverlap};
+use fencepost_test_support::effort::scale;
 
 use super::{Subject, set};
 
@@ -47,7 +48,7 @@ release:  drop
 /// `is_in_scope` says whether the lock without the bug is proved.
 fn assert_never_proved(code: impl Fn(usize) -> String, is_in_scope: bool) {
     let asked = set(&[GrantOverlap, DoubleGrant, BeliefOverlap]);
-    for clients in 3..=6 {
+    for clients in 3..=scale(4, 6) {
         let faulty = lock(&code(clients), clients, true);
         assert!(faulty.violated(clients - 1).is_empty(), "{clients}");
         assert_eq!(faulty.violated(clients), asked, "{clients}");
