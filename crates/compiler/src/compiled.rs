@@ -238,7 +238,11 @@ impl NextState for Compiled {
         &self.system.groups
     }
 
-    fn disabling_values(&self, group: usize) -> Option<(u16, &[u16])> {
+    fn needs_nonzero(&self, group: usize) -> Option<u16> {
+        self.system.commands[group].nonzero
+    }
+
+    fn disabling_values(&self, group: usize) -> &[u16] {
         self.system.commands[group].disabling
     }
 

@@ -108,9 +108,13 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn slots(&self) -> &[Slot];
     /// The groups, in the order in which a state lists its transitions.
     fn groups(&self) -> &[Group];
-    /// A slot, and values of it at which a group is disabled. Like [`Group::needs`], it saves looking at the group.
-    fn disabling_values(&self, _: usize) -> Option<(u16, &[u16])> {
+    /// A slot that is not zero wherever a group is enabled. Like [`Group::needs`], it saves looking at the group.
+    fn needs_nonzero(&self, _: usize) -> Option<u16> {
         None
+    }
+    /// Values of the slot of [`NextState::needs_nonzero`] at which the group is disabled.
+    fn disabling_values(&self, _: usize) -> &[u16] {
+        &[0]
     }
     /// The parts of the tick.
     fn parts(&self) -> &[TickPart];

@@ -92,8 +92,10 @@ pub struct System {
 pub struct Command {
     /// Whether the command is enabled.
     pub guard: Query,
-    /// A slot, and values of it at which the guard is false.
-    pub disabling: Option<(u16, &'static [u16])>,
+    /// A slot that is not zero wherever the guard holds.
+    pub nonzero: Option<u16>,
+    /// Values of that slot at which the guard is false.
+    pub disabling: &'static [u16],
     /// Its atomic effect.
     pub body: Procedure,
     /// The fairness marks of its transitions.

@@ -60,7 +60,8 @@ impl Builder<'_> {
         });
         self.out.commands.push(Command {
             guard,
-            disabling: None,
+            nonzero: None,
+            disabling: &[],
             body,
             marks: 0,
             actor: None,

@@ -26,10 +26,9 @@ impl Builder<'_> {
             |b| b.can_deliver(message, false).or(b.can_ignore(message)),
             |b| b.deliver_or_ignore(message),
         );
-        command.disabling = Some((
-            message.stage,
-            &[stage::FREE, stage::LOST, stage::NO, stage::YES],
-        ));
+        const { assert!(stage::FREE == 0) };
+        command.nonzero = Some(message.stage);
+        command.disabling = &[stage::FREE, stage::LOST, stage::NO, stage::YES];
         if message.operations.values().any(|it| !it.waiting.is_empty()) {
             self.urgent(true, |b| b.can_deliver(message, true));
         }

@@ -1,7 +1,9 @@
 //! Necessary conditions of bundles, tested in a whole batch before the cache is asked.
 //!
 //! Many bundles test the same few fields, such as program counters. So each field is extracted once, as bytes, and compared
-//! with each of its values in 16 states at a time. Only its low byte is compared, which is a necessary condition too.
+//! with each of its values in 16 states at a time. Only its low byte is compared, so a wider field cannot disable a group.
+
+use std::ops::Range;
 
 use fencepost_semantics::next_state::NextState;
 
@@ -32,7 +34,7 @@ impl Tests {
         &mut self,
         system: &dyn NextState,
         packing: &Packing,
-        groups: std::ops::Range<usize>,
+        groups: Range<usize>,
     ) -> Needs {
         let conjuncts = system.groups()[groups.start].needs.iter();
         let all = conjuncts.filter_map(|(slot, value)| {
@@ -40,18 +42,15 @@ impl Tests {
         });
         let all = all.collect();
         let disabling = |group| {
-            let known = system.disabling_values(group).into_iter();
-            let fields = known.filter_map(|(slot, values)| {
-                Some((packing.field(slot).filter(|it| it.bits <= 8)?, values))
-            });
-            let tests = fields.flat_map(|(field, values)| {
-                values
-                    .iter()
-                    .filter_map(move |it| Some((field, u8::try_from(*it).ok()?)))
-            });
-            tests
-                .map(|(field, value)| self.number(field, value))
-                .collect()
+            let field = system
+                .needs_nonzero(group)
+                .and_then(|slot| packing.field(slot));
+            let Some(field) = field.filter(|it| it.bits <= 8) else {
+                return Vec::new();
+            };
+            let values = system.disabling_values(group).iter();
+            let values = values.filter_map(|it| u8::try_from(*it).ok());
+            values.map(|it| self.number(field, it)).collect()
         };
         Needs {
             all,
