@@ -139,7 +139,7 @@ impl KeyTable {
     fn put(&self, mut key: impl ExactSizeIterator<Item = u64> + Clone, value: u64) {
         match self {
             KeyTable::Dense(values) => {
-                values[key.next().map_or(0, index)].store(split(value).0, SeqCst)
+                values[key.next().map_or(0, index)].store(split(value).0, SeqCst);
             }
             KeyTable::Hashed {
                 entries,
