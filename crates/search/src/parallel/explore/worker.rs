@@ -6,7 +6,6 @@ use super::Shared;
 use super::lane::Task;
 use super::sink::Sink;
 use super::summary::{FailedState, Summary};
-
 use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
