@@ -341,7 +341,7 @@ impl Grants {
         };
         let assuming = |agent: Agent| {
             self.tracked(agent.client(cx.program))
-                .filter(|it| it.forgets_at_want)
+                .filter(|it| it.may_forget_too_early)
         };
         let unknown = |condition: &str, cutoff: Cutoff| {
             when(condition, vec![print("unknown", cutoff.reason())])

@@ -1,6 +1,7 @@
 //! Differential tests: the engines must agree on small, random and mutated models.
 
 mod engines;
+mod forgotten_grants;
 mod initial_state;
 mod mutated;
 mod parallel;

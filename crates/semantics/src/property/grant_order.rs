@@ -47,6 +47,7 @@ struct Client {
     shows_tokens: bool,
     is_dead: DeadGrant,
     forgets_at_want: bool,
+    may_forget_too_early: bool,
     /// Whether it has executed `drop` since its last grant. Absent if its thread obtains every grant itself.
     dropped: Option<SlotIndex>,
     /// Whether a handler is running. Always 0 between transitions.
@@ -88,6 +89,7 @@ impl GrantOrder {
                 shows_tokens: tracked.shows_tokens,
                 is_dead: tracked.is_dead,
                 forgets_at_want: tracked.forgets_at_want,
+                may_forget_too_early: tracked.may_forget_too_early,
                 dropped: tracked
                     .can_miss_grants
                     .then(|| flag(&known.name, "dropped its grant")),
@@ -224,7 +226,7 @@ impl GrantOrder {
             _ => return None,
         };
         let client = self.client_of(agent);
-        match self.client(client).forgets_at_want {
+        match self.client(client).may_forget_too_early {
             _ if self.rank(memory, under) > 0 => None,
             true => Some(Cutoff::ForgottenGrant),
             false => self
@@ -236,7 +238,7 @@ impl GrantOrder {
     /// Whether an agent can show a token under a grant that was only assumed to be dead.
     fn checks_token(&self, agent: Agent) -> bool {
         let client = self.client(self.client_of(agent));
-        client.shows_tokens && client.forgets_at_want
+        client.shows_tokens && client.may_forget_too_early
     }
 
     /// The client whose grant an observation can let the monitors forget, and on which condition.

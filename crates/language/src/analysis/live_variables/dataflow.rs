@@ -237,6 +237,8 @@ impl Flow<'_> {
                 if let Some(needed) = self.inherited.get(usize::from(*number)) {
                     live.reads.extend(&needed.reads);
                     live.state.extend(&needed.state);
+                    let grants = needed.grants.intersection(&self.ended_by_want);
+                    live.grants.extend(grants);
                 }
             }
             Instruction::Refuse | Instruction::NoAnswer => {

@@ -226,7 +226,12 @@ impl Program {
         }
         if self.is_started(kind, self.threads[usize::from(thread)].number) {
             let first = code.rests.iter().find(|it| it.pc == code.rests_first());
-            forget.grants = first.map_or_else(Vec::new, |it| it.forget.grants.clone());
+            // Where a wrong guess is detected, the grant is left to the code that starts the thread.
+            let is_dead = |lock: &LockId| {
+                first.is_some_and(|it| it.forget.grants.contains(lock))
+                    || self.grant_dies_at_want(self.client_of(thread), *lock)
+            };
+            forget.grants = (0..).take(self.locks.len()).filter(is_dead).collect();
         }
         forget
     }

@@ -21,13 +21,23 @@ impl Program {
         self.uses_lock_in_one_thread(client, lock) && !self.sharing.is_implicit()
     }
 
-    /// Whether the analysis relies on that assumption, because none of the client's calls certainly supersedes its grant.
+    /// Whether the analysis assumes that no grant is used after `want`, because none of the client's calls certainly
+    /// supersedes its grant. It also does so for several threads if none releases the lock, since only a release can
+    /// depend on a forgotten grant unnoticed.
     pub fn grant_dies_at_want(&self, client: ClientId, lock: LockId) -> bool {
-        let mut lines = self
-            .codes_of(client)
-            .flat_map(|it| &self.codes[usize::from(it)].lines);
+        let lines = || {
+            let codes = self.codes_of(client);
+            codes.flat_map(|it| &self.codes[usize::from(it)].lines)
+        };
+        let node = self.clients[usize::from(client)].node;
+        let releases = |code| self.cleared_by(code).contains(&lock);
+        let only_lets_it_expire = !self.sharing.is_implicit()
+            && self.inhabitants(node).count() == 1
+            && lines().any(|it| *it == Instruction::Want(lock))
+            && !self.codes_of(client).any(releases);
         let can_miss = self.can_miss_grants(client, lock);
-        self.may_forget_grant(client, lock) && !lines.any(|line| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss)))
+        let is_superseding = |line: &Instruction| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss));
+        (self.may_forget_grant(client, lock) || only_lets_it_expire) && !lines().any(is_superseding)
     }
 
     /// The program without the assumption of [`Program::may_forget_grant`]; `None` if this is that program.

@@ -46,6 +46,8 @@ pub struct TrackedClient {
     pub is_dead: DeadGrant,
     /// See [`Program::may_forget_grant`].
     pub forgets_at_want: bool,
+    /// Whether a grant can be forgotten that is only assumed to be dead, so that its use must be detected.
+    pub may_forget_too_early: bool,
 }
 
 /// The condition under which [`Observation::Idle`](crate::interpreter::Observation::Idle) ends a client's grant.
@@ -154,16 +156,19 @@ impl TrackedClient {
                     if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
             })
         };
+        let keeps_grants = program.annotations().keeps_grants;
+        let forgets_at_want = program.may_forget_grant(id, lock) && !keeps_grants;
+        let dies_at_want = program.grant_dies_at_want(id, lock);
         TrackedClient {
             is_granted: uses.can_be_granted(id, lock) || program.sharing.is_implicit(),
             agents: Agent::all_of(program, id).filter_map(track).collect(),
             can_be_late,
             shows_tokens: asked.contains(Property::TokenOrder)
                 && program.codes_of(id).any(|it| program.shows_token(it, lock)),
-            forgets_at_want: program.may_forget_grant(id, lock)
-                && !program.annotations().keeps_grants,
-            is_dead: match program.grant_dies_at_want(id, lock) {
-                true if program.annotations().keeps_grants => DeadGrant::Never,
+            forgets_at_want,
+            may_forget_too_early: forgets_at_want || dies_at_want && !keeps_grants,
+            is_dead: match dies_at_want {
+                true if keeps_grants => DeadGrant::Never,
                 true => DeadGrant::WithoutQuorum,
                 false if program.may_extend(lock) => DeadGrant::WithoutQuorum,
                 false => DeadGrant::Always,
