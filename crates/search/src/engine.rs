@@ -28,6 +28,9 @@ pub struct Pass {
     pub asked: PropertySet,
     /// When the search may end.
     pub until: Until,
+    /// The search may also end with the first cost at which it has more states, and is then
+    /// [answered](crate::Stop::Answered).
+    pub enough_states: Option<usize>,
     /// Whether a violated liveness property gets its lasso. Otherwise it stays [open](Findings::open).
     pub builds_lassos: bool,
     /// Whether the compiler may assume that promises equal their grants.
@@ -48,6 +51,7 @@ impl Pass {
             program: Arc::clone(&task.program),
             asked: task.asked,
             until: Until::Complete,
+            enough_states: None,
             builds_lassos: true,
             derives_promises: true,
             renames_clients: true,

@@ -58,7 +58,7 @@ pub struct Counterexample {
 /// Why a search ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Stop {
-    /// It had the counterexamples that it was looking for.
+    /// It had the counterexamples that it was looking for, or [enough states](crate::Pass::enough_states).
     #[default]
     Answered,
     /// No state was left to visit.

@@ -1,50 +1,52 @@
 //! How the driver splits a large search by property.
 //!
 //! Each monitor multiplies the states, but influences neither the model nor another verdict. So a large search gives
-//! each property a search of its own if the model itself is small, and otherwise drops the monitor of each property
+//! each monitor a search of its own if the model itself is small, and otherwise drops the monitor of each property
 //! once it is violated. If messages go to several servers, it also tries a symbolic proof.
 //!
-//! Every decision depends only on the sizes of complete state spaces or on cheapest violations, so it is deterministic.
+//! Every search here ends with all states of some cost, so every decision is deterministic.
 
-use fencepost_semantics::property::PropertySet;
+use std::cmp::Reverse;
+
+use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use super::Driver;
 use crate::engine::{Abort, Pass, Until};
 use crate::findings::{Findings, Stop};
-use crate::limits::{Limit, Limits};
 
 /// A search with more states is large. Smaller in the crate's tests.
-const MANY_STATES: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
+pub(super) const MANY_STATES: usize = if cfg!(test) { 1 << 8 } else { 1 << 19 };
 
 /// A model with at most this many states, without monitors, is small.
 const FEW_STATES: usize = MANY_STATES / 4;
 
 /// The result of a search of limited size.
-enum Probe {
-    Finished(Box<Findings>),
-    TooLarge { has_violation: bool },
+pub(super) enum Probe {
+    Finished(Findings),
+    /// It has the cheapest counterexample of each property that is violated so far.
+    TooLarge(Findings),
 }
 
 impl Driver<'_> {
     pub(super) fn search_or_split(&mut self, pass: &Pass) -> Result<Findings, Abort> {
-        let groups = groups(pass);
-        let can_split = has_monitors(pass) && groups.len() > 1;
+        let can_split = has_monitors(pass) && pass.asked.iter().count() > 1;
         if !self.engine.allows_splitting()
             || self.limits.states.is_some()
-            || !(reaches_several_servers(pass) || can_split)
+            || !(can_split || reaches_several_servers(pass))
         {
             return self.search(pass, &self.limits.clone());
         }
-        let first = match self.probe(pass, MANY_STATES)? {
-            Probe::Finished(findings) => return Ok(*findings),
-            too_large @ Probe::TooLarge { .. } => too_large,
+        let mut all = match self.probe(pass, MANY_STATES)? {
+            Probe::Finished(findings) => return Ok(findings),
+            Probe::TooLarge(findings) => findings.uncounted(),
         };
-        if !can_split || !self.is_small(pass)? {
-            return self.dropping_violated(pass, Some(first));
+        let rest = pass.asking(all.open());
+        let mut groups = groups(&rest);
+        if groups.len() < 2 || !self.is_small(pass)? {
+            groups = vec![rest.asked];
         }
-        let mut all = Findings::default();
         for group in groups {
-            let next = self.dropping_violated(&pass.asking(group), None)?;
+            let next = self.dropping_violated(&pass.asking(group), group == pass.asked)?;
             if pass.until == Until::AnyViolated && next.stop == Stop::Answered {
                 return Ok(next);
             }
@@ -56,17 +58,19 @@ impl Driver<'_> {
         Ok(all)
     }
 
-    fn probe(&mut self, pass: &Pass, states: usize) -> Result<Probe, Abort> {
-        let limits = Limits {
-            states: Some(self.limits.spent.states + states),
-            ..self.limits.clone()
+    /// A search that ends soon after this many states.
+    pub(super) fn probe(&mut self, pass: &Pass, states: usize) -> Result<Probe, Abort> {
+        let pass = Pass {
+            enough_states: Some(states),
+            ..pass.clone()
         };
-        let findings = self.search(pass, &limits)?;
-        Ok(match findings.stop {
-            Stop::Limit(Limit::States(_)) => Probe::TooLarge {
-                has_violation: !findings.violations.is_empty(),
-            },
-            _ => Probe::Finished(Box::new(findings)),
+        let findings = self.search(&pass, &self.limits.clone())?;
+        let violated = findings.violations.keys().copied().collect();
+        let is_unfinished =
+            findings.stop == Stop::Answered && !pass.until.is_met(pass.asked, violated);
+        Ok(match is_unfinished {
+            true => Probe::TooLarge(findings),
+            false => Probe::Finished(findings),
         })
     }
 
@@ -75,16 +79,11 @@ impl Driver<'_> {
         Ok(matches!(bare, Probe::Finished(it) if it.stop == Stop::Complete))
     }
 
-    /// Starts again without each property that it finds violated, and counts the states of the last search. `first` is
-    /// the probe of the whole pass, if that was done.
-    fn dropping_violated(
-        &mut self,
-        pass: &Pass,
-        mut first: Option<Probe>,
-    ) -> Result<Findings, Abort> {
+    /// Starts again without each property that it finds violated, and counts the states of the last search.
+    fn dropping_violated(&mut self, pass: &Pass, is_probed: bool) -> Result<Findings, Abort> {
         let (mut all, mut rest) = (Findings::default(), pass.clone());
         loop {
-            let next = self.until_first_violation(&rest, first.take())?;
+            let next = self.until_first_violation(&rest, is_probed && rest.asked == pass.asked)?;
             rest.asked = next.open();
             let is_answered = match pass.until {
                 Until::Complete => false,
@@ -99,29 +98,20 @@ impl Driver<'_> {
         }
     }
 
-    fn until_first_violation(
-        &mut self,
-        pass: &Pass,
-        probe: Option<Probe>,
-    ) -> Result<Findings, Abort> {
-        if reaches_several_servers(pass) {
-            match probe.map_or_else(|| self.probe(pass, MANY_STATES), Ok)? {
-                Probe::Finished(findings) => return Ok(*findings),
-                Probe::TooLarge {
-                    has_violation: true,
-                } => {}
-                Probe::TooLarge { .. } => {
-                    let proof = self.engine.prove_symbolically(pass, &self.limits);
-                    let is_enough = |it: &Findings| !pass.builds_lassos || it.open().is_empty();
-                    if let Some(findings) = proof.filter(is_enough) {
-                        return Ok(findings);
-                    }
-                }
-            }
-        }
+    /// `is_probed` if the pass is known to be large, and to have no early violation.
+    fn until_first_violation(&mut self, pass: &Pass, is_probed: bool) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         if has_monitors(&pass) {
             pass.until = Until::AnyViolated;
+        }
+        if reaches_several_servers(&pass) {
+            if !is_probed && let Probe::Finished(findings) = self.probe(&pass, MANY_STATES)? {
+                return Ok(findings);
+            }
+            let proof = self.engine.prove_symbolically(&pass, &self.limits);
+            if let Some(it) = proof.filter(|it| !pass.builds_lassos || it.open().is_empty()) {
+                return Ok(it);
+            }
         }
         self.search(&pass, &self.limits.clone())
     }
@@ -136,11 +126,24 @@ fn has_monitors(pass: &Pass) -> bool {
     pass.program.properties.selected.is_none() && !pass.safety().is_empty()
 }
 
-/// Each safety property alone, then all liveness properties, which share their monitors.
+/// The safety properties in groups, each with the monitor state of just one of its members. Then all liveness
+/// properties, which share their monitors.
 fn groups(pass: &Pass) -> Vec<PropertySet> {
-    let groups = pass.safety().iter().map(|it| [it].into_iter().collect());
+    let slots = |asked| {
+        let asked = carrier::built_in(&pass.program, asked);
+        Monitors::new(&pass.program, asked).slots().len()
+    };
+    let alone = pass.safety().iter().map(|it| [it].into_iter().collect());
+    let mut alone: Vec<PropertySet> = alone.collect();
+    alone.sort_by_cached_key(|it| Reverse(slots(*it)));
+    let mut groups: Vec<PropertySet> = Vec::new();
+    for own in alone {
+        let covers = |it: &&mut PropertySet| slots(it.union(own)) == slots(**it);
+        match groups.iter_mut().find(covers) {
+            Some(group) => *group = group.union(own),
+            None => groups.push(own),
+        }
+    }
+    groups.extend(Some(pass.liveness()).filter(|it| !it.is_empty()));
     groups
-        .chain([pass.liveness()])
-        .filter(|it: &PropertySet| !it.is_empty())
-        .collect()
 }

@@ -153,7 +153,7 @@ fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
     let task = study_guide(&Property::ALL);
     let counter = scripted(|_, _| None);
     let all = findings(&counter, &task);
-    assert!(counter.searches.get() > 3, "the search is split");
+    assert!(counter.searches.get() > 2, "the search is split");
     let mut before = 0;
     for last in 1..counter.searches.get() {
         let engine = scripted(|number, pass| interrupted(pass).filter(|_| number >= last));

@@ -38,6 +38,8 @@ pub(crate) struct Job {
     pub(super) violable: Vec<Property>,
     /// Unless it must be complete, the search also ends with a level that refutes a speculation of the compiler.
     pub(super) until: Until,
+    /// It ends with the first level after which more states are stored.
+    pub(super) enough_states: Option<usize>,
     pub(super) mode: LivenessMode,
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,

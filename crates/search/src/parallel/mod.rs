@@ -98,6 +98,7 @@ impl Default for ParallelSearch {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Goal {
     until: Until,
+    enough_states: Option<usize>,
     mode: LivenessMode,
 }
 
@@ -105,6 +106,7 @@ impl Goal {
     pub(crate) fn of(pass: &Pass) -> Goal {
         Goal {
             until: pass.until,
+            enough_states: pass.enough_states,
             mode: match pass.builds_lassos {
                 true => LivenessMode::FindLassos,
                 false => LivenessMode::RuleOut,
@@ -117,15 +119,18 @@ impl Goal {
         match pass.builds_lassos {
             true => Goal::of(pass),
             false => Goal {
-                until: pass.until,
                 mode: LivenessMode::LeaveOpen,
+                ..Goal::of(pass)
             },
         }
     }
 
     fn complete(mode: LivenessMode) -> Goal {
-        let until = Until::Complete;
-        Goal { until, mode }
+        Goal {
+            until: Until::Complete,
+            enough_states: None,
+            mode,
+        }
     }
 }
 
@@ -192,7 +197,7 @@ impl Job {
             threads,
             reductions,
         }: ParallelSearch,
-        Goal { until, mode }: Goal,
+        goal: Goal,
     ) -> Result<Job, Failure> {
         let packing = Packing::new(system);
         let names = Normaliser::of(&**system);
@@ -215,8 +220,9 @@ impl Job {
             locality: Locality::new(&**system, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),
             violable,
-            until,
-            mode,
+            until: goal.until,
+            enough_states: goal.enough_states,
+            mode: goal.mode,
             merges_clients: reductions.clients && symmetry::merges_clients(&**system),
             system: Arc::clone(system),
             packing: Arc::new(packing),

@@ -175,7 +175,11 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         let violable = job.violable.iter().enumerate();
         let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
         let violated = violated.map(|(_, property)| *property).collect();
-        self.summary.is_answered = status.is_void || job.until.is_met(job.system.asked(), violated);
+        self.summary.is_answered = status.is_void
+            || job.until.is_met(job.system.asked(), violated)
+            || job
+                .enough_states
+                .is_some_and(|it| status.states > it as u64);
         self.summary.is_answered || status.has_error
     }
 
