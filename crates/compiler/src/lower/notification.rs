@@ -152,7 +152,9 @@ impl<'a> Builder<'a> {
                     b.update_beliefs();
                 },
             );
-            self.urgent(true, |b| b.can_handle(client, handler));
+            if !self.program.annotations().has_slow_handlers {
+                self.urgent(true, |b| b.can_handle(client, handler));
+            }
         }
     }
 

@@ -21,6 +21,8 @@ pub struct Annotations {
     pub may_lack_marks: bool,
     /// See [`Program::with_kept_grants`].
     pub keeps_grants: bool,
+    /// Whether a tick may pass while a handler is ready. See [`Program::at_any_pace`].
+    pub has_slow_handlers: bool,
 }
 
 impl Annotations {

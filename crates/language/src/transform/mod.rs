@@ -5,6 +5,7 @@ pub mod counter_keys;
 pub mod instants;
 mod links;
 pub mod notifications;
+mod pace;
 pub(crate) mod rewrite;
 mod untimed;
 mod versions;

@@ -20,9 +20,7 @@ impl Program {
         {
             return None;
         }
-        let mut program = self.clone();
-        program.adversary.pauses.clear();
-        program.kinds.iter_mut().for_each(|it| it.any_pace = true);
+        let mut program = self.at_any_pace();
         program.relax_rules();
         for (id, code) in (0..).zip(&mut program.codes) {
             // With a message delay, waits are what limits the messages in flight.

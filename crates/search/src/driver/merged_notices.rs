@@ -122,7 +122,7 @@ impl Driver<'_> {
     }
 }
 
-fn is_about_size(limit: Limit) -> bool {
+pub(super) fn is_about_size(limit: Limit) -> bool {
     !matches!(limit, Limit::Time(_) | Limit::Interrupted)
 }
 

@@ -6,6 +6,7 @@ mod clock_ranges;
 mod in_flight;
 mod lassos;
 mod merged_notices;
+mod pauses;
 mod split;
 #[cfg(test)]
 mod tests;
@@ -29,6 +30,8 @@ use crate::reference::Reference;
 use crate::zones::{FIRST_PROBE, Sketch};
 use clock_ranges::ZonesWithClockRanges;
 use lassos::lasso_passes;
+#[cfg(test)]
+pub(crate) use pauses::equals_any_pace;
 
 /// The message for a defect of an engine.
 pub const REPEATED_RESTART: &str = "a search asked for the same restart twice";

@@ -2,7 +2,8 @@
 //!
 //! Each monitor multiplies the states, but influences neither the model nor another verdict. So a large search gives
 //! each monitor a search of its own if the model itself is small, and otherwise drops the monitor of each property
-//! once it is violated. If messages go to several servers, it also tries a symbolic proof.
+//! once it is violated. It also tries a shorter proof: a symbolic one if messages go to several servers, or one
+//! [without pauses](super::pauses).
 //!
 //! Every search here ends with all states of some cost, so every decision is deterministic.
 
@@ -11,6 +12,7 @@ use std::cmp::Reverse;
 use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use super::Driver;
+use super::pauses::can_omit_pauses;
 use crate::engine::{Abort, Pass, Until};
 use crate::findings::{Findings, Stop};
 
@@ -32,7 +34,7 @@ impl Driver<'_> {
         let can_split = has_monitors(pass) && pass.asked.iter().count() > 1;
         if !self.engine.allows_splitting()
             || self.limits.states.is_some()
-            || !(can_split || reaches_several_servers(pass))
+            || !(can_split || reaches_several_servers(pass) || can_omit_pauses(pass))
         {
             return self.search(pass, &self.limits.clone());
         }
@@ -103,6 +105,9 @@ impl Driver<'_> {
         let mut pass = pass.clone();
         if has_monitors(&pass) {
             pass.until = Until::AnyViolated;
+        }
+        if can_omit_pauses(&pass) {
+            return self.search_without_pauses(&pass);
         }
         if reaches_several_servers(&pass) {
             if !is_probed && let Probe::Finished(findings) = self.probe(&pass, MANY_STATES)? {

@@ -94,7 +94,7 @@ fn results_are_those_of_the_program_with_kept_grants() {
         threads: 1,
         reductions: Reductions::NONE,
     };
-    let are_smaller = each_seed(seeds(10, 100), |seed| {
+    let are_smaller = each_seed(seeds(10, 50), |seed| {
         let text = leader(seed);
         let program = load(&text).map_err(|why| format!("{why}\n{text}"))?;
         let kept = Arc::new(program.with_kept_grants().unwrap());

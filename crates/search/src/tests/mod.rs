@@ -5,6 +5,7 @@ mod forgotten_grants;
 mod initial_state;
 mod mutated;
 mod parallel;
+mod pauses;
 mod regressions;
 mod symbolic;
 mod user_properties;

@@ -929,8 +929,9 @@ impl<'a> EventList<'a> {
         let mut messages = links.flat_map(in_flight);
         let no_delivery_is_due =
             messages.all(|message| self.state.can_deliver(program, message) != Some(true));
+        let no_handler_is_due = || program.annotations().has_slow_handlers || no_handler_is_ready();
         // In continuous time, threads and handlers have deadlines instead.
-        (program.timing.is_some() || nobody_is_due() && no_handler_is_ready())
+        (program.timing.is_some() || nobody_is_due() && no_handler_is_due())
             && nothing_proceeds
             && nothing_has_to_arrive
             && no_delivery_is_due

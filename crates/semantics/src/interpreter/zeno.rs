@@ -19,23 +19,31 @@ const REMEDY: &str =
 /// A thread takes one step per tick and a message travels for at least one. That leaves `when` actions, handlers
 /// that can cause another notification, and operations that wait in a loop.
 pub fn may_stop_time(program: &Program) -> bool {
-    let lines = |code: CodeId| program.codes[usize::from(code)].lines.iter();
-    let sends = |line: &Instruction| {
-        matches!(
-            line,
-            Instruction::Call(_) | Instruction::Send(_) | Instruction::Notify { .. }
-        )
-    };
+    program.services.iter().any(|it| !it.acts.is_empty())
+        || handler_lines(program).any(|it| matches!(it, Instruction::Notify { .. }))
+        || !only_rules_can_stop_time(program)
+}
+
+/// Whether no handler calls a service, and no operation waits in a loop. A [repeated
+/// handler](Program::with_repeated_handlers) can notify itself, but need not.
+pub fn only_rules_can_stop_time(program: &Program) -> bool {
     let jumps_back = |(pc, line): (usize, &Instruction)| match line {
         Instruction::Jump(to) | Instruction::Branch(_, to) => usize::from(*to) <= pc,
         Instruction::Either(targets) => targets.iter().any(|to| usize::from(*to) <= pc),
         _ => false,
     };
-    let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
     let mut operations = program.services.iter().flat_map(|it| &it.operations);
-    program.services.iter().any(|it| !it.acts.is_empty())
-        || handlers.any(|it| lines(it.code).any(sends))
-        || operations.any(|it| it.waits && lines(it.code).enumerate().any(jumps_back))
+    !handler_lines(program).any(|it| matches!(it, Instruction::Call(_) | Instruction::Send(_)))
+        && !operations.any(|it| it.waits && lines(program, it.code).enumerate().any(jumps_back))
+}
+
+fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {
+    program.codes[usize::from(code)].lines.iter()
+}
+
+fn handler_lines(program: &Program) -> impl Iterator<Item = &Instruction> {
+    let handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
+    handlers.flat_map(|it| lines(program, it.code))
 }
 
 /// Whether an event rules out that its source state is in a trap.

@@ -1,0 +1,70 @@
+//! Proofs of safety that leave unlimited pauses out of the state.
+//!
+//! A client that can be paused in every tick reaches the same states as one that runs [at any
+//! pace](Program::at_any_pace), and the second need not remember who is paused. Its paths do not count faults, so
+//! counterexamples come from the program itself. docs/soundness.md has the argument.
+
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::only_rules_can_stop_time;
+
+use super::Driver;
+use super::merged_notices::is_about_size;
+use super::split::{MANY_STATES, Probe};
+use crate::engine::{Abort, Pass};
+use crate::failure::Cause;
+use crate::findings::Findings;
+
+/// Each round of [`Driver::search_without_pauses`] allows this many times the states of the last.
+const GROWTH: usize = 16;
+
+/// Whether a program has the same violations of safety, errors and coverage at any pace.
+pub(crate) fn equals_any_pace(program: &Program) -> bool {
+    program.has_unlimited_pauses()
+        && program.network.is_instant()
+        && only_rules_can_stop_time(program)
+}
+
+/// Whether the properties of a pass can be proved at any pace.
+pub(super) fn can_omit_pauses(pass: &Pass) -> bool {
+    pass.program.properties.selected.is_none()
+        && !pass.asked.is_empty()
+        && pass.liveness().is_empty()
+        && equals_any_pace(&pass.program)
+}
+
+impl Driver<'_> {
+    /// Searches up to the first violation. The program itself can reach one much sooner, because it tries few pauses
+    /// first, so the two take turns with growing limits.
+    pub(super) fn search_without_pauses(&mut self, pass: &Pass) -> Result<Findings, Abort> {
+        let slow = Pass {
+            program: Arc::new(pass.program.at_any_pace()),
+            ..pass.clone()
+        };
+        let mut states = MANY_STATES;
+        loop {
+            states = states.saturating_mul(GROWTH);
+            let own = self.counterexamples.clone();
+            let found = self.probe(&slow, states.saturating_mul(4));
+            self.counterexamples = own;
+            match found {
+                Ok(Probe::Finished(it)) if stands(&it) => return Ok(it),
+                Ok(Probe::TooLarge(_)) => {}
+                Err(Abort::Failure(it)) if it.cause != Cause::Model => return Err(it.into()),
+                // Only the program itself has the path to a violation or an error.
+                _ => return self.search(pass, &self.limits.clone()),
+            }
+            if let Probe::Finished(findings) = self.probe(pass, states)? {
+                return Ok(findings);
+            }
+        }
+    }
+}
+
+/// Whether a search of the program itself has nothing to add: these findings are a proof, or no time is left.
+fn stands(findings: &Findings) -> bool {
+    findings.violations.is_empty()
+        && findings.undecided.is_empty()
+        && !findings.limit().is_some_and(is_about_size)
+}
