@@ -90,8 +90,17 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
         .unwrap_or_else(|| mutex.lock().unwrap_or_else(PoisonError::into_inner))
 }
 
-/// Order-preserving parallel map. Uses fewer threads if spawning fails.
+/// Order-preserving parallel map, with a thread for each item. Uses fewer threads if spawning fails.
 pub(crate) fn each<T: Send, R: Send>(
+    items: impl IntoIterator<Item = T>,
+    work: impl Fn(T) -> R + Sync,
+) -> Vec<R> {
+    map(usize::MAX, items, work)
+}
+
+/// As [`each`], on at most this many threads, which take the items in order.
+pub(crate) fn map<T: Send, R: Send>(
+    threads: usize,
     items: impl IntoIterator<Item = T>,
     work: impl Fn(T) -> R + Sync,
 ) -> Vec<R> {
@@ -110,7 +119,7 @@ pub(crate) fn each<T: Send, R: Send>(
     };
     thread::scope(|scope| {
         let start = |_| thread::Builder::new().spawn_scoped(scope, help).ok();
-        let _helpers: Vec<_> = (1..places.len()).map_while(start).collect();
+        let _helpers: Vec<_> = (1..places.len().min(threads)).map_while(start).collect();
         help();
     });
     let done = places.into_iter().map(|(_, done)| done.into_inner());

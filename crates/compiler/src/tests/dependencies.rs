@@ -1,13 +1,14 @@
 //! Tests read and write sets by non-interference: replacing the slots outside a read set with those of
 //! another reachable state must not change what the code does.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use fencepost_semantics::naive::{rename, transitions};
 use fencepost_semantics::next_state::{NextState, TransitionLabel};
 use fencepost_test_support::rng::{Rng, seeds};
 
-use super::{each_random_program, study_guide};
+use super::{each_random_program, load, study_guide};
+use crate::layout::stage;
 use crate::lockstep::{all, whole};
 use crate::{Compiled, Options};
 
@@ -92,6 +93,12 @@ fn difference(
     None
 }
 
+/// Whether a group declares that it is disabled in a state.
+fn is_declared_disabled(system: &dyn NextState, group: usize, state: &[u16]) -> bool {
+    let value = system.needs_nonzero(group).map(|it| state[usize::from(it)]);
+    value.is_some_and(|it| system.disabling_values(group).contains(&it))
+}
+
 /// Checks every group, urgency condition and tick part. Returns the number of states used.
 pub(super) fn check(
     system: &dyn NextState,
@@ -103,6 +110,14 @@ pub(super) fn check(
         let mut state = state.clone();
         system.derive(&mut state);
         for group in 0..system.groups().len() {
+            if is_declared_disabled(system, group, &state)
+                && fire(system, group, &state) != Ok(Vec::new())
+            {
+                let label = &system.groups()[group].label;
+                return Err(format!(
+                    "{label} is enabled at a disabling value: {state:?}"
+                ));
+            }
             let other = &states[rng.below(states.len())];
             let mixed = mixed(system, &state, other, &system.groups()[group].reads);
             if let Some(difference) = difference(system, group, &state, &mixed) {
@@ -183,4 +198,55 @@ fn random_programs_respect_their_dependency_sets() {
         states > 10 * counts.len(),
         "only {states} states were checked"
     );
+}
+
+#[test]
+fn a_delivery_is_declared_disabled_at_exactly_the_stages_that_never_enable_it() {
+    let text = "
+name = 'test'
+[network]
+delay = [1, 2]
+loss = 1
+[service.s]
+servers = 3
+code = '''
+state
+  is-taken: yes/no
+operation take
+  refuse if is-taken
+  is-taken = yes
+'''
+[client.c]
+copies = 1
+code = '''
+state
+  ok: yes/no
+first: ok = s.take from majority within 5
+second: if ok
+  ok = s.take from majority within 5
+'''";
+    let system = Compiled::new(&load(text).unwrap(), all(), whole()).unwrap();
+    let (mut declared, mut enabling, mut others) =
+        <(BTreeSet<_>, BTreeSet<_>, BTreeSet<_>)>::default();
+    for mut state in some_states(&system, 2_000) {
+        system.derive(&mut state);
+        for group in 0..system.groups().len() {
+            let Some(slot) = system.needs_nonzero(group) else {
+                continue;
+            };
+            let stage = state[usize::from(slot)];
+            match is_declared_disabled(&system, group, &state) {
+                true => declared.insert(stage),
+                false => others.insert(stage),
+            };
+            if !fire(&system, group, &state).unwrap().is_empty() {
+                enabling.insert(stage);
+            }
+        }
+    }
+    assert_eq!(
+        declared,
+        [stage::FREE, stage::LOST, stage::NO, stage::YES].into()
+    );
+    assert_eq!(enabling, others);
 }

@@ -39,7 +39,7 @@ pub(super) struct StateSet(Vec<u64>);
 
 impl StateSet {
     /// An empty set of numbers below `end`.
-    fn new(end: u32) -> StateSet {
+    pub(super) fn new(end: u32) -> StateSet {
         StateSet(vec![0; end.div_ceil(64) as usize])
     }
 
@@ -49,8 +49,13 @@ impl StateSet {
     }
 
     #[inline]
-    fn insert(&mut self, state: u32) {
+    pub(super) fn insert(&mut self, state: u32) {
         self.0[state as usize / 64] |= 1 << (state % 64);
+    }
+
+    #[inline]
+    pub(super) fn remove(&mut self, state: u32) {
+        self.0[state as usize / 64] &= !(1 << (state % 64));
     }
 
     pub(super) fn is_empty(&self) -> bool {

@@ -20,7 +20,6 @@ use super::expand::Expander;
 use super::paths::{Goal, Path, to_goals};
 use super::recurrent::Recurrent;
 use super::space::Space;
-
 use super::tree::Scratch;
 use crate::Limit;
 use crate::findings::Counterexample;

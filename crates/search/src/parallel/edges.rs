@@ -13,13 +13,6 @@ pub(super) struct Edges<T> {
 }
 
 impl<T: Copy + Default> Edges<T> {
-    pub(super) fn with_capacity(nodes: usize, edges: usize) -> Edges<T> {
-        Edges {
-            ends: Vec::with_capacity(nodes),
-            edges: Vec::with_capacity(edges),
-        }
-    }
-
     /// Adds at most [`BATCH`] nodes. Each edge comes with the position of its source among them.
     pub(super) fn add(&mut self, nodes: usize, edges: &[(usize, T)]) -> Result<(), Limit> {
         // A counting sort by source.

@@ -1,17 +1,16 @@
 //! Finds the states that can lie on the loop of a liveness violation. Usually they are few, and each acceptance
 //! condition is then checked on them alone.
 //!
-//! The [`EdgeLog`] becomes a graph whose nodes are numbered by cost, so most edges lead to nearby nodes. A loop has no
-//! fault, so its states need equally many faults, and the threads search ranges of fault counts independently. Without
-//! a log, one thread computes the transitions again.
+//! A loop has no fault, so its states need equally many faults. The threads therefore search each such *layer* of the
+//! [`EdgeLog`] independently: they [`trim`] it, and decompose what is left into strongly connected components. Without a
+//! log, one thread computes the transitions again.
 
-use std::ops::Range;
+use std::cmp::Reverse;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use prefetch_index::prefetch_index;
-
-use super::budget::Claim;
-use super::components::{Components, Edge, Seen, Subgraph};
+use super::budget::{Budget, Claim};
+use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::edge_log::{Block, EdgeLog, Repeatable};
 use super::edges::Edges;
 use super::huge_pages::{Atomics32, Pages};
@@ -19,60 +18,125 @@ use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use crate::{Limit, threads};
 
+/// The source and target numbers of the recorded transitions of one batch.
+type Batch = Vec<(u32, u32)>;
+
+/// Trimming ends with a sweep that removes less than one in this many edges.
+const MIN_YIELD: usize = 16;
+
 /// The states on a cycle of transitions that some acceptance condition allows.
 pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Vec<u32>, Limit> {
-    let budget = &space.job.budget;
-    let Some(log) = log else {
+    let (budget, threads) = (&space.job.budget, space.job.threads);
+    let Some(EdgeLog { blocks, claims }) = log else {
         let graph = Recomputed(StoredSuccessors::new(space), Repeatable::new(&space.job));
         let components = Components::of(space.end(), budget, graph, 0..space.end());
         return components.map(|it| it.accepting.iter().collect());
     };
-    let ranges = ranges(&log.blocks, space.job.threads);
-    let graph = Graph::new(space, log)?;
-    let search = |nodes: Range<u32>| {
-        let (first, len) = (nodes.start, nodes.end - nodes.start);
-        // From the deepest nodes up, so that most edges lead to a component that is complete.
-        let components = Components::of(
-            len,
-            budget,
-            Part {
-                graph: &graph,
-                nodes,
-            },
-            (0..len).rev(),
-        );
-        components.map(|it| (first, it.into_accepting()))
-    };
-    let mut recurrent = Vec::new();
-    for part in threads::each(ranges, search) {
-        let (first, nodes) = part?;
-        recurrent.extend(nodes.iter().map(|it| graph.states[(first + it) as usize]));
-    }
-    Ok(recurrent)
+    let mut claim = Claim::new(budget);
+    claim.add(size_of::<(u32, u32)>() * blocks.iter().map(|it| it.from.len()).sum::<usize>())?;
+    let layers = blocks.chunk_by(|one, next| one.cost.faults == next.cost.faults);
+    let sizes: Vec<_> = layers.map(<[Block]>::len).collect();
+    let mut batches = threads::map(threads, blocks, |it| numbered(space, &it)).into_iter();
+    drop(claims);
+    let layers = sizes.iter().map(|it| batches.by_ref().take(*it).collect());
+    let mut layers: Vec<Vec<Batch>> = layers.collect::<Result<_, _>>()?;
+    layers.sort_by_key(|it| Reverse(it.len()));
+    let nodes = NodeTable::new(space, &[])?;
+    let recurrent = threads::map(threads, layers, |mut layer| {
+        trim(&mut layer, space.end(), &space.job.budget)?;
+        on_cycles(space, &nodes, layer)
+    });
+    Ok(recurrent
+        .into_iter()
+        .collect::<Result<Vec<_>, _>>()?
+        .concat())
 }
 
-/// At most `count` ranges of nodes, which divide no fault count. They are as equal as that allows.
-fn ranges(blocks: &[Block], count: usize) -> Vec<Range<u32>> {
-    let nodes = |blocks: &[Block]| {
-        blocks
-            .iter()
-            .map(|it| narrow(it.sources.len()))
-            .sum::<u32>()
-    };
-    let share = nodes(blocks).div_ceil(narrow(count)).max(1);
-    let mut ranges: Vec<Range<u32>> = Vec::new();
-    let part = |range: &Range<u32>| range.start.midpoint(range.end) / share;
-    let (mut end, mut last_part) = (0, None);
-    for layer in blocks.chunk_by(|one, next| one.cost.faults == next.cost.faults) {
-        let range = end..end + nodes(layer);
-        end = range.end;
-        let is_same = last_part.replace(part(&range)) == last_part;
-        match ranges.last_mut().filter(|_| is_same) {
-            Some(last) => last.end = end,
-            None => ranges.push(range),
+fn numbered(space: &Space, block: &Block) -> Result<Batch, Limit> {
+    space.job.budget.check_time()?;
+    let roots: Vec<_> = block.sources.roots().chain(block.targets.roots()).collect();
+    let mut numbers = Vec::with_capacity(roots.len());
+    space.numbers(&roots, |_, number| numbers.push(number));
+    assert_eq!(numbers.len(), roots.len(), "recorded states are stored");
+    let (sources, targets) = numbers.split_at(block.sources.len());
+    let sources = block.from.iter().map(|it| sources[usize::from(*it)]);
+    Ok(sources.zip(targets.iter().copied()).collect())
+}
+
+/// Removes edges that lie on no cycle, because their source has no predecessor left. States are numbers below `end`.
+///
+/// It sweeps over the batches again and again. Between two visits to a state it follows every edge once, so an edge into
+/// the state marks it in time. Most edges lead to later batches, so one sweep removes long paths.
+fn trim(layer: &mut [Batch], end: u32, budget: &Arc<Budget>) -> Result<(), Limit> {
+    let mut claim = Claim::new(budget);
+    claim.add(end as usize / 8)?;
+    let mut marked = StateSet::new(end);
+    for sweep in 0.. {
+        let (mut before, mut after) = (0, 0);
+        for batch in &mut *layer {
+            budget.check_time()?;
+            before += batch.len();
+            if sweep > 0 {
+                retain(batch, |(source, _)| marked.contains(source));
+            }
+            batch.iter().for_each(|(source, _)| marked.remove(*source));
+            batch.iter().for_each(|(_, target)| marked.insert(*target));
+            after += batch.len();
+        }
+        if sweep > 0 && before - after <= before / MIN_YIELD {
+            break;
         }
     }
-    ranges
+    Ok(())
+}
+
+/// [`Vec::retain`] without a branch, for an unpredictable test.
+#[inline]
+fn retain<T: Copy>(items: &mut Vec<T>, keeps: impl Fn(T) -> bool) {
+    let mut kept = 0;
+    for at in 0..items.len() {
+        let item = items[at];
+        items[kept] = item;
+        kept += usize::from(keeps(item));
+    }
+    items.truncate(kept);
+}
+
+/// The states on a cycle of a layer. Each layer numbers its own nodes in the table.
+fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Vec<u32>, Limit> {
+    let (budget, mut states, mut ends) = (&space.job.budget, Vec::new(), vec![0]);
+    let mut claim = Claim::new(budget);
+    claim.add(3 * size_of::<u32>() * layer.iter().map(Vec::len).sum::<usize>())?;
+    for batch in &layer {
+        for (source, _) in batch {
+            if nodes.get(*source).is_none() {
+                nodes.set(*source, narrow(states.len()));
+                states.push(*source);
+            }
+        }
+        ends.push(states.len());
+    }
+    let node = |state| {
+        let is_own = |node: &u32| states.get(*node as usize) == Some(&state);
+        nodes.get(state).filter(is_own)
+    };
+    let mut edges = Edges::default();
+    for (batch, range) in layer.into_iter().zip(ends.windows(2)) {
+        budget.check_time()?;
+        let edge = |(source, target)| Some((nodes.get(source)? as usize - range[0], node(target)?));
+        edges.add(
+            range[1] - range[0],
+            &batch.into_iter().filter_map(edge).collect::<Vec<_>>(),
+        )?;
+    }
+    // From the deepest nodes up, so that most edges lead to a component that is complete.
+    let len = narrow(states.len());
+    let components = Components::of(len, budget, edges, (0..len).rev())?;
+    Ok(components
+        .accepting
+        .iter()
+        .map(|it| states[it as usize])
+        .collect())
 }
 
 /// A log has fewer than 2^32 nodes.
@@ -93,14 +157,19 @@ impl NodeTable {
         let bytes = size_of::<u32>() * space.end() as usize;
         let mut claim = Claim::new(&space.job.budget);
         claim.add(bytes)?;
-        let entries = Atomics32::of(Pages::zeroed(bytes)?);
-        for (state, entry) in states.iter().zip(1..) {
-            entries.get()[*state as usize].store(entry, Ordering::Relaxed);
-        }
-        Ok(NodeTable {
-            entries,
+        let table = NodeTable {
+            entries: Atomics32::of(Pages::zeroed(bytes)?),
             _claim: claim,
-        })
+        };
+        for (state, node) in states.iter().zip(0..) {
+            table.set(*state, node);
+        }
+        Ok(table)
+    }
+
+    #[inline]
+    fn set(&self, state: u32, node: u32) {
+        self.entries.get()[state as usize].store(node + 1, Ordering::Relaxed);
     }
 
     #[inline]
@@ -110,94 +179,7 @@ impl NodeTable {
     }
 }
 
-/// The states with a recorded transition, and the transitions among them.
-struct Graph {
-    /// The state number of each node.
-    states: Vec<u32>,
-    edges: Edges<u32>,
-    _claim: Claim,
-}
-
-impl Graph {
-    fn new(space: &Space, EdgeLog { mut blocks, claims }: EdgeLog) -> Result<Graph, Limit> {
-        let (budget, share) = (
-            &space.job.budget,
-            blocks.len().div_ceil(space.job.threads).max(1),
-        );
-        let mut claim = Claim::new(budget);
-        let words = blocks.iter().map(|it| 2 * it.sources.len() + it.from.len());
-        claim.add(size_of::<u32>() * words.sum::<usize>())?;
-        let states = threads::each(blocks.chunks(share), |blocks| source_numbers(space, blocks));
-        let states = states.into_iter().collect::<Result<Vec<_>, _>>()?.concat();
-        let nodes = NodeTable::new(space, &states)?;
-
-        let firsts = (0..blocks.len()).step_by(share).rev();
-        let shares: Vec<_> = firsts.map(|first| blocks.split_off(first)).collect();
-        let parts = threads::each(shares.into_iter().rev(), |blocks| {
-            edges(space, &nodes, blocks)
-        });
-        drop((nodes, claims));
-        let edges = parts
-            .into_iter()
-            .try_fold(Edges::default(), |all, part| all.join(part?))?;
-        Ok(Graph {
-            states,
-            edges,
-            _claim: claim,
-        })
-    }
-}
-
-fn source_numbers(space: &Space, blocks: &[Block]) -> Result<Vec<u32>, Limit> {
-    let mut numbers = Vec::with_capacity(blocks.iter().map(|it| it.sources.len()).sum());
-    let mut roots = Vec::new();
-    for block in blocks {
-        space.job.budget.check_time()?;
-        block.sources.unpack(&mut roots);
-        let first = numbers.len();
-        space.numbers(&roots, |_, number| numbers.push(number));
-        assert_eq!(
-            numbers.len() - first,
-            roots.len(),
-            "expanded states are stored"
-        );
-    }
-    Ok(numbers)
-}
-
-/// The edges of the nodes of some blocks.
-fn edges(space: &Space, nodes: &NodeTable, blocks: Vec<Block>) -> Result<Edges<u32>, Limit> {
-    let count = |of: fn(&Block) -> usize| blocks.iter().map(of).sum();
-    let mut all = Edges::with_capacity(count(|it| it.sources.len()), count(|it| it.from.len()));
-    let (mut roots, mut edges) = (Vec::new(), Vec::new());
-    for block in blocks {
-        space.job.budget.check_time()?;
-        block.targets.unpack(&mut roots);
-        edges.clear();
-        space.numbers(&roots, |index, state| {
-            prefetch_index(nodes.entries.get(), state as usize);
-            edges.push((usize::from(block.from[index]), state));
-        });
-        assert_eq!(edges.len(), roots.len(), "successors are stored");
-        // Whether a target is a node is unpredictable, so this has no branch.
-        let mut kept = 0;
-        for at in 0..edges.len() {
-            let (from, node) = (edges[at].0, nodes.get(edges[at].1));
-            edges[kept] = (from, node.unwrap_or(u32::MAX));
-            kept += usize::from(node.is_some());
-        }
-        all.add(block.sources.len(), &edges[..kept])?;
-    }
-    Ok(all)
-}
-
-/// A range of the graph's nodes, numbered from zero.
-struct Part<'a> {
-    graph: &'a Graph,
-    nodes: Range<u32>,
-}
-
-impl Subgraph for Part<'_> {
+impl Subgraph for Edges<u32> {
     #[inline]
     fn facts(&mut self, _: u32) -> Option<u64> {
         Some(0)
@@ -205,16 +187,12 @@ impl Subgraph for Part<'_> {
 
     #[inline]
     fn edges(&mut self, node: u32, edges: &mut Vec<Edge>) {
-        let targets = self.graph.edges.of(self.nodes.start + node).iter();
-        edges.extend(targets.filter(|it| self.nodes.contains(it)).map(|it| Edge {
-            to: it - self.nodes.start,
-            marks: 0,
-        }));
+        edges.extend(self.of(node).iter().map(|to| Edge { to: *to, marks: 0 }));
     }
 
     #[inline]
     fn prefetch(&self, node: u32) {
-        self.graph.edges.prefetch(self.nodes.start + node);
+        Edges::prefetch(self, node);
     }
 
     fn accepts(&self, _: Seen) -> bool {
@@ -237,5 +215,30 @@ impl Subgraph for Recomputed<'_> {
 
     fn accepts(&self, _: Seen) -> bool {
         true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Limits;
+
+    fn trimmed(mut layer: Vec<Batch>) -> Vec<(u32, u32)> {
+        trim(&mut layer, 100, &Arc::new(Budget::new(&Limits::default()))).unwrap();
+        layer.concat()
+    }
+
+    #[test]
+    fn trimming_keeps_cycles_and_what_they_lead_to() {
+        let within_a_batch = vec![vec![(0, 1)], vec![(1, 2), (2, 1), (2, 3)], vec![(3, 4)]];
+        assert_eq!(trimmed(within_a_batch), [(1, 2), (2, 1), (2, 3), (3, 4)]);
+        let backwards = vec![vec![(0, 3), (1, 3)], vec![(2, 1)], vec![(3, 2), (4, 4)]];
+        assert_eq!(trimmed(backwards), [(1, 3), (2, 1), (3, 2), (4, 4)]);
+    }
+
+    #[test]
+    fn trimming_removes_paths_in_both_directions() {
+        assert_eq!(trimmed((0..99).map(|it| vec![(it, it + 1)]).collect()), []);
+        assert_eq!(trimmed((0..9).map(|it| vec![(it + 1, it)]).collect()), []);
     }
 }

@@ -46,6 +46,16 @@ impl Pages {
         let _ = map.advise_range(memmap2::Advice::HugePage, first, huge);
         Ok(Pages::Mapped(map, first..first + bytes))
     }
+
+    /// Commits the memory now. A page that is first read and then written faults twice, and the second fault interrupts
+    /// every thread to flush its TLB.
+    pub(super) fn commit(&self) {
+        // Only an optimisation, so failure is harmless.
+        #[cfg(target_os = "linux")]
+        if let Pages::Mapped(map, used) = &self {
+            let _ = map.advise_range(memmap2::Advice::PopulateWrite, used.start, used.len());
+        }
+    }
 }
 
 impl Deref for Pages {

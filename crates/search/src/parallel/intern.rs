@@ -56,7 +56,7 @@ fn max_len(capacity: usize) -> usize {
     match capacity.ilog2() {
         ..=15 => capacity / 8,
         16..=18 => capacity / 4,
-        _ => capacity / 4 * 3,
+        _ => capacity / 8 * 7,
     }
 }
 
@@ -175,13 +175,15 @@ impl Interner {
             Pages::zeroed(8 * max_len(capacity))?,
         );
         // New pages take no memory until they are written, so this order keeps the peak low.
-        (self.table, self.mask) = (Atomics32::of(table), wider);
+        self.table = Atomics32::of(Pages::small(0));
         let old = std::mem::replace(&mut self.words, Atomics64::of(copy));
         let len = old.get().len();
         for (new, old) in self.words.get().iter().zip(old.get()) {
             new.store(old.load(Relaxed), Relaxed);
         }
         drop(old);
+        table.commit();
+        (self.table, self.mask) = (Atomics32::of(table), wider);
         let View { words, table, mask } = self.view();
         for (entry, word) in (1_u32..).zip(&words[..len]) {
             if let Some(ahead) = words.get(entry as usize + 16) {

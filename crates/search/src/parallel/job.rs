@@ -7,14 +7,12 @@ use fencepost_semantics::next_state::NextState;
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
 use super::cycles::LivenessMode;
-
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::plan::Plan;
 use super::renaming::Renamings;
 use super::transition_cache::TransitionCache;
-
 use crate::engine::Until;
 use crate::reductions::Reductions;
 use crate::result::Property;

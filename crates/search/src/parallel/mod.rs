@@ -14,6 +14,7 @@ mod columns;
 mod compact_set;
 mod components;
 mod conclude;
+mod conjuncts;
 mod cross_check;
 mod cycles;
 mod edge_log;
@@ -27,7 +28,6 @@ mod job;
 mod key;
 mod key_table;
 mod locality;
-mod needs;
 mod normalise;
 mod pack;
 mod paged_table;
@@ -38,6 +38,7 @@ mod recurrent;
 mod renaming;
 mod sample;
 mod shard;
+mod shared_lists;
 mod space;
 mod store;
 mod stored_successors;
@@ -58,7 +59,6 @@ use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
 use self::cycles::LivenessMode;
-
 use self::job::Job;
 use self::locality::Locality;
 use self::normalise::Normaliser;
@@ -210,12 +210,12 @@ impl Job {
             Some((slot, violable)) => (Some(slot), violable),
             None => (None, Vec::new()),
         };
-        let plan = Plan::new(&**system, &packing, &names);
+        let (plan, tables) = Plan::new(&**system, &packing, &names);
         let budget = Arc::new(Budget::new(limits));
         let mut job = Job {
             threads: threads.max(1),
-            cache: Arc::new(TransitionCache::new(&plan.tables, packing.words(), &budget)),
-            renamings: Renamings::default(),
+            cache: Arc::new(TransitionCache::new(tables, packing.words(), &budget)),
+            renamings: Renamings::new(),
             plan: Arc::new(plan),
             locality: Locality::new(&**system, &packing),
             violated: slot.and_then(|slot| packing.field(slot)),

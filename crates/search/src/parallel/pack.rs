@@ -10,7 +10,7 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::{NextState, Owner, Slots};
 
 /// The position of a slot in a packed state.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Field {
     pub(super) slot: u16,
     pub(super) word: u16,

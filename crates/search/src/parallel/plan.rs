@@ -10,9 +10,9 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::{Group, NextState, SlotSet};
 
 use super::columns::Columns;
+use super::conjuncts::{Comparisons, Conjuncts};
 use super::key::Key;
 use super::key_table::KeyTable;
-use super::needs::{Needs, Tests};
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::renaming::{RankedField, RankedFields};
@@ -20,15 +20,13 @@ use super::renaming::{RankedField, RankedFields};
 #[derive(Clone, Debug)]
 pub(super) struct Plan {
     pub(super) bundles: Vec<Bundle>,
-    pub(super) tests: Tests,
+    pub(super) comparisons: Comparisons,
     /// The bits that each group may write.
     pub(super) writes: Vec<Vec<u64>>,
     /// Urgency conditions, which block the tick.
     pub(super) urgency_guards: Vec<Lookup>,
     pub(super) ticks: Vec<Tick>,
     pub(super) facts: Lookup,
-    /// The empty tables of a transition cache.
-    pub(super) tables: Vec<Arc<KeyTable>>,
     /// The bits of the `violated` slot. A transition does not inherit them, so no key has them.
     pub(super) violated: Vec<u64>,
     pub(super) ranked: RankedFields,
@@ -50,7 +48,7 @@ pub(super) struct Bundle {
     pub(super) groups: Range<usize>,
     /// The bits read.
     pub(super) mask: Vec<u64>,
-    pub(super) needs: Needs,
+    pub(super) conjuncts: Conjuncts,
     pub(super) lookup: Lookup,
     /// Counters and ids outside the mask.
     pub(super) outside: Vec<RankedField>,
@@ -79,18 +77,21 @@ struct Builder<'a> {
     packing: &'a Packing,
     names: &'a Normaliser,
     violated: Vec<u64>,
-    tests: Tests,
     tables: Vec<Arc<KeyTable>>,
 }
 
 impl Plan {
-    pub(super) fn new(system: &dyn NextState, packing: &Packing, names: &Normaliser) -> Plan {
+    /// Also returns the empty tables of its transition cache.
+    pub(super) fn new(
+        system: &dyn NextState,
+        packing: &Packing,
+        names: &Normaliser,
+    ) -> (Plan, Vec<Arc<KeyTable>>) {
         let mut builder = Builder {
             system,
             packing,
             names,
             violated: packing.mask(system.violated().map(|it| it.0).as_slice()),
-            tests: Tests::default(),
             tables: Vec::new(),
         };
         let ranked = RankedFields::new(system, packing, names);
@@ -104,8 +105,9 @@ impl Plan {
             _ => system.fact_reads(),
         };
         let fields = ranked.fields.iter().map(|it| it.field);
-        Plan {
-            bundles: builder.bundles(&ranked),
+        let comparisons = Comparisons::new(system, packing);
+        let plan = Plan {
+            bundles: builder.bundles(&ranked, &comparisons),
             writes: system
                 .groups()
                 .iter()
@@ -117,13 +119,13 @@ impl Plan {
                 .collect(),
             ticks: builder.ticks(),
             facts: builder.lookup(&builder.reads(&fact_reads)),
-            tests: builder.tests,
-            tables: builder.tables,
+            comparisons,
             violated: builder.violated,
             timed_lists: packing.lists(is_timed),
             timed_ranks: fields.filter(|it| is_timed(it.slot)).collect(),
             ranked,
-        }
+        };
+        (plan, builder.tables)
     }
 
     /// A state of a batch as the source of a transition: without its violations.
@@ -185,9 +187,9 @@ impl Builder<'_> {
         merged.into_iter().map(tick).collect()
     }
 
-    fn bundles(&mut self, ranked: &RankedFields) -> Vec<Bundle> {
+    fn bundles(&mut self, ranked: &RankedFields, comparisons: &Comparisons) -> Vec<Bundle> {
         let all = self.system.groups();
-        let needs = |group: &Group| group.needs.iter().copied().collect::<BTreeSet<_>>();
+        let conjuncts = |group: &Group| group.needs.iter().copied().collect::<BTreeSet<_>>();
         // The groups, their mask, and the bits of the widest.
         let mut merged: Vec<(Range<usize>, Vec<u64>, u32)> = Vec::new();
         for (number, group) in all.iter().enumerate() {
@@ -195,7 +197,7 @@ impl Builder<'_> {
             let bits = count(&mask);
             match merged.last_mut() {
                 Some((groups, together, max))
-                    if needs(&all[groups.start]) == needs(group)
+                    if conjuncts(&all[groups.start]) == conjuncts(group)
                         && count(&union(together, &mask)) <= bits.max(*max) + BUNDLE_SLACK_BITS =>
                 {
                     groups.end += 1;
@@ -207,7 +209,7 @@ impl Builder<'_> {
         let bundle = |(groups, mask, _): (Range<usize>, Vec<u64>, u32)| {
             let is_outside = |it: &&RankedField| it.field.of(&mask) == 0;
             Bundle {
-                needs: self.tests.needs(self.system, self.packing, groups.clone()),
+                conjuncts: comparisons.conjuncts(self.system, self.packing, groups.clone()),
                 lookup: self.lookup(&mask),
                 outside: ranked.fields.iter().filter(is_outside).copied().collect(),
                 renaming_table: self.table(KeyTable::hashed(0, 0)),

@@ -93,12 +93,12 @@ impl PackedRoots {
     }
 
     /// Replaces the contents of `to` by the roots.
-    pub(super) fn unpack(&self, to: &mut Vec<Root>) {
+    fn unpack(&self, to: &mut Vec<Root>) {
         to.clear();
         to.extend(self.roots());
     }
 
-    fn roots(&self) -> impl Iterator<Item = Root> + '_ {
+    pub(super) fn roots(&self) -> impl Iterator<Item = Root> + '_ {
         let total = self.widths.total() as usize;
         let mask = u64::MAX.checked_shr(64 - self.widths.total()).unwrap_or(0);
         (0..self.len).map(move |number| {

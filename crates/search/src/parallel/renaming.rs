@@ -5,16 +5,14 @@
 //! extends the cache key.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
 
 use fencepost_semantics::next_state::NextState;
 use foldhash::fast::FixedState;
-use indexmap::IndexMap;
 
 use super::columns::{Column, Columns};
 use super::normalise::{Coding, Normaliser, Number, Ranks};
 use super::pack::{Field, Packing, sort_fields};
-use crate::threads;
+use super::shared_lists::SharedLists;
 
 /// Bits per class in a set of live values. The last stands for all higher values.
 const MAX_RANKS: u16 = 16;
@@ -132,16 +130,21 @@ impl RankedFields {
 }
 
 /// Interned translation tables, which clones share. They are few, so they are never cleared.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(super) struct Renamings {
-    shared: Arc<Mutex<IndexMap<Ranks, Table, FixedState>>>,
-    /// Those that this clone has seen.
-    tables: Vec<Table>,
+    tables: SharedLists<u16>,
+    /// The starts of those that this clone has computed.
+    starts: HashMap<Ranks, usize, FixedState>,
 }
 
-type Table = Arc<[u16]>;
-
 impl Renamings {
+    pub(super) fn new() -> Renamings {
+        Renamings {
+            tables: SharedLists::new(0),
+            starts: HashMap::default(),
+        }
+    }
+
     /// The number of the table that makes `ranks` consecutive. `None` if it changes no live value of `state`.
     pub(super) fn number(
         &mut self,
@@ -150,13 +153,13 @@ impl Renamings {
         ranked: &RankedFields,
         state: &[u64],
     ) -> Option<usize> {
-        let mut shared = threads::lock(&self.shared);
-        let number = shared.get_index_of(ranks).unwrap_or_else(|| {
+        let number = self.starts.get(ranks).copied().unwrap_or_else(|| {
             let values = ranked.values.iter();
             let table = values.map(|(coding, value)| names.renamed(*coding, *value, ranks));
-            shared.insert_full(ranks.clone(), table.collect()).0
+            let start = self.tables.intern(&table.collect::<Vec<_>>()) as usize;
+            self.starts.insert(ranks.clone(), start);
+            start
         });
-        drop(shared);
         let table = self.table(number);
         let changes = |it: &RankedField| {
             let value = it.field.of(state);
@@ -165,13 +168,12 @@ impl Renamings {
         ranked.fields.iter().any(changes).then_some(number)
     }
 
+    /// The table with this number, followed by others.
     #[inline]
     pub(super) fn table(&mut self, number: usize) -> &[u16] {
         if number >= self.tables.len() {
-            let shared = threads::lock(&self.shared);
-            self.tables
-                .extend(shared[self.tables.len()..].values().cloned());
+            self.tables.update();
         }
-        &self.tables[number]
+        &self.tables[number..]
     }
 }

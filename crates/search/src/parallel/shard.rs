@@ -4,8 +4,7 @@
 use std::sync::Arc;
 
 use super::budget::{Budget, Claim};
-
-use super::compact_set::{CompactSet, MAX_KEY_BITS, Position, Presence};
+use super::compact_set::{CompactSet, MAX_KEY_BITS, Position, Presence, Query};
 use super::tree::{Root, Widths};
 use crate::Limit;
 
@@ -20,7 +19,7 @@ const MIN_SHARD_BITS: u32 = 2;
 const MAX_SHARD_BITS: u32 = 8;
 
 /// Bits that a half gains beyond its need when it is widened. Widening rebuilds the shard.
-const SPARE_BITS: u32 = 2;
+const SPARE_BITS: u32 = 1;
 
 impl Sharding {
     /// With two shards for each thread, a thread soon finds its shard unlocked.
@@ -138,17 +137,17 @@ impl Shard {
         Ok(())
     }
 
-    /// Hashes one of this shard's roots and prefetches its bucket. `None` if it is wider than any that is stored.
+    /// Prepares the lookup of one of this shard's roots. `None` if it is wider than any that is stored.
     #[inline]
-    pub(super) fn locate(&self, root: Root) -> Option<u64> {
+    pub(super) fn query(&self, root: Root) -> Option<Query> {
         let is_narrow = self.keys.widths.holds(root);
-        is_narrow.then(|| self.set.locate(self.keys.key(root)))
+        is_narrow.then(|| self.set.query(self.keys.key(root)))
     }
 
-    /// The position of a located root, which is valid until the next insertion.
+    /// The position of a root, which is valid until the next insertion.
     #[inline]
-    pub(super) fn find(&self, home: u64) -> Option<Position> {
-        self.set.find(home)
+    pub(super) fn find(&self, query: Query) -> Option<Position> {
+        self.set.find(query)
     }
 
     /// The exclusive upper bound of the positions.
@@ -200,9 +199,9 @@ mod tests {
                     own.iter().copied().collect()
                 );
                 for root in own {
-                    let position = shard.find(shard.locate(root).unwrap()).unwrap();
+                    let position = shard.find(shard.query(root).unwrap()).unwrap();
                     assert_eq!(shard.root_at(position), Some(root));
-                    assert_eq!(shard.locate(root | 1 << 60), None);
+                    assert!(shard.query(root | 1 << 60).is_none());
                 }
             }
         }

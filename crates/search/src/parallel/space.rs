@@ -3,7 +3,6 @@
 use std::sync::{Arc, PoisonError};
 
 use super::Job;
-use super::compact_set::LOOKAHEAD;
 use super::shard::{Shard, Sharding};
 use super::store::Store;
 use super::tree::{Root, Scratch, Tree};
@@ -59,17 +58,15 @@ impl Space {
     /// Visits the index and the number of each root that is stored, in order.
     #[inline]
     pub(super) fn numbers(&self, roots: &[Root], mut visit: impl FnMut(usize, u32)) {
-        // Locating runs ahead, so that its prefetches overlap.
-        let mut ring = [(0, None); LOOKAHEAD];
-        for ahead in 0..roots.len() + LOOKAHEAD {
-            let (shard, hash) = ring[ahead % LOOKAHEAD];
-            if let Some(root) = roots.get(ahead) {
-                let shard = self.sharding.shard(*root);
-                ring[ahead % LOOKAHEAD] = (shard, self.shards[shard].locate(*root));
-            }
-            let position = hash.and_then(|hash| self.shards[shard].find(hash));
+        let mut queries = Vec::with_capacity(roots.len());
+        for (index, root) in roots.iter().enumerate() {
+            let shard = self.sharding.shard(*root);
+            queries.extend(self.shards[shard].query(*root).map(|it| (index, shard, it)));
+        }
+        for (index, shard, query) in queries {
+            let position = self.shards[shard].find(query);
             if let Some(position) = position.and_then(|it| u32::try_from(it).ok()) {
-                visit(ahead - LOOKAHEAD, self.bases[shard] + position);
+                visit(index, self.bases[shard] + position);
             }
         }
     }

@@ -4,22 +4,16 @@
 //! for urgency conditions, parts of the tick and liveness facts. Each has its own table, and each result is a list of
 //! words.
 //!
-//! The threads of a process share the tables, and only a miss takes a lock. Most keys share their lists, so the lists are
-//! few and each thread has a copy. A full cache is replaced by an empty one, which affects only speed.
+//! The threads of a process share the tables, and only a miss takes a lock. Most keys share their lists. A result that is
+//! not cached has the start 0. A full cache is replaced by an empty one, which affects only speed.
 
-use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
-
-use foldhash::fast::FixedState;
 
 use super::budget::{Budget, Claim};
 use super::columns::Column;
 use super::key_table::KeyTable;
-use super::word::hash;
+use super::shared_lists::SharedLists;
 use crate::threads::lock;
-
-/// The start of the list `[0]`. A result that is not cached has the start 0, where there are only zeros too.
-pub(super) const ZERO_LIST: u32 = 1;
 
 const MAX_BYTES: usize = 64 << 20;
 
@@ -36,10 +30,7 @@ pub(super) struct TransitionCache {
 #[derive(Debug)]
 struct Contents {
     tables: Vec<Arc<KeyTable>>,
-    /// The lists, concatenated.
-    lists: Vec<u64>,
-    /// The start of the list with a given hash.
-    starts: HashMap<u64, u32, FixedState>,
+    lists: SharedLists<u64>,
     claim: Claim,
 }
 
@@ -49,15 +40,19 @@ pub(super) struct CacheHandle {
     cache: Arc<TransitionCache>,
     contents: Arc<Mutex<Contents>>,
     tables: Vec<Arc<KeyTable>>,
-    lists: Vec<u64>,
+    lists: SharedLists<u64>,
     /// Whether it has added anything since the last check of the size.
     has_added: bool,
 }
 
 impl TransitionCache {
-    pub(super) fn new(tables: &[Arc<KeyTable>], padding: usize, budget: &Arc<Budget>) -> Self {
+    pub(super) fn new(
+        empty_tables: Vec<Arc<KeyTable>>,
+        padding: usize,
+        budget: &Arc<Budget>,
+    ) -> Self {
         TransitionCache {
-            empty_tables: tables.to_vec(),
+            empty_tables,
             padding,
             budget: Arc::clone(budget),
             current: Mutex::default(),
@@ -65,44 +60,29 @@ impl TransitionCache {
     }
 
     pub(super) fn handle(self: &Arc<Self>) -> CacheHandle {
-        let zeros = vec![0; self.padding + 1];
         let empty = || {
             Arc::new(Mutex::new(Contents {
                 tables: self.empty_tables.clone(),
-                lists: zeros.clone(),
-                starts: [(hash([0]), ZERO_LIST)].into_iter().collect(),
+                lists: SharedLists::new(self.padding),
                 claim: Claim::new(&self.budget),
             }))
         };
         let contents = Arc::clone(lock(&self.current).get_or_insert_with(empty));
+        let lists = lock(&contents).lists.clone();
         CacheHandle {
             cache: Arc::clone(self),
             contents,
             tables: self.empty_tables.clone(),
-            lists: zeros,
+            lists,
             has_added: false,
         }
     }
 }
 
 impl Contents {
-    fn intern(&mut self, list: &[u64]) -> u32 {
-        let hash = hash(list.iter().copied());
-        if let Some(start) = self.starts.get(&hash)
-            && self.lists[*start as usize..].starts_with(list)
-        {
-            return *start;
-        }
-        let start = u32::try_from(self.lists.len()).expect("a batch adds less than 32 GB");
-        self.lists.extend_from_slice(list);
-        self.starts.entry(hash).or_insert(start);
-        start
-    }
-
-    fn is_full(&mut self, copies: usize) -> bool {
+    fn is_full(&mut self) -> bool {
         let tables: usize = self.tables.iter().map(|it| it.bytes()).sum();
-        let words = copies * self.lists.capacity() + 2 * self.starts.capacity();
-        let bytes = tables + size_of::<u64>() * words;
+        let bytes = tables + self.lists.bytes();
         bytes > MAX_BYTES || self.claim.raise_to(bytes).is_err()
     }
 }
@@ -146,24 +126,20 @@ impl CacheHandle {
             *start = own.get(keys, position);
             list.clear();
             if *start == 0 && learn(position, &mut list) {
+                *start = self.lists.intern(&list);
                 let mut contents = lock(&self.contents);
-                *start = contents.intern(&list);
                 KeyTable::insert(&mut contents.tables[table], keys, position, *start);
                 own.clone_from(&contents.tables[table]);
                 self.has_added = true;
             }
         }
-        let contents = lock(&self.contents);
-        self.lists
-            .extend_from_slice(&contents.lists[self.lists.len()..]);
+        self.lists.update();
     }
 
     /// Replaces the cache if it is full or memory is short. That invalidates all starts, so call it between batches.
     #[inline]
     pub(super) fn trim(&mut self) {
-        if std::mem::take(&mut self.has_added)
-            && lock(&self.contents).is_full(Arc::strong_count(&self.contents))
-        {
+        if std::mem::take(&mut self.has_added) && lock(&self.contents).is_full() {
             lock(&self.cache.current).take_if(|it| Arc::ptr_eq(it, &self.contents));
             *self = self.cache.handle();
         }
@@ -183,9 +159,9 @@ mod tests {
         };
         let (budget, tables) = (
             Arc::new(Budget::new(&limits)),
-            [Arc::new(KeyTable::hashed(0, 1))],
+            vec![Arc::new(KeyTable::hashed(0, 1))],
         );
-        Arc::new(TransitionCache::new(&tables, 1, &budget))
+        Arc::new(TransitionCache::new(tables, 1, &budget))
     }
 
     /// Looks up keys whose list is the key itself, except that 0 cannot be cached. Returns how many it learned.

@@ -10,7 +10,6 @@ use super::budget::{Budget, Claim};
 use super::columns::{BATCH, Columns};
 use super::intern::{Full, Interner};
 use super::pack::Packing;
-
 use super::word::split;
 use crate::Limit;
 

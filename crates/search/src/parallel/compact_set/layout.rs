@@ -11,7 +11,7 @@ use std::hint::select_unpredictable;
 
 use prefetch_index::prefetch_index;
 
-use super::{LOOKAHEAD, Presence};
+use super::{LOOKAHEAD, Position, Presence};
 use crate::parallel::word::equal_bytes;
 
 pub(super) const BUCKET: usize = 64;
@@ -29,47 +29,60 @@ const MAX_PLACES: usize = 32;
 /// Bits for the distance and the pending flag.
 const EXTRA: u32 = DISTANCE_BITS + 1;
 
+/// The size from which a set grows in smaller steps. Small in the crate's tests, so that they take such steps.
+const LARGE_BYTES: usize = if cfg!(test) { 1 << 14 } else { 2 << 20 };
+
 /// The bucket count and entry layout of a set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Layout {
     /// There are `eighths << log` home buckets.
-    pub(super) eighths: u64,
+    eighths: u64,
     log: u32,
     /// The home bucket of `hash` is `hash * eighths >> shift`.
     shift: u32,
     /// Fixed-point reciprocal of `eighths`.
     inverse: u64,
     /// Entries per bucket.
-    pub(super) places: usize,
+    places: usize,
     /// Bits per entry, excluding the tag.
     rest: u32,
 }
 
 /// A hash, divided into its home bucket and the entry that it would have there.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Query {
-    pub(super) home: usize,
+pub(in crate::parallel) struct Query {
+    home: usize,
     tag: u8,
     rest: u64,
 }
 
 /// Where an entry is or belongs.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Place {
-    pub(super) bucket: usize,
-    pub(super) index: usize,
-    pub(super) is_vacant: bool,
+struct Place {
+    bucket: usize,
+    index: usize,
+    is_vacant: bool,
     /// The rest that is stored there.
     stored: u64,
 }
 
+impl Query {
+    /// Prefetches the home bucket. If a batch of queries is made in this way, their cache misses overlap.
+    #[inline(always)]
+    pub(super) fn prefetched(self, buckets: &[Bucket]) -> Query {
+        prefetch_index(buckets, self.home);
+        self
+    }
+}
+
 impl Layout {
     pub(super) fn smallest(eighths: u64, bits: u32) -> Layout {
-        // An entry must fit into one 64-bit read.
-        Layout::of(eighths, bits.saturating_sub(54).max(1), bits)
+        Layout::of(eighths, 1, bits)
     }
 
     fn of(eighths: u64, log: u32, bits: u32) -> Layout {
+        // An entry must fit into one 64-bit read.
+        let log = log.max(bits.saturating_sub(54));
         let shift = bits.saturating_sub(log);
         let max = ((1_u64 << shift) - 1) / eighths;
         let remainder = (u64::BITS - max.leading_zeros()).max(TAG_BITS);
@@ -84,22 +97,39 @@ impl Layout {
         }
     }
 
-    pub(super) fn larger(self) -> Layout {
-        Layout::of(self.eighths, self.log + 1, self.shift + self.log)
+    /// The same number of buckets, for hashes of this many bits.
+    pub(super) fn with_bits(self, bits: u32) -> Layout {
+        Layout::of(self.eighths, self.log, bits)
     }
 
-    /// Includes the overflow buckets at the end.
-    pub(super) fn buckets(self) -> usize {
-        (usize::try_from(self.eighths).unwrap_or(8) << self.log) + MAX_DISTANCE
+    /// A small set doubles, which saves time. A large one grows by about half, which saves memory.
+    pub(super) fn larger(self) -> Layout {
+        let sum = self.eighths + if self.bytes() < LARGE_BYTES { 8 } else { 5 };
+        let log = self.log + u32::from(sum >= 16);
+        Layout::of(8 + sum % 8, log, self.shift + self.log)
+    }
+
+    fn homes(self) -> usize {
+        usize::try_from(self.eighths).unwrap_or(8) << self.log
+    }
+
+    /// The home buckets are followed by those for overflow, and by an empty one that takes the writes without effect.
+    fn buckets(self) -> usize {
+        self.homes() + MAX_DISTANCE + 1
     }
 
     pub(super) fn bytes(self) -> usize {
         self.buckets() * BUCKET
     }
 
+    /// The exclusive upper bound of the positions.
+    pub(super) fn positions(self) -> usize {
+        self.buckets() * self.places
+    }
+
     /// How many entries it should hold at most.
     pub(super) fn capacity(self) -> usize {
-        (self.buckets() - MAX_DISTANCE) * self.places * 7 / 8
+        self.homes() * self.places * 7 / 8
     }
 
     #[inline(always)]
@@ -133,19 +163,18 @@ impl Layout {
         (byte, (bits - 8 * byte) as u32)
     }
 
-    /// The result has no meaning if `index` is `self.places`.
     #[inline(always)]
     fn rest(self, bucket: &Bucket, index: usize) -> u64 {
         let (byte, shift) = self.rest_at(index);
         let word = bucket[byte..]
             .first_chunk()
             .map_or(0, |it| u64::from_le_bytes(*it));
-        word.wrapping_shr(shift) & ((1 << self.rest) - 1)
+        word >> shift & ((1 << self.rest) - 1)
     }
 
     /// `None` if the entry is absent, and all buckets within reach are full.
     #[inline(always)]
-    pub(super) fn probe(self, buckets: &[Bucket], query: Query) -> Option<Place> {
+    fn probe(self, buckets: &[Bucket], query: Query) -> Option<Place> {
         for distance in 0..MAX_DISTANCE + 1 {
             let bucket = &buckets[query.home + distance];
             let settled = query.rest & !1 | (distance as u64) << 1;
@@ -173,13 +202,16 @@ impl Layout {
         None
     }
 
+    #[inline(always)]
+    pub(super) fn find(self, buckets: &[Bucket], query: Query) -> Option<Position> {
+        let place = self.probe(buckets, query)?;
+        (!place.is_vacant).then(|| place.bucket * self.places + place.index)
+    }
+
     /// Writes entries that are known to be absent. `None` if one finds no place.
     #[inline(never)]
     pub(super) fn append(self, buckets: &mut [Bucket], queries: &[Query]) -> Option<()> {
-        for (count, query) in queries.iter().enumerate() {
-            if let Some(ahead) = queries.get(count + LOOKAHEAD) {
-                prefetch_index(&*buckets, ahead.home);
-            }
+        for query in queries {
             let has_room = |at: &usize| usize::from(buckets[*at][0]) < self.places;
             let bucket = (query.home..query.home + MAX_DISTANCE + 1).find(has_room)?;
             let place = Place {
@@ -196,15 +228,16 @@ impl Layout {
     /// Fills a vacant place, or settles its entry unless the query is pending. Returns what was there.
     #[inline(always)]
     fn write(self, buckets: &mut [Bucket], query: Query, place: Place) -> Presence {
-        let (bucket, distance) = (
-            &mut buckets[place.bucket],
-            (place.bucket - query.home) as u64,
-        );
+        let distance = (place.bucket - query.home) as u64;
         let flips = select_unpredictable(
             place.is_vacant,
             query.rest | distance << 1,
             place.stored & !query.rest & 1,
         );
+        // Writing to an unchanged bucket would evict it from the caches of other cores.
+        let is_changed = place.is_vacant | (flips != 0);
+        let bucket =
+            &mut buckets[select_unpredictable(is_changed, place.bucket, buckets.len() - 1)];
         let (byte, shift) = self.rest_at(place.index);
         if let Some(word) = bucket[byte..].first_chunk_mut() {
             *word = (u64::from_le_bytes(*word) ^ flips << shift).to_le_bytes();
@@ -224,12 +257,13 @@ impl Layout {
         queries: &[Query],
         before: &mut [Presence],
     ) -> usize {
+        // Probing takes long enough to hide the cache misses, so prefetching runs just ahead of it.
         for query in queries.iter().take(LOOKAHEAD) {
-            prefetch_index(&*buckets, query.home);
+            query.prefetched(buckets);
         }
         for (count, (query, before)) in queries.iter().zip(before).enumerate() {
             if let Some(ahead) = queries.get(count + LOOKAHEAD) {
-                prefetch_index(&*buckets, ahead.home);
+                ahead.prefetched(buckets);
             }
             let Some(place) = self.probe(buckets, *query) else {
                 return count;
@@ -239,26 +273,46 @@ impl Layout {
         queries.len()
     }
 
-    /// The hash and the pending flag of each entry of a bucket, from an index on.
+    /// The hash and the pending flag of each entry of a bucket.
     #[inline(always)]
     pub(super) fn entries(
         self,
         buckets: &[Bucket],
         at: usize,
-        first: usize,
     ) -> impl Iterator<Item = (u64, bool)> {
-        let (bucket, at_home) = (
-            &buckets[at],
-            self.first_hash(at.min(self.buckets() - MAX_DISTANCE - 1)),
-        );
-        (first..usize::from(bucket[0])).map(move |index| {
-            let rest = self.rest(bucket, index);
-            let base = match usize::try_from(rest >> 1).unwrap_or(0) & MAX_DISTANCE {
+        // Most entries are in their home bucket, so this saves most divisions.
+        let (bucket, at_home) = (&buckets[at], self.first_hash(at.min(self.homes() - 1)));
+        (0..usize::from(bucket[0])).map(move |index| {
+            self.entry(bucket, index, |distance| match distance {
                 0 => at_home,
-                distance => self.first_hash(at - distance),
-            };
-            let remainder = (rest >> EXTRA) << TAG_BITS | u64::from(bucket[1 + index]);
-            (base + remainder, rest & 1 == 1)
+                _ => self.first_hash(at - distance),
+            })
         })
+    }
+
+    /// The hash and the pending flag at a position, unless it is vacant.
+    #[inline(always)]
+    pub(super) fn get(self, buckets: &[Bucket], position: Position) -> Option<(u64, bool)> {
+        let (at, index) = (position / self.places, position % self.places);
+        let is_filled = index < usize::from(buckets[at][0]);
+        is_filled.then(|| {
+            self.entry(&buckets[at], index, |distance| {
+                self.first_hash(at - distance)
+            })
+        })
+    }
+
+    /// `first_hash` gets the entry's distance from its home bucket, and gives the least hash of that bucket.
+    #[inline(always)]
+    fn entry(
+        self,
+        bucket: &Bucket,
+        index: usize,
+        first_hash: impl Fn(usize) -> u64,
+    ) -> (u64, bool) {
+        let rest = self.rest(bucket, index);
+        let distance = usize::from((rest >> 1).to_le_bytes()[0]) & MAX_DISTANCE;
+        let remainder = (rest >> EXTRA) << TAG_BITS | u64::from(bucket[1 + index]);
+        (first_hash(distance) + remainder, rest & 1 == 1)
     }
 }

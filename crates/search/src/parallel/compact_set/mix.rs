@@ -6,7 +6,15 @@ pub(super) struct Mix {
     pub(super) bits: u32,
 }
 
+pub(super) const MIN_KEY_BITS: u32 = 16;
+
 impl Mix {
+    /// For keys of at most this many bits.
+    pub(super) fn new(bits: u32) -> Mix {
+        let bits = bits.max(MIN_KEY_BITS);
+        Mix { bits }
+    }
+
     fn mask(self) -> u64 {
         u64::MAX >> (u64::BITS - self.bits)
     }

@@ -7,9 +7,8 @@
 mod layout;
 mod mix;
 
-use prefetch_index::prefetch_index;
-
-use self::layout::{Bucket, Layout, Query};
+pub(super) use self::layout::Query;
+use self::layout::{Bucket, Layout};
 use self::mix::Mix;
 use super::budget::Claim;
 use super::huge_pages::Pages;
@@ -36,24 +35,22 @@ pub(super) enum Presence {
 /// The position of an entry, valid until the next insertion.
 pub(super) type Position = usize;
 
-/// A hash is multiplied by [`Layout::eighths`], which is below 16.
+/// A hash is multiplied by a number below 16 to find its bucket.
 pub(super) const MAX_KEY_BITS: u32 = 60;
 
-const MIN_KEY_BITS: u32 = 16;
-
-/// How many keys ahead a set is prefetched.
+/// How many keys ahead a table is prefetched.
 pub(super) const LOOKAHEAD: usize = 24;
 
-/// How many buckets are copied together, so that prefetching can run ahead.
+/// How many buckets are copied together, so that their cache misses overlap.
 const COPIED_BUCKETS: usize = 32;
 
 impl CompactSet {
     /// An empty set of `bits`-bit keys. Sets with different values of `stagger`, below 8, grow at different sizes.
     pub(super) fn new(bits: u32, stagger: u64) -> CompactSet {
-        let bits = bits.max(MIN_KEY_BITS);
-        let layout = Layout::smallest(8 + stagger, bits);
+        let mix = Mix::new(bits);
+        let layout = Layout::smallest(8 + stagger, mix.bits);
         CompactSet {
-            mix: Mix { bits },
+            mix,
             pages: Pages::small(layout.bytes()),
             layout,
             len: 0,
@@ -74,35 +71,27 @@ impl CompactSet {
         self.pages.as_chunks().0
     }
 
-    /// Returns the hash of a key, and prefetches its bucket.
+    /// Prepares the lookup of a key, and prefetches its bucket. The result is valid until the next insertion.
     #[inline]
-    pub(super) fn locate(&self, key: u64) -> u64 {
-        let hash = self.mix.mix(key);
-        prefetch_index(self.buckets(), self.layout.query(hash, false).home);
-        hash
+    pub(super) fn query(&self, key: u64) -> Query {
+        let query = self.layout.query(self.mix.mix(key), false);
+        query.prefetched(self.buckets())
     }
 
     #[inline]
-    pub(super) fn find(&self, hash: u64) -> Option<Position> {
-        let place = self
-            .layout
-            .probe(self.buckets(), self.layout.query(hash, false))?;
-        (!place.is_vacant).then(|| place.bucket * self.layout.places + place.index)
+    pub(super) fn find(&self, query: Query) -> Option<Position> {
+        self.layout.find(self.buckets(), query)
     }
 
     /// The exclusive upper bound of the positions.
     pub(super) fn positions(&self) -> usize {
-        self.layout.buckets() * self.layout.places
+        self.layout.positions()
     }
 
     /// The key at a position, and its pending flag.
     #[inline]
     pub(super) fn key(&self, position: Position) -> Option<(u64, bool)> {
-        let places = self.layout.places;
-        let mut entries = self
-            .layout
-            .entries(self.buckets(), position / places, position % places);
-        let (hash, is_pending) = entries.next()?;
+        let (hash, is_pending) = self.layout.get(self.buckets(), position)?;
         Some((self.mix.unmix(hash), is_pending))
     }
 
@@ -145,13 +134,11 @@ impl CompactSet {
         wider: impl Fn(u64) -> u64,
         claim: &mut Claim,
     ) -> Result<(), Limit> {
-        let CompactSet {
-            mix, mut layout, ..
-        } = CompactSet::new(bits, self.layout.eighths - 8);
+        let (old, mix) = (self.mix, Mix::new(bits));
+        let mut layout = self.layout.with_bits(mix.bits);
         while layout.capacity() < self.len {
             layout = layout.larger();
         }
-        let old = self.mix;
         self.rebuild(layout, mix, |hash| mix.mix(wider(old.unmix(hash))), claim)
     }
 
@@ -167,6 +154,7 @@ impl CompactSet {
         loop {
             claim.add(layout.bytes())?;
             let mut pages = Pages::zeroed(layout.bytes())?;
+            pages.commit();
             if self
                 .copy(layout, pages.as_chunks_mut().0, &rehash)
                 .is_some()
@@ -184,9 +172,12 @@ impl CompactSet {
     fn copy(&self, layout: Layout, to: &mut [Bucket], rehash: impl Fn(u64) -> u64) -> Option<()> {
         let (from, mut queries) = (self.buckets(), Vec::new());
         for at in 0..from.len() {
-            let entries = self.layout.entries(from, at, 0);
-            queries
-                .extend(entries.map(|(hash, is_pending)| layout.query(rehash(hash), is_pending)));
+            let entries = self.layout.entries(from, at);
+            queries.extend(
+                entries.map(|(hash, is_pending)| {
+                    layout.query(rehash(hash), is_pending).prefetched(to)
+                }),
+            );
             if at % COPIED_BUCKETS == 0 || at + 1 == from.len() {
                 layout.append(to, &queries)?;
                 queries.clear();
@@ -201,6 +192,7 @@ mod tests {
     use std::collections::BTreeMap;
     use std::sync::Arc;
 
+    use super::mix::MIN_KEY_BITS;
     use super::*;
     use crate::Limits;
     use crate::parallel::budget::Budget;
@@ -271,11 +263,11 @@ mod tests {
             }
             assert_eq!((set.len(), &contents(&set)), (all.len(), &all));
             for (key, is_pending) in &all {
-                let position = set.find(set.locate(*key)).unwrap();
+                let position = set.find(set.query(*key)).unwrap();
                 assert_eq!(set.key(position), Some((*key, *is_pending)));
             }
             for key in keys(bits).map(|key| key ^ 1) {
-                assert_eq!(set.find(set.locate(key)).is_some(), all.contains_key(&key));
+                assert_eq!(set.find(set.query(key)).is_some(), all.contains_key(&key));
             }
         }
     }

@@ -25,8 +25,8 @@ use super::transitions::Transitions;
 pub(super) struct Successors {
     plan: Arc<Plan>,
     lookups: Lookups,
-    /// The states that pass each of the plan's tests.
-    passed: Vec<StateSet>,
+    /// The result of each of the plan's comparisons.
+    compared: Vec<StateSet>,
     /// The states in which a bundle may be enabled.
     enabled: Selection,
     /// The start of each one's list in the cache.
@@ -45,7 +45,7 @@ impl Successors {
         Successors {
             plan: Arc::clone(&job.plan),
             lookups: Lookups::new(job),
-            passed: Vec::new(),
+            compared: Vec::new(),
             enabled: Selection::default(),
             starts: [0; BATCH],
             moves: Vec::new(),
@@ -67,11 +67,11 @@ impl Successors {
         out.clear();
         self.lookups.begin();
         let end = selection.last().map_or(0, |it| usize::from(*it) + 1);
-        plan.tests.evaluate(states, end, &mut self.passed);
+        plan.comparisons.evaluate(states, end, &mut self.compared);
         let selected = StateSet::of(selection);
         for bundle in &plan.bundles {
             self.enabled
-                .assign(bundle.needs.filter(selected, &self.passed));
+                .assign(bundle.conjuncts.filter(selected, &self.compared));
             if !self.enabled.is_empty() {
                 self.fire(bundle, states, keeps, out);
             }

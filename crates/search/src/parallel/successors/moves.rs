@@ -8,7 +8,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::Successors;
 use crate::parallel::columns::{BATCH, Column, Columns, Selection};
 use crate::parallel::plan::Bundle;
-use crate::parallel::transition_cache::ZERO_LIST;
+use crate::parallel::shared_lists::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 
 /// Instead of a number of moves: look in [`Bundle::renaming_table`].

@@ -5,7 +5,7 @@ use fencepost_semantics::next_state::TransitionLabel;
 use super::Successors;
 use crate::parallel::columns::{BATCH, Columns, Selection};
 use crate::parallel::pack::{Field, sort_fields};
-use crate::parallel::transition_cache::ZERO_LIST;
+use crate::parallel::shared_lists::ZERO_LIST;
 use crate::parallel::transitions::Transitions;
 
 impl Successors {
