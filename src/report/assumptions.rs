@@ -186,7 +186,12 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         let waits = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits);
         program.lines_of(thread).any(waits) && program.can_be_stopped(thread)
     });
-    let has_timeout = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some()));
+    let has_timeout = |can_fire: bool| {
+        let mut lines = (0..)
+            .take(program.threads.len())
+            .flat_map(|it| program.lines_of(it));
+        lines.any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some() && program.can_time_out(call) == can_fire))
+    };
     let servers = program.services[usize::from(service)].servers;
     let ends_early = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| {
         matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits && servers > 1
@@ -197,7 +202,11 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
             ends_early,
             " and a call that ends cancels what still waits at other servers",
         ),
-        (has_timeout, " and `within` on a call has no effect"),
+        (
+            has_timeout(false) && !has_timeout(true),
+            " and `within` on a call has no effect",
+        ),
+        (has_timeout(true), " and a timeout cancels a waiting call"),
         (sends_read, " and `send` counts as a read"),
         (
             spares_one,

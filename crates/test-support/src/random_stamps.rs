@@ -27,6 +27,8 @@ const ENDS: [&str; 4] = [
 const RELEASE: &str =
     "operation release\n  refuse unless owner is caller\n  owner = nobody\n  until = none";
 
+const WATCH: &str = "operation watch\n  wait until owner is not caller";
+
 const RULES: [&str; 5] = [
     "",
     "",
@@ -36,7 +38,7 @@ const RULES: [&str; 5] = [
 ];
 
 /// What the holder does between its read and its write. `began` is its own reading, and `ends` the service's result.
-const WORK: [&str; 11] = [
+const WORK: [&str; 14] = [
     "wait 0..1s",
     "wait 0..1s",
     "wait until now >= began + 2s",
@@ -48,6 +50,9 @@ const WORK: [&str; 11] = [
     "if 2s > left of valid\n  go to leave",
     "start rest for left of valid\nif left of rest < 2s\n  go to leave",
     "wait left of valid",
+    "look: lock.watch within left of valid",
+    "look: lock.watch within left of valid\nif call timed out and valid is over\n  go to leave",
+    "look: lock.watch within 1s",
 ];
 
 const FENCES: [&str; 6] = [
@@ -151,6 +156,8 @@ operation acquire(told: instant)
 
 {release_operation}
 
+{watch}
+
 {rule}
 '''
 
@@ -185,6 +192,7 @@ loop
         start_life = only_if(is_free, "life", "start life for left of owner"),
         time = only_if(&[is_free, ends].concat(), "time", &format!("time = {time}")),
         release_operation = only_if(release, "release", RELEASE),
+        watch = only_if(&work, "watch", WATCH),
         timers = only_if(&work, "valid", "state\n  valid: timer")
             + &only_if(&work, "rest", "\n  rest: timer"),
         start_valid = only_if(&work, "valid", "start valid for ttl"),

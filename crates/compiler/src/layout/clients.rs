@@ -124,12 +124,6 @@ impl Allocator<'_> {
             if !operation.waits || self.program.network.delay(call.service).is_some() {
                 continue;
             }
-            if call.within.is_some() {
-                return Err(format!(
-                    "{thread}: `{}` waits, so calling it with `within` needs a network delay",
-                    operation.name
-                ));
-            }
             let callee = &self.program.codes[usize::from(operation.code)];
             let waiting = status::WAITING..status::WAITING + to_u16(callee.rests.len());
             for server in 0..service.servers {

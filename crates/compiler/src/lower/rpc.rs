@@ -333,11 +333,12 @@ impl<'a> Builder<'a> {
         Value::record(state.results.iter().map(|it| self.load(&Address::of(it))))
     }
 
-    /// Takes the recorded replies, and abandons operations that still wait.
+    /// Takes the recorded replies, and abandons operations that still wait, which count as silent.
     pub(super) fn take_replies(&mut self, states: &[Continuation]) -> Vec<Reply> {
         let take = |state: &Continuation| {
+            let stage = self.get(state.stage);
             let reply = Reply {
-                status: self.save(&self.get(state.stage)),
+                status: self.save(&stage.lt(status::WAITING).if_else(&stage, status::SILENCE)),
                 values: self.save_value(&self.load_results(state)),
             };
             self.reset(state.slots());

@@ -127,7 +127,7 @@ impl<'a> Builder<'a> {
             | Instruction::Await {
                 within: Some(_), ..
             } => true,
-            Instruction::Call(call) => call.within.is_some() && self.is_delayed(call),
+            Instruction::Call(call) => self.program.can_time_out(call),
             _ => false,
         }
     }
@@ -337,7 +337,7 @@ impl<'a> Builder<'a> {
                             .iter()
                             .zip(&replies)
                             .for_each(|(state, reply)| b.record_reply(state, reply));
-                        b.yield_at(thread, point.pc, ZERO);
+                        b.yield_with_timeout(scope, point.pc, call.within.as_ref());
                     },
                 );
                 b.reset(states.iter().flat_map(Continuation::slots));

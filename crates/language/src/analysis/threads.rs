@@ -86,6 +86,12 @@ impl Program {
             .any(|other| self.lines_of(other).any(|line| *line == stop))
     }
 
+    /// Whether a call has a timeout and can take time: its service has a message delay, or its operation can block.
+    pub fn can_time_out(&self, call: &Call) -> bool {
+        call.within.is_some()
+            && (self.network.delay(call.service).is_some() || self.callee(call).waits)
+    }
+
     /// Whether a thread can abandon a request to a service, which later requests may then overtake.
     pub fn can_disconnect(&self, thread: ThreadId, service: u8) -> bool {
         let times_out = |line: &Instruction| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some());

@@ -179,7 +179,7 @@ impl Lower<'_, '_> {
         }
         let within = match &call.within {
             None => None,
-            Some(within) => Some(self.ticks(within)?.0),
+            Some(within) => Some(self.length_or_remainder(within)?.0),
         };
         Some(Prepared {
             service: to_id(service),

@@ -299,10 +299,7 @@ fn has_timers_or_waits(program: &Program, id: CodeId, pace: i32) -> bool {
             most: max,
         } => !is_short(min) || max.as_ref().is_some_and(|max| !is_short(max)),
         Instruction::Await { within, .. } => within.is_some(),
-        // A timeout matters only with a message delay.
-        Instruction::Call(call) => {
-            call.within.is_some() && program.network.delay(call.service).is_some()
-        }
+        Instruction::Call(call) => program.can_time_out(call),
         _ => false,
     };
     let code = code(program, id);

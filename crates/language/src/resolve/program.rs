@@ -607,14 +607,6 @@ fn check_delays(
                 )
                 .note("this requires a message delay")
                 .help(help);
-        } else if call.within.is_some() && !has_delay {
-            report
-                .error(
-                    span,
-                    format!("{full} can block, so it cannot have a timeout on the instant network"),
-                )
-                .note("this requires a message delay")
-                .help(help);
         }
     }
 }

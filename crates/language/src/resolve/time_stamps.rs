@@ -48,7 +48,7 @@ impl Lower<'_, '_> {
         Typed::new(left.expr, ty)
     }
 
-    /// The length of a new timer, lease or wait, which may end together with another one.
+    /// The length of a new timer, lease, wait or timeout, which may end together with another one.
     pub(super) fn length_or_remainder(&mut self, expr: &SpannedExpr) -> Option<(Expr, Ticks)> {
         let Some(of) = self.measured(expr) else {
             return self.ticks(expr);
@@ -97,7 +97,7 @@ impl Lower<'_, '_> {
         self.unsupported(
             span,
             "`left of` as a value",
-            "compare it with a constant, write `start t for left of u` or `wait left of u`, or store the end as an instant",
+            "compare it with a constant, write it after `start t for`, `wait` or `within`, or store the end as an instant",
         )
     }
 }

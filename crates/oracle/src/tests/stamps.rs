@@ -129,6 +129,44 @@ fn comparisons_are_exact_at_their_bounds() {
     }
 }
 
+/// A client that starts `t` and then runs `code`, beside a service that answers `slow` after `answer`.
+fn with_deadline(code: &str) -> String {
+    format!(
+        "name = 'm'\n[time]\nstep = '1s'\n[parameter]\nanswer = '1m'\n[service.s]\ncode = '''\n\
+         operation slow\n  wait answer\n  notify caller of done\n'''\n[client.c]\ncopies = 1\ncode = '''\n\
+         state\n  t: timer\nbegin: start t for 10s\n{code}\nend: await done\n'''\n"
+    )
+}
+
+#[test]
+fn a_timeout_ends_together_with_its_timer() {
+    let waits = [
+        "wait left of t",
+        "await done within left of t",
+        "s.slow within left of t",
+    ];
+    for wait in waits {
+        for before in ["", "wait 0..20s\n"] {
+            for clock in ["clock.drift=0", "clock.drift=10%"] {
+                let text = with_deadline(&format!("{before}{wait}\nassert t is over"));
+                let verdict = check(&text, "assertions", &[clock]).1;
+                assert!(verdict.starts_with("proved"), "{before}{wait}: {verdict}");
+            }
+        }
+    }
+}
+
+/// The timeout comes 10 s after the first step. The call leaves after 3 to 4 s, and each message takes 1 s.
+#[test]
+fn a_call_has_only_the_time_that_its_timer_has_left() {
+    let text = with_deadline("wait 3s\nok = s.slow within left of t\nassert ok");
+    for (delay, safe, violated) in [("none", "5999ms", "6s"), ("1s", "3999ms", "4s")] {
+        let delay = format!("network.delay={delay}");
+        let verdict = |it| check(&text, "assertions", &[&delay, &format!("answer={it}")]).1;
+        assert_eq!([verdict(safe), verdict(violated)], ["proved", "violated"]);
+    }
+}
+
 #[test]
 fn offsets_between_the_extremes_prevent_a_proof() {
     for code in [
@@ -189,7 +227,15 @@ fn instants_in_ticks_keep_only_the_gaps_that_comparisons_can_measure() {
 }
 
 /// The constructs that the random programs are counted by.
-const CONSTRUCTS: [&str; 6] = ["now", "left of", "offset", "jump", "gap", "send store.ping"];
+const CONSTRUCTS: [&str; 7] = [
+    "now",
+    "left of",
+    "within left of",
+    "offset",
+    "jump",
+    "gap",
+    "send store.ping",
+];
 
 /// Half of an offset or jump must not violate what is proved for the whole.
 fn covers_smaller_distances(text: &str, zones: &Findings, limits: &Limits) -> Result<(), String> {

@@ -92,11 +92,11 @@ impl State {
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 has_arrived || (within.is_some() && thread.left == 0)
             }
+            Some(Instruction::Call(call)) if call.within.is_some() && thread.left == 0 => true,
             Some(Instruction::Call(call)) => match &thread.call {
                 Some(state) => state.is_answered(call.enough),
                 None if self.is_in_flight(program, id, call) => {
-                    let is_over = call.within.is_some() && thread.left == 0;
-                    is_over || self.is_call_decided(program, id, call)
+                    self.is_call_decided(program, id, call)
                 }
                 None => thread.left == 0,
             },
@@ -119,9 +119,9 @@ impl State {
                 let has_arrived = inbox.as_ref().is_some_and(|pending| pending.late.is_none());
                 !has_arrived && within.is_none()
             }
-            Some(Instruction::Call(call)) => match &thread.call {
+            Some(Instruction::Call(call)) if call.within.is_none() => match &thread.call {
                 Some(state) => !state.is_answered(call.enough),
-                None => call.within.is_none() && !self.is_call_decided(program, id, call),
+                None => !self.is_call_decided(program, id, call),
             },
             _ => false,
         }

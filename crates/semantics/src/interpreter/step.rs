@@ -3,7 +3,7 @@
 
 use fencepost_language::analysis::steps::Progress;
 use fencepost_language::program::{
-    Base, CodeId, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
+    Base, CodeId, Expr, Instruction, Machine, Pc, ServerId, ThreadId, Ticks,
 };
 
 use super::Observation;
@@ -119,10 +119,7 @@ impl Run<'_> {
                 within,
             } => {
                 if !is_leaving {
-                    let left = within
-                        .as_ref()
-                        .map_or(Ok(0), |within| self.ticks(frame, within))?;
-                    return Ok(Next::Yield(pc, left));
+                    return Ok(Next::Yield(pc, self.timeout(frame, within.as_ref())?));
                 }
                 let value = self.take_notice(id, *notice);
                 if let Some(value) = &value {
@@ -158,9 +155,9 @@ impl Run<'_> {
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 if self.is_delayed(call) && !servers.is_empty() {
-                    let within = call.within.as_ref().map(|within| self.ticks(frame, within));
+                    let left = self.timeout(frame, call.within.as_ref());
                     self.send_requests(Executor::Thread(id), call, &args, &servers, true)?;
-                    return Ok(Next::Yield(pc, within.transpose()?.unwrap_or(0)));
+                    return Ok(Next::Yield(pc, left?));
                 }
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
@@ -170,7 +167,7 @@ impl Run<'_> {
                 {
                     self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
-                    return Ok(Next::Yield(pc, 0));
+                    return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
                 }
                 self.answer(frame, call, &outcomes)?;
                 *progress = Progress::Effective;
@@ -192,6 +189,11 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
         })
+    }
+
+    /// The countdown of a `within`; 0 if there is none.
+    fn timeout(&mut self, frame: &mut Frame, within: Option<&Expr>) -> Fallible<Ticks> {
+        within.map_or(Ok(0), |it| self.ticks(frame, it))
     }
 
     fn signal_call(&mut self, frame: &Frame, pc: Pc) {

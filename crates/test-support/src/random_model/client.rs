@@ -145,8 +145,9 @@ impl Generator {
         let call = format!("lock.{operation}{target}");
         match self.rng.below(6) {
             0 | 1 => format!("retry {call}"),
-            2 if !waits || self.faults.is_delayed("lock") => format!("{call} within 2"),
+            2 => format!("{call} within 2"),
             3 if self.rng.once_in(2) => format!("if not {call}\n  stop"),
+            4 if waits => format!("{call} within 1"),
             _ => call,
         }
     }

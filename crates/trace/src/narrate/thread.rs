@@ -2,7 +2,7 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
-use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue};
+use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue, Reply};
 
 use super::request::finds_timeout;
 use super::{Narration, Narrator};
@@ -273,7 +273,7 @@ impl Narrator<'_> {
         action.shown(shown + &prefixed(", finds ", &inputs.join(", ")))
     }
 
-    /// The end of a call on a delayed network that did not get enough positive replies.
+    /// The end of a call without enough positive replies: on a delayed network, or by a timeout.
     fn failed_call(&self, thread: ThreadId) -> Option<Action> {
         let Instruction::Call(call) = variables::line(self.program, self.before, thread)? else {
             return None;
@@ -291,15 +291,29 @@ impl Narrator<'_> {
             .filter(|it| it.is_awaited)
             .map(|it| &it.way)
             .collect();
-        let positive = awaited
+        let mut answers: Vec<_> = awaited
             .iter()
-            .filter(|it| matches!(it, DeliveryStage::Answered(Some(_))))
-            .count();
-        let is_refusal = |it: &&&DeliveryStage| ***it == DeliveryStage::Answered(None);
-        let negative = awaited.iter().filter(is_refusal).count();
-        let silent = awaited.len() - positive - negative;
+            .map(|it| match it {
+                DeliveryStage::Answered(values) => Some(values.is_some()),
+                _ => None,
+            })
+            .collect();
+        if let Some(state) = &self.before.node.state.threads[usize::from(thread)].call
+            && state
+                .replies
+                .iter()
+                .any(|it| matches!(it.1, Reply::Waits(_)))
+        {
+            answers.extend(state.replies.iter().map(|it| match it.1 {
+                Reply::Yes(_) => Some(true),
+                Reply::No => Some(false),
+                Reply::Silence | Reply::Waits(_) => None,
+            }));
+        }
+        let [positive, negative, silent] = [Some(true), Some(false), None]
+            .map(|answer| answers.iter().filter(|it| **it == answer).count());
         let (result, verb) = match positive {
-            _ if awaited.is_empty() || positive >= usize::from(call.enough) => return None,
+            _ if answers.is_empty() || positive >= usize::from(call.enough) => return None,
             _ if finds_timeout(call, positive, negative, silent) => ("no answer", "times out on"),
             0 if negative > 0 => ("refused", "gets a refusal of"),
             0 => ("no answer", "times out on"),

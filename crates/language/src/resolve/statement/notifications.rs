@@ -119,7 +119,7 @@ impl Lower<'_, '_> {
             return;
         }
         let number = self.lookup_notification(notice);
-        let within = match within.map(|within| self.ticks(within)) {
+        let within = match within.map(|within| self.length_or_remainder(within)) {
             Some(None) => return,
             other => other.flatten().map(|(ticks, _)| ticks),
         };

@@ -147,10 +147,6 @@ fn settings_and_variables_are_named() {
             ),
             "a client that may be in a queue twice",
         ),
-        (
-            Subject::new(catalogue::text("chubby")).unwrap(),
-            "reading the table entry",
-        ),
     ];
     for (subject, construct) in cases {
         let (found, _) = rejection(&subject);

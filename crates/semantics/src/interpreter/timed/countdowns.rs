@@ -1,7 +1,7 @@
 //! A traversal of every countdown in a state, in a fixed order.
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{Instruction, Program, Ticks};
+use fencepost_language::program::{Expr, Instruction, Program, Ticks};
 
 use super::Site;
 use crate::interpreter::instance::actions;
@@ -126,12 +126,18 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
         for (id, thread) in (0..).zip(&mut state.threads) {
             let owner = ClockOwner::Node(self.program.node_of(id));
             self.values(owner, &mut thread.locals);
-            self.one(Site::Wait(id), Some(owner), None, &mut thread.left);
             let line = self
                 .program
                 .thread_code(id)
                 .lines
                 .get(usize::from(thread.pc));
+            let site = if thread.left > 0 && line.is_some_and(waits_for_timer) {
+                self.variables += 1;
+                Site::Variable(self.variables - 1)
+            } else {
+                Site::Wait(id)
+            };
+            self.one(site, Some(owner), None, &mut thread.left);
             let (Some(Instruction::Call(call)), Some(pending)) = (line, &mut thread.call) else {
                 continue;
             };
@@ -194,4 +200,16 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
             }
         }
     }
+}
+
+/// Whether a line waits for `left of` a timer. Its countdown then counts as a copy of that variable, and so shares its
+/// timer: the two end in one event, also on a clock that drifts.
+fn waits_for_timer(line: &Instruction) -> bool {
+    let length = match line {
+        Instruction::Wait { least, .. } => Some(least),
+        Instruction::Await { within, .. } => within.as_ref(),
+        Instruction::Call(call) => call.within.as_ref(),
+        _ => None,
+    };
+    matches!(length, Some(Expr::LeftOf(_)))
 }

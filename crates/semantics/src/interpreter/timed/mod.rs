@@ -64,7 +64,7 @@ pub struct Timer {
 pub enum Site {
     /// A `grant` field, by its position among the state's timer variables and grants.
     Lease(u16),
-    /// A `timer` variable, likewise.
+    /// A `timer` variable, likewise, or a thread's wait or timeout that ends with one.
     Variable(u16),
     /// The wait or timeout of a thread.
     Wait(ThreadId),

@@ -46,7 +46,7 @@ pub(super) fn clock_id(program: &Program, owner: ClockOwner) -> Option<u8> {
 /// Countdowns with equal keys share a timer.
 #[derive(PartialEq)]
 enum Key {
-    /// A lease or wait for `left of` a timer, and a timer on another clock, get a copy of it.
+    /// A lease or an operation's wait for `left of` a timer, and a timer on another clock, get a copy of it.
     Running(usize, Option<u8>, Discriminant<Site>),
     Leases(Ticks, Option<u8>),
     Variables(Ticks, Option<ClockOwner>),
@@ -229,8 +229,13 @@ impl State {
             if thread.left > 0
                 && let Instruction::Call(call) =
                     &program.thread_code(id).lines[usize::from(thread.pc)]
-                && self.is_in_flight(program, id, call)
-                && self.is_call_decided(program, id, call)
+                && match &thread.call {
+                    Some(state) => state.is_answered(call.enough),
+                    None => {
+                        self.is_in_flight(program, id, call)
+                            && self.is_call_decided(program, id, call)
+                    }
+                }
             {
                 self.threads[usize::from(id)].left = 0;
             }

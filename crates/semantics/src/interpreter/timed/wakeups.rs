@@ -40,6 +40,7 @@ impl State {
         for (thread, countdown) in waits.chain(replies) {
             if let Some(timer) = timer_of(countdown)
                 && self.timers[timer].slack == 0
+                && !matches!(self.timers[timer].site, Site::Variable(_))
                 && self.has_wakeups(program, thread)
             {
                 self.timers[timer].slack = timing.step;
