@@ -4,14 +4,14 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use fencepost::catalogue;
+use fencepost_language::program::{Instruction, LossKind};
 use fencepost_loader::{ModelFile, VariantKind};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::process::{fencepost, stderr, stdout};
 
 /// The models and variants whose proof with three clients takes too long for a test.
-const SLOW_WITH_THREE: [(&str, &str); 15] = [
-    ("chubby", "defaults"),
+const SLOW_WITH_THREE: [(&str, &str); 12] = [
     ("dynamodb-lock-client", "defaults"),
     ("etcd-election", "defaults"),
     ("etcd-mutex", "defaults"),
@@ -19,13 +19,11 @@ const SLOW_WITH_THREE: [(&str, &str); 15] = [
     ("kafka-leader", "as-documented"),
     ("kafka-leader", "restarts"),
     ("kafka-producer", "pauses"),
-    ("kubernetes-lease", "defaults"),
     ("redis-failover", "defaults"),
     ("redis-failover", "wait-for-all"),
     ("redis-raft", "defaults"),
     ("redis-raft", "incr-of-requests"),
     ("redlock", "defaults"),
-    ("zookeeper", "defaults"),
 ];
 
 /// The model file of a system. The tests share these, because loading all of them takes seconds.
@@ -221,13 +219,144 @@ fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
     }
 }
 
-/// The real client's read timeout does not wait for the answer to a ping.
 #[test]
 #[ignore = "exhaustive"]
-fn zookeepers_client_gives_up_in_time_if_a_delayed_ping_is_lost() {
-    let delay = r#"network.zk.delay=["1ms", "50ms"]"#;
-    let model = ["check", "zookeeper", "--variant", "defaults"];
-    let question = ["--set", delay, "--property", "lost-update"];
-    let output = fencepost(&[&model[..], &question].concat());
-    assert_eq!(output.status.code(), Some(0), "{}", stdout(&output));
+fn every_note_on_delay_and_drift_names_a_violation() {
+    for row in rows() {
+        for note in row["notes"].as_array().into_iter().flatten() {
+            assert!(!holds(&row, note, []), "{note}");
+        }
+    }
+}
+
+/// Without a timeout, a lost message blocks its caller for ever as soon as the user adds a delay.
+#[test]
+#[ignore = "exhaustive"]
+fn every_call_that_can_be_lost_has_a_timeout() {
+    // etcd's client repeats a keep-alive on the same stream, so it stays unanswered.
+    let exempt = ("etcd-mutex", "keep-alive");
+    for file in rows().iter().map(|it| file(text(it, "model"))) {
+        for variant in &file.variants {
+            let program = file.model(Some(&variant.name), &[]).unwrap().program;
+            for line in program.codes.iter().flat_map(|it| &it.lines) {
+                let Instruction::Call(call) = line else {
+                    continue;
+                };
+                let can_be_lost = program.adversary.losses.iter().any(|it| {
+                    it.service == call.service
+                        && it.operation.is_none_or(|it| it == call.operation)
+                        && it.what != LossKind::Nothing
+                        && it.budget != Some(0)
+                });
+                let name = (&*file.name, &*program.callee(call).name);
+                assert!(
+                    !can_be_lost || call.within.is_some() || name == exempt,
+                    "{name:?}"
+                );
+            }
+        }
+    }
+}
+
+/// A rate for one clock would take precedence over the user's `clock.drift`.
+#[test]
+fn no_defaults_variant_fixes_the_rate_of_a_clock() {
+    for row in rows().iter().filter(|it| it["untimed"].is_null()) {
+        let settings = file(text(row, "model"))
+            .settings(Some("defaults"), &[])
+            .unwrap();
+        let rate = settings
+            .faults()
+            .find(|it| it.0.starts_with("clock.") && it.0 != "clock.rate");
+        assert_eq!(rate, None, "{}", row["model"]);
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_message_delay_breaks_nothing_that_the_real_client_handles() {
+    let (delay, drift) = (r#"network.delay=["1ms", "50ms"]"#, "clock.drift=1%");
+    let pause = r#"adversary.pauses={ count = 1, length = "2.6s" }"#;
+    let ticks = ["network.delay=1", "network.journal.new-epoch.loss=0"];
+    let cases: [(&str, &str, &str, &[&str]); 8] = [
+        // A renewal is cancelled at its deadline. 15 s / 1.01 - 12 s / 0.99 leave 2.73 s, less two delays and the steps.
+        (
+            "kubernetes-lease",
+            "defaults",
+            "lost-update",
+            &[delay, drift, pause],
+        ),
+        // The read timeout does not wait for the answer to a ping.
+        ("zookeeper", "defaults", "belief-overlap", &[delay]),
+        // A lost request ends in an error.
+        ("consul", "defaults", "stuck-lock", &[delay]),
+        ("chubby", "defaults", "stuck-lock", &[delay]),
+        // The client counts its lease from before the request, so it needs no margin for the delay.
+        (
+            "chubby",
+            "defaults",
+            "belief-overlap",
+            &[delay, "lock-delay=0", "reserve=1ms"],
+        ),
+        // A release waits for the heartbeat in flight, and so has the newest version.
+        (
+            "dynamodb-lock-client",
+            "defaults",
+            "grant-overlap",
+            &[delay, drift],
+        ),
+        // Recovery finds an edit whose acknowledgement is in flight.
+        ("hdfs-qjm", "as-documented", "lost-update", &ticks),
+        ("hdfs-qjm", "as-documented", "token-order", &ticks),
+    ];
+    for (model, variant, property, settings) in cases {
+        let claim =
+            json!({ "model": model, "variant": variant, "property": property, "set": settings });
+        assert!(holds(&claim, &claim, []), "{claim}");
+    }
+}
+
+/// These models take one tick between the read and the write. The others have a parameter for the work, any pace,
+/// or `wait any`.
+#[test]
+#[ignore = "exhaustive"]
+fn work_of_any_length_changes_no_summary() {
+    let directory = tempfile::tempdir().unwrap();
+    for (model, write) in [
+        ("dynamodb-lock-client", "release: "),
+        ("hazelcast-fenced-lock", "save: "),
+        ("kafka-producer", "write: "),
+        ("postgres-locks", "save: "),
+        ("s3-conditional-writes", "save: "),
+        ("terraform-state", "apply: "),
+    ] {
+        let source = catalogue::text(model).unwrap();
+        let at = source.find(&format!("  {write}")).expect(model) + 2;
+        let indentation = &source[source[..at].rfind('\n').unwrap()..at];
+        let longer = format!("{}wait any{indentation}{}", &source[..at], &source[at..]);
+        let path = directory.path().join(format!("{model}.toml"));
+        std::fs::write(&path, longer).unwrap();
+        let mut arguments = vec!["check", path.to_str().unwrap(), "--format=json"];
+        for property in [
+            "double-grant",
+            "belief-overlap",
+            "stale-overwrite",
+            "lost-update",
+        ] {
+            arguments.extend(["--property", property]);
+        }
+        let report: Value = serde_json::from_str(&stdout(&fencepost(&arguments))).unwrap();
+        let runs = report["runs"].as_array().unwrap();
+        assert_eq!(runs.len(), file(model).variants.len(), "{model}");
+        for run in runs {
+            for property in run["properties"].as_array().unwrap() {
+                let (found, expected) = (&property["verdict"], &property["expected"]);
+                assert_eq!(
+                    found, expected,
+                    "{model}, {}: {}",
+                    run["variant"], property["name"]
+                );
+            }
+        }
+    }
 }

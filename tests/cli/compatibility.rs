@@ -5,6 +5,7 @@
 use std::fs;
 use std::process::Output;
 
+use fencepost_loader::ModelFile;
 use serde_json::Value;
 
 use crate::process::{check_text, fencepost, stderr, stdout};
@@ -62,6 +63,21 @@ fn released_models_load() {
                 .len(),
             count
         );
+    }
+}
+
+#[test]
+fn built_in_models_keep_their_released_parameters_and_variants() {
+    for (format, name) in [(2, "redis-single"), (3, "kubernetes-lease")] {
+        let path = released(&format!("format-{format}/models/{name}.toml"));
+        let old = ModelFile::read(path.as_ref()).unwrap();
+        let new = fencepost::catalogue::get(name).unwrap();
+        for parameter in old.parameters() {
+            assert!(new.parameters().contains(&parameter), "{name}: {parameter}");
+        }
+        for variant in &old.variants {
+            assert!(new.variant(&variant.name).is_ok(), "{}", variant.name);
+        }
     }
 }
 

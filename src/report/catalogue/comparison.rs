@@ -28,6 +28,9 @@ struct Row {
     breaks: Vec<Claim>,
     pauses: Vec<Claim>,
     fixes: Vec<Claim>,
+    /// Violations that appear when a delay or drift is added to a variant.
+    #[serde(default)]
+    notes: Vec<Claim>,
     untimed: Option<Untimed>,
 }
 
@@ -79,18 +82,25 @@ pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error>
     Ok(text)
 }
 
-/// The paragraph that explains why a system has no variant with real durations, or nothing.
-pub(super) fn untimed(model: &str) -> Result<String, serde_json::Error> {
+/// The paragraphs on a system's page about time: what delay and drift break, or why it has no real durations.
+pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
     let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
-    let row = rows.into_iter().find(|it| it.model == model);
-    Ok(row.and_then(|it| it.untimed).map_or_else(String::new, |it| {
-        format!(
-            "**Safety does not depend on time**, so there is no variant with real durations. {} The \
-             [comparison](README.md#choosing-a-lock) has the same verdicts with `{}`.\n\n",
-            it.reason,
-            options(&it.set).trim_start()
-        )
-    }))
+    let mut text = String::new();
+    for row in rows.iter().filter(|it| it.model == model.name) {
+        for note in &row.notes {
+            let _ = write!(text, "**Delay and drift.** {}.\n\n", entry(model, note));
+        }
+        if let Some(untimed) = &row.untimed {
+            let _ = write!(
+                text,
+                "**Safety does not depend on time**, so there is no variant with real durations. {} The \
+                 [comparison](README.md#choosing-a-lock) has the same verdicts with `{}`.\n\n",
+                untimed.reason,
+                options(&untimed.set).trim_start()
+            );
+        }
+    }
+    Ok(text)
 }
 
 /// The `--set` options of a shell command, each after a space.

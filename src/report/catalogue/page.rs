@@ -75,7 +75,7 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
             "{GENERATED}# {}\n\n{}\n{}[How to read these tables](README.md#reading-the-verdicts)\n",
             model.name,
             section(model, ""),
-            comparison::untimed(&model.name)?
+            comparison::timing(model)?
         );
         pages.push((format!("{}.md", model.name), text));
     }
