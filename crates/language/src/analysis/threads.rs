@@ -67,11 +67,22 @@ impl Program {
 
     /// Whether a reply can change the result of a call that already has enough.
     pub fn uses_surplus_replies(&self, call: &Call) -> bool {
-        self.services[usize::from(call.service)].servers > 1
-            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
+        self.can_reach_several_servers(call)
             && (call.answer != ReplyMode::YesNo && !call.results().is_empty()
                 || !self.callee(call).can_read.is_empty()
                 || self.returns_stored_snapshot(self.callee(call)))
+    }
+
+    /// Whether a call has the same effect whichever of its replies decide it, and whichever others have arrived.
+    pub fn only_counts_replies(&self, call: &Call) -> bool {
+        let tells_apart = call.waits_for_all() || !self.callee(call).can_write.is_empty();
+        !self.can_reach_several_servers(call) || !(tells_apart || self.uses_surplus_replies(call))
+    }
+
+    /// Whether a call can go to more than one server.
+    pub fn can_reach_several_servers(&self, call: &Call) -> bool {
+        self.services[usize::from(call.service)].servers > 1
+            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
     }
 
     /// The kind of a thread's client.

@@ -6,6 +6,7 @@ mod explore;
 mod grid;
 mod laws;
 mod protocols;
+mod quorums;
 mod sharing;
 mod stamps;
 mod thresholds;

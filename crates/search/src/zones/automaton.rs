@@ -5,7 +5,7 @@
 
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
-use std::hash::Hash;
+use std::hash::{BuildHasher, Hash};
 use std::ops::{Deref, Range};
 use std::rc::Rc;
 
@@ -16,6 +16,7 @@ use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symm
 use fencepost_semantics::interpreter::{
     Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState,
 };
+use foldhash::fast::FixedState;
 use smallvec::SmallVec;
 
 use super::acceleration::{LoopCache, LoopHistory};
@@ -45,7 +46,8 @@ const BYTES_PER_ELEMENT: usize = 64;
 pub(super) struct Automaton {
     pub(super) product: Product,
     pub(super) symmetry: Option<Symmetry>,
-    /// Whether a thread takes a step or is paused on the same edge that wakes it up.
+    /// Whether a thread takes a step or is paused on the same edge that wakes it up, and a reply that decides nothing
+    /// arrives on the edge that sends it.
     pub(super) merges_wakeups: bool,
     /// Whether any edge does.
     has_merged: bool,
@@ -124,6 +126,8 @@ pub(super) struct Effect {
     pub(super) wakes: Option<ThreadId>,
     /// The step or pause that is merged with that wake-up.
     pub(super) then: Option<Event>,
+    /// A hash of the lines that it executes.
+    pub(super) code: u64,
     pub(super) faults: u32,
     pub(super) marks: u32,
     /// The renaming that follows the event.
@@ -358,6 +362,7 @@ impl Automaton {
         }
         for (event, then, result) in outcomes {
             crate::cancel::checkpoint();
+            let code = FixedState::default().hash_one(result.as_ref().ok().map(|it| &it.lines));
             let (mut node, faults, marks) = self.target(&source, result, &mut findings);
             let symmetry = self.symmetry.as_ref().filter(|_| !node.is_mistake);
             let permutation = symmetry.map(|it| it.normalise(&mut node));
@@ -367,6 +372,7 @@ impl Automaton {
                 guard: action.guard,
                 wakes,
                 then,
+                code,
                 faults,
                 marks,
                 permutation: permutation.unwrap_or_default(),
@@ -374,7 +380,6 @@ impl Automaton {
                     .map(|it| u16::try_from(it).expect("a position"))
                     .collect(),
             };
-            self.has_merged |= node.state.timers.iter().any(|it| it.slack > 0);
             let to = self.intern(&mut node, Some(from));
             // A search follows faults last, if at all.
             if faults == 0 {
@@ -388,7 +393,7 @@ impl Automaton {
 
     /// The state that an outcome leads to, with its faults and marks.
     fn target(
-        &self,
+        &mut self,
         source: &ProductState,
         outcome: Result<ObservedStep, ModelError>,
         findings: &mut Findings,
@@ -405,7 +410,10 @@ impl Automaton {
             step.node.state.skip_empty_waits(self.program());
         }
         if self.merges_wakeups {
-            step.node.state.postpone_wakeups(self.program());
+            let (state, program) = (&mut step.node.state, &self.product.world.program);
+            self.has_merged |= state.deliver_early_replies(program);
+            state.postpone_wakeups(program);
+            self.has_merged |= state.timers.iter().any(|it| it.slack > 0);
         }
         (step.node, step.faults, step.marks)
     }

@@ -20,15 +20,29 @@ use super::witness::{self, Witness};
 const ZONES_PER_EVENT: usize = 100;
 
 #[derive(Debug)]
-pub(super) struct Outline(Vec<Event>);
+pub(super) struct Outline(Vec<Entry>);
+
+/// An event, and the hash of the code that it runs. That tells a grant from a refusal, or a reply from a timeout.
+#[derive(Debug, PartialEq)]
+struct Entry {
+    event: Event,
+    code: u64,
+}
+
+impl Entry {
+    fn of(automaton: &Automaton, edge: EdgeId) -> Entry {
+        let edge = &automaton.edges[edge];
+        Entry {
+            event: edge.then.as_ref().unwrap_or(&edge.event).clone(),
+            code: edge.code,
+        }
+    }
+}
 
 impl Outline {
     pub(super) fn of(automaton: &Automaton, path: &[EdgeId]) -> Outline {
         let edges = path.iter().filter(|it| !is_movable(automaton, **it));
-        let edges = edges.map(|it| &automaton.edges[*it]);
-        Outline(Vec::from_iter(
-            edges.map(|it| it.then.as_ref().unwrap_or(&it.event).clone()),
-        ))
+        Outline(edges.map(|it| Entry::of(automaton, *it)).collect())
     }
 
     /// An execution that reaches a goal in an automaton without reductions.
@@ -111,10 +125,10 @@ fn moves(
     abstraction: &Abstraction,
     at: LocationId,
     zone: &Zone,
-    next: Option<&Event>,
+    next: Option<&Entry>,
 ) -> Vec<(EdgeId, Zone)> {
     crate::cancel::checkpoint();
-    let (mut moves, unchosen) = (Vec::new(), next.map(Event::without_choices));
+    let (mut moves, unchosen) = (Vec::new(), next.map(|it| it.event.without_choices()));
     for number in 0..automaton.actions(at).len() {
         let action = &automaton.actions(at)[number];
         let may_move = action.guard.is_some() || is_automatic(&action.event);
@@ -122,7 +136,7 @@ fn moves(
             && let Some(enabled) = abstraction.enable(automaton, at, action.guard, zone)
         {
             for edge in automaton.take(at, number) {
-                if is_movable(automaton, edge) || Some(&automaton.edges[edge].event) == next {
+                if is_movable(automaton, edge) || Some(&Entry::of(automaton, edge)) == next {
                     moves.push((edge, abstraction.follow(automaton, edge, &enabled)));
                 }
             }

@@ -78,6 +78,7 @@ fn add_edge(automaton: &mut Automaton, at: LocationId, repetition: Repetition) -
     let effect = Effect {
         wakes: None,
         then: None,
+        code: 0,
         event: TimeEvent::Repeat(repetition.length()).into(),
         guard: None,
         faults: 0,

@@ -53,6 +53,8 @@ pub(super) struct Strategy {
     pub(super) needs_one: bool,
     /// A counterexample to try at the first probe.
     sketch: Option<Arc<Sketch>>,
+    /// Whether it comes from a large search, so that this one is probably large too.
+    expects_large: bool,
 }
 
 impl Strategy {
@@ -63,6 +65,10 @@ impl Strategy {
             fills_links: false,
             needs_one: pass.until == Until::AnyViolated,
             sketch: pass.sketch.clone(),
+            expects_large: pass
+                .sketch
+                .as_ref()
+                .is_some_and(|it| it.is_from_large_search),
             failures: BTreeMap::new(),
         }
     }
@@ -146,6 +152,10 @@ impl<'a> Round<'a> {
             .collect()
     }
 
+    fn is_large(&self) -> bool {
+        self.reach.zones >= LARGE || self.strategy.expects_large
+    }
+
     /// Tries to decide properties before the over-approximation is complete. That may end the round.
     fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
@@ -168,7 +178,8 @@ impl<'a> Round<'a> {
                 )
             })?;
         }
-        if self.reach.zones >= LARGE && self.suspects.is_empty() {
+        let is_answered = self.strategy.needs_one && !self.violated().is_empty();
+        if self.is_large() && self.suspects.is_empty() && !is_answered {
             self.look_ahead(faults);
             if self.probe_liveness().is_break() {
                 return Ok(Break(()));
@@ -216,7 +227,7 @@ impl<'a> Round<'a> {
 
     /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
     fn look_ahead(&mut self, faults: u32) {
-        let mut steps = self.reach.zones;
+        let mut steps = self.reach.zones.max(LARGE);
         loop {
             let open = Vec::from_iter(
                 self.findings
@@ -457,6 +468,7 @@ impl<'a> Round<'a> {
             (witness.origin.take(), &world.program.properties.selected)
         {
             let sketch = Sketch {
+                is_from_large_search: self.is_large(),
                 property,
                 asked: *asked,
                 loops,

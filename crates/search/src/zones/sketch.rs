@@ -22,6 +22,7 @@ pub struct Sketch {
     pub(super) loops: Loops,
     pub(super) events: Vec<Event>,
     pub(super) outline: Outline,
+    pub(super) is_from_large_search: bool,
 }
 
 impl Sketch {

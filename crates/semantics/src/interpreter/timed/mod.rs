@@ -9,6 +9,7 @@
 
 mod countdowns;
 mod dead_timers;
+mod early_replies;
 mod empty_waits;
 mod events;
 mod instants;

@@ -58,13 +58,13 @@ impl State {
         })
     }
 
-    /// Whether a thread is at a wait, or at a call that one reply decides and no fault can cut off.
-    fn has_wakeups(&self, program: &Program, thread: ThreadId) -> bool {
+    /// Whether a thread is at a wait, or at a call that no fault can cut off and for which it does not matter who replies.
+    pub(super) fn has_wakeups(&self, program: &Program, thread: ThreadId) -> bool {
         self.has_deadline(program, thread)
             && match self.line(program, thread) {
                 Some(Instruction::Wait { .. }) => true,
                 Some(Instruction::Call(call)) => {
-                    program.services[usize::from(call.service)].servers == 1
+                    program.only_counts_replies(call)
                         && program.adversary.crashes.is_empty()
                         && program.adversary.partitions().is_none()
                 }

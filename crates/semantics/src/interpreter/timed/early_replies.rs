@@ -1,0 +1,72 @@
+//! Delivers the replies to a quorum call at once if they do not decide it.
+//!
+//! All replies have the same range of delays, so any execution has an equivalent one in which equal replies arrive in the
+//! order of their sending. Only the one that decides the call then has an arrival time that matters. That needs every
+//! reply of a call to be treated alike, so the conditions depend only on the call.
+
+use fencepost_language::program::{Call, Instruction, LossKind, Program};
+
+use super::Site;
+use super::settle::{handle, timer_of};
+use crate::interpreter::{DeliveryStage, State};
+
+impl State {
+    /// Returns whether there was such a reply.
+    pub fn deliver_early_replies(&mut self, program: &Program) -> bool {
+        let mut has_delivered = false;
+        for link in 0..self.letters.len() {
+            for number in 0..self.letters[link].len() {
+                has_delivered |= self.deliver_early(program, link, number);
+            }
+        }
+        has_delivered
+    }
+
+    fn deliver_early(&mut self, program: &Program, link: usize, number: usize) -> bool {
+        let DeliveryStage::Answers { left, values } = &self.letters[link][number].way else {
+            return false;
+        };
+        let thread = program.network.links[link].from.thread;
+        let (Some(timer), Some(Instruction::Call(call))) =
+            (timer_of(*left), self.line(program, thread))
+        else {
+            return false;
+        };
+        if !has_plain_replies(program, call) || !self.has_wakeups(program, thread) {
+            return false;
+        }
+        let was_decided = self.is_call_decided(program, thread, call);
+        let answered = DeliveryStage::Answered(values.clone());
+        let in_flight = std::mem::replace(&mut self.letters[link][number].way, answered);
+        if self.is_call_decided(program, thread, call) != was_decided {
+            self.letters[link][number].way = in_flight;
+            return false;
+        }
+        self.remove_timer(program, timer);
+        true
+    }
+
+    /// No countdown may refer to it.
+    fn remove_timer(&mut self, program: &Program, timer: usize) {
+        self.timers.remove(timer);
+        self.each_countdown(program, |it| {
+            *it.value -= u16::from(*it.value > handle(timer));
+        });
+        for it in &mut self.timers {
+            if let Site::Remainder { of, .. } = &mut it.site {
+                *of -= u16::from(usize::from(*of) > timer);
+            }
+        }
+    }
+}
+
+/// Whether a call has several replies, none of which is lost or shares its timer with a duplicate or another message.
+fn has_plain_replies(program: &Program, call: &Call) -> bool {
+    let mut losses = program.adversary.losses.iter();
+    let mut lines = program.codes[usize::from(program.callee(call).code)]
+        .lines
+        .iter();
+    program.can_reach_several_servers(call)
+        && !losses.any(|it| it.service == call.service && it.what != LossKind::Request)
+        && !lines.any(|it| matches!(it, Instruction::Send(_) | Instruction::Call(_)))
+}
