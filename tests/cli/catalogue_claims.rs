@@ -276,7 +276,7 @@ fn no_defaults_variant_fixes_the_rate_of_a_clock() {
 #[ignore = "exhaustive"]
 fn a_message_delay_breaks_nothing_that_the_real_client_handles() {
     let (delay, drift) = (r#"network.delay=["1ms", "50ms"]"#, "clock.drift=1%");
-    let pause = r#"adversary.pauses={ count = 1, length = "2.6s" }"#;
+    let pause = r#"adversary.pauses={ count = 1, length = "2.5s" }"#;
     let ticks = ["network.delay=1", "network.journal.new-epoch.loss=0"];
     let cases: [(&str, &str, &str, &[&str]); 8] = [
         // A renewal is cancelled at its deadline. 15 s / 1.01 - 12 s / 0.99 leave 2.73 s, less two delays and the steps.
@@ -313,6 +313,18 @@ fn a_message_delay_breaks_nothing_that_the_real_client_handles() {
         let claim =
             json!({ "model": model, "variant": variant, "property": property, "set": settings });
         assert!(holds(&claim, &claim, []), "{claim}");
+    }
+}
+
+/// One pause postpones the start of the deadline, and the other its end: 2 + 2 + 10 + 2 s outlast the lease of 15 s.
+#[test]
+#[ignore = "exhaustive"]
+fn two_pauses_of_a_kubernetes_leader_add_up() {
+    for (length, is_safe) in [("1.4s", true), ("2s", false)] {
+        let pauses =
+            format!(r#"adversary.pauses={{ count = 2, length = "{length}", gap = "5s" }}"#);
+        let claim = json!({ "model": "kubernetes-lease", "variant": "defaults", "set": [pauses] });
+        assert_eq!(holds(&claim, &claim, []), is_safe, "{claim}");
     }
 }
 
