@@ -5,9 +5,7 @@ use std::fmt;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
-use fencepost_language::program::{
-    CallTarget, Delay, Instruction, LossKind, Machine, Program, ServiceId,
-};
+use fencepost_language::program::{Delay, Instruction, LossKind, Machine, Program, ServiceId};
 use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
@@ -192,10 +190,8 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
             .flat_map(|it| program.lines_of(it));
         lines.any(|line| matches!(line, Instruction::Call(call) if call.service == service && call.within.is_some() && program.can_time_out(call) == can_fire))
     };
-    let servers = program.services[usize::from(service)].servers;
     let ends_early = (0..).take(program.threads.len()).flat_map(|it| program.lines_of(it)).any(|line| {
-        matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits && servers > 1
-            && !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne))
+        matches!(line, Instruction::Call(call) if call.service == service && program.callee(call).waits && program.can_reach_several_servers(call))
     });
     let rules = [
         (

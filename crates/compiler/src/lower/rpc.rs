@@ -333,12 +333,11 @@ impl<'a> Builder<'a> {
         Value::record(state.results.iter().map(|it| self.load(&Address::of(it))))
     }
 
-    /// Takes the recorded replies, and abandons operations that still wait, which count as silent.
+    /// Takes the recorded replies, and abandons operations that still wait.
     pub(super) fn take_replies(&mut self, states: &[Continuation]) -> Vec<Reply> {
         let take = |state: &Continuation| {
-            let stage = self.get(state.stage);
             let reply = Reply {
-                status: self.save(&stage.lt(status::WAITING).if_else(&stage, status::SILENCE)),
+                status: self.save(&self.get(state.stage)),
                 values: self.save_value(&self.load_results(state)),
             };
             self.reset(state.slots());
@@ -385,10 +384,11 @@ impl<'a> Builder<'a> {
     }
 }
 
-/// As [`Call::failure_of`].
+/// As [`Call::failure_of`]. An operation that still waits is silent.
 fn failure(call: &Call, replies: &[Reply]) -> Value {
     let count = |status: u16| sum(replies.iter().map(|it| it.status.is(status)));
-    let (positive, silent) = (count(status::YES), count(status::SILENCE));
+    let waiting = sum(replies.iter().map(|it| it.status.lt(status::WAITING).not()));
+    let (positive, silent) = (count(status::YES), count(status::SILENCE).plus(waiting));
     let timed_out = match call.waits_for_all() {
         true => silent.gt(0),
         false => positive.plus(silent).lt(call.enough).not(),

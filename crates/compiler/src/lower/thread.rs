@@ -17,7 +17,7 @@ use super::scope::{Actor, Scope};
 use super::statement::Point;
 use super::value::Value;
 use crate::ir::{Expr, FALSE, TRUE, ThreadStatus, ZERO, all, any, sum};
-use crate::layout::{Continuation, Storage, ThreadSlots, location_at, stage, status};
+use crate::layout::{Continuation, Storage, ThreadSlots, location_at, status};
 
 impl<'a> Builder<'a> {
     fn slots_of(&self, thread: ThreadId) -> &'a ThreadSlots {
@@ -150,10 +150,8 @@ impl<'a> Builder<'a> {
                 self.has_notification(self.program.client_of(thread), *notice)
             }
             (Instruction::Call(call), Some(states)) => {
-                let ended = all(states
-                    .iter()
-                    .map(|it| self.get(it.stage).lt(status::WAITING)));
-                self.has_quorum(thread, pc, call).or(ended)
+                let statuses: Vec<_> = states.iter().map(|it| self.get(it.stage)).collect();
+                statuses_decide(call, &statuses)
             }
             (Instruction::Call(call), _) if self.is_delayed(call) => self.is_decided(thread, call),
             _ => TRUE,
@@ -178,15 +176,6 @@ impl<'a> Builder<'a> {
             _ => FALSE,
         };
         self.and_then(is_delayed, |b| b.by_location(thread, is_over))
-    }
-
-    /// Whether enough positive replies have arrived for the call at which a thread waits.
-    fn has_quorum(&self, thread: ThreadId, pc: Pc, call: &Call) -> Expr {
-        let positive = match self.slots_of(thread).calls.get(&pc) {
-            Some(states) => sum(states.iter().map(|it| self.get(it.stage).is(status::YES))),
-            None => self.count_replies(thread, call, stage::YES),
-        };
-        positive.lt(call.enough).not()
     }
 
     fn is_blocking(&self, thread: ThreadId, pc: Pc, call: &Call) -> bool {
@@ -330,16 +319,14 @@ impl<'a> Builder<'a> {
             let request = b.request(scope, call);
             if let Some(states) = states {
                 let replies = b.invoke(scope, &request, Some(point.pc));
-                b.when(
-                    any(replies.iter().map(|it| it.status.is(status::WAITING))),
-                    |b| {
-                        states
-                            .iter()
-                            .zip(&replies)
-                            .for_each(|(state, reply)| b.record_reply(state, reply));
-                        b.yield_with_timeout(scope, point.pc, call.within.as_ref());
-                    },
-                );
+                let statuses: Vec<_> = replies.iter().map(|it| it.status.clone()).collect();
+                b.when(statuses_decide(call, &statuses).not(), |b| {
+                    states
+                        .iter()
+                        .zip(&replies)
+                        .for_each(|(state, reply)| b.record_reply(state, reply));
+                    b.yield_with_timeout(scope, point.pc, call.within.as_ref());
+                });
                 b.reset(states.iter().flat_map(Continuation::slots));
                 finish(b, &replies, false);
             } else {
@@ -438,4 +425,15 @@ fn is_unbounded(line: &Instruction) -> bool {
         line,
         Instruction::WaitAny | Instruction::Wait { most: None, .. }
     )
+}
+
+/// Whether a call on the instant network has enough positive answers, or the operations that still wait cannot change its
+/// result.
+fn statuses_decide(call: &Call, statuses: &[Expr]) -> Expr {
+    let has_ended = |it: &Expr| it.lt(status::WAITING);
+    let positive = sum(statuses.iter().map(|it| it.is(status::YES)));
+    let possible = positive.plus(sum(statuses.iter().map(|it| has_ended(it).not())));
+    let has_failed = possible.lt(call.enough).and(!call.waits_for_all());
+    let has_quorum = positive.lt(call.enough).not();
+    all(statuses.iter().map(has_ended)).or(has_quorum.or(has_failed).and(statuses.len() > 1))
 }

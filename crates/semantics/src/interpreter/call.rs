@@ -361,14 +361,13 @@ impl CallState {
             .collect()
     }
 
-    /// Whether the positive answers are enough, or no more can come.
-    pub(super) fn is_answered(&self, enough: u8) -> bool {
-        let positive = self
-            .replies
-            .iter()
-            .filter(|(_, reply)| matches!(reply, Reply::Yes(_)));
-        let waits = |(_, reply): &(ServerId, Reply)| matches!(reply, Reply::Waits(_));
-        positive.count() >= usize::from(enough) || !self.replies.iter().any(waits)
+    /// Whether the positive answers are enough, or the operations that still wait cannot change the result.
+    pub(super) fn is_decided(&self, call: &Call) -> bool {
+        let count = |is: fn(&Reply) -> bool| self.replies.iter().filter(|it| is(&it.1)).count();
+        let positive = count(|it| matches!(it, Reply::Yes(_)));
+        let waiting = count(|it| matches!(it, Reply::Waits(_)));
+        let enough = usize::from(call.enough);
+        positive >= enough || waiting == 0 || !call.waits_for_all() && positive + waiting < enough
     }
 }
 

@@ -94,7 +94,7 @@ impl State {
             }
             Some(Instruction::Call(call)) if call.within.is_some() && thread.left == 0 => true,
             Some(Instruction::Call(call)) => match &thread.call {
-                Some(state) => state.is_answered(call.enough),
+                Some(state) => state.is_decided(call),
                 None if self.is_in_flight(program, id, call) => {
                     self.is_call_decided(program, id, call)
                 }
@@ -120,7 +120,7 @@ impl State {
                 !has_arrived && within.is_none()
             }
             Some(Instruction::Call(call)) if call.within.is_none() => match &thread.call {
-                Some(state) => !state.is_answered(call.enough),
+                Some(state) => !state.is_decided(call),
                 None => !self.is_call_decided(program, id, call),
             },
             _ => false,

@@ -161,11 +161,10 @@ impl Run<'_> {
                 }
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
-                if outcomes
-                    .iter()
-                    .any(|(_, outcome)| matches!(outcome, Outcome::Waits(_)))
-                {
-                    self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
+                let waits = outcomes.iter().any(|it| matches!(it.1, Outcome::Waits(_)));
+                let state = waits.then(|| CallState::of(outcomes.clone()));
+                if let Some(state) = state.filter(|it| !it.is_decided(call)) {
+                    self.state.threads[usize::from(id)].call = Some(state);
                     self.outdate_locals(frame);
                     return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
                 }

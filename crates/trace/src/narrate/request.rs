@@ -247,9 +247,11 @@ impl Request<'_> {
         let needs_quorum = !line.into.is_empty() && !line.waits_for_all();
         let (yes, no) = (count(Response::Yes), count(Response::No));
         let silent = self.servers.len().saturating_sub(yes + no);
+        let later = count(Response::Later);
+        let is_open = line.waits_for_all() || yes + later >= usize::from(line.enough);
         match yes {
             1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
-            _ if count(Response::Later) > 0 => Some("waits"),
+            _ if later > 0 && is_open => Some("waits"),
             _ if finds_timeout(line, yes, no, silent) => Some("no answer"),
             1.. => Some("too few"),
             0 if no > 0 => Some("refused"),

@@ -144,6 +144,16 @@ fn a_release_that_only_counts_down_leaves_the_lease_out() {
     assert!(events.iter().any(expected), "{events:?}");
 }
 
+#[test]
+fn a_refusal_that_decides_a_call_is_shown_although_another_server_blocks() {
+    let text = include_str!("../../../../tests/soundness/waiting-call-refused-at-once.toml");
+    let timeline = timeline(
+        &violation(text, Property::BeliefOverlap),
+        Property::BeliefOverlap,
+    );
+    assert!(timeline.contains("calls op: refused"), "{timeline}");
+}
+
 /// A round trip takes two ticks, so a timeout of one never sees the refusal.
 #[test]
 fn a_timeout_is_distinguished_from_a_refusal() {
