@@ -16,6 +16,7 @@ const MAX_TEXT_LANES: usize = 3;
 const NARROW_LANE: usize = 3;
 const NARROWEST_COLUMN: usize = 4;
 
+#[derive(Clone)]
 pub(super) struct Layout {
     width: usize,
     color: bool,
@@ -56,8 +57,8 @@ impl Layout {
         }
     }
 
-    pub(super) fn draw(&self, trace: &Trace, lines: &[Line]) -> String {
-        let lines: Vec<_> = lines
+    pub(super) fn draw(&self, trace: &Trace, rows: &[Line]) -> String {
+        let lines: Vec<_> = rows
             .iter()
             .map(|line| match line {
                 Line::Row(row) => Ok(self.cells(trace, row)),
@@ -76,11 +77,19 @@ impl Layout {
             };
             columns.clone().map(of_column).collect::<Vec<_>>()
         };
+        let longest_words = widest(Cell::longest_word);
         let widths = self.fit(
             widest(Cell::natural_width),
-            &widest(Cell::longest_word),
+            &longest_words,
             &widest(Cell::longest_number),
         );
+        // The readings of a timed model have nine decimals, and can leave no room for the words.
+        let breaks_words = widths.iter().zip(&longest_words).any(|it| it.0 < it.1);
+        if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
+            let mut narrower = self.clone();
+            narrower.clocks.clear();
+            return narrower.draw(trace, rows) + "No room for the clocks' readings.\n";
+        }
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);
         let rule = widths.iter().map(|width| Cell::plain("-".repeat(*width)));
