@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use fencepost_language::document::Override;
 use fencepost_loader::{Expected, Model, Settings};
-use fencepost_search::Sketch;
+use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
 use super::clients::ClientFamily;
@@ -72,10 +72,10 @@ impl CheckPlan {
         queries
     }
 
-    /// The same check, for a caller to whom one violation is answer enough. It may resemble the sketch.
-    pub(crate) fn refuting(self, sketch: Option<Arc<Sketch>>) -> CheckPlan {
+    /// The same check, for a caller to whom one violation is answer enough.
+    pub(crate) fn refuting(self, hints: Hints) -> CheckPlan {
         CheckPlan {
-            method: Method::Refuting(sketch),
+            method: Method::Refuting(hints),
             ..self
         }
     }

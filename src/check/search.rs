@@ -9,7 +9,7 @@ use std::time::Instant;
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Cause, Checked, Counterexample, Engine, Failure, Findings, Limits, Sketch, Stop, Task,
+    Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Stop, Task,
     Undecided, Verdict,
 };
 use fencepost_semantics::interpreter::Product;
@@ -38,7 +38,7 @@ pub(super) enum Method {
     /// Likewise, but in one process, because the query follows from results that the others of a cluster lack.
     Local,
     /// Like `Ordinary`, but a large search may end at its first violation, and leave out the other properties.
-    Refuting(Option<Arc<Sketch>>),
+    Refuting(Hints),
     /// By view abstraction, for any number of clients.
     Views(Arc<ClientFamily>),
 }
@@ -130,11 +130,10 @@ impl Query {
         engine: &dyn Engine,
         limits: &Limits,
     ) -> Result<Search, Failure> {
-        let Method::Refuting(sketch) = &self.method else {
+        let Method::Refuting(hints) = &self.method else {
             return self.confirmed(fencepost_search::check(engine, &self.task(), limits)?);
         };
-        let checked =
-            fencepost_search::driver::refute(engine, &self.task(), sketch.as_ref(), limits)?;
+        let checked = fencepost_search::driver::refute(engine, &self.task(), hints, limits)?;
         let mut search = self.confirmed(checked)?;
         if search.findings.limit().is_none() && !search.findings.violations.is_empty() {
             let open = search.findings.open();

@@ -55,6 +55,10 @@ pub(super) struct Bisection<'a, E> {
     pub check: &'a mut dyn FnMut(i64) -> Result<Verdict, E>,
     /// Whether the latest counterexample seems to carry over to a value. This is much cheaper than a check.
     pub seems_violated: &'a dyn Fn(i64) -> bool,
+    /// Whether the proof of any value above 0 is extended to larger ones.
+    pub extends_proofs: bool,
+    /// What that extension suggests: the last safe value, and a violated one close to it.
+    pub likely_edge: &'a dyn Fn() -> Option<(i64, i64)>,
     pub points: BTreeMap<i64, Verdict>,
 }
 
@@ -70,6 +74,9 @@ impl<E> Bisection<'_, E> {
                 break;
             }
             let target = match range.tries_ends {
+                true if self.extends_proofs && at > range.resolution => {
+                    range.from.max(range.resolution)
+                }
                 true => range.from,
                 false => range.floor(at / divisor).max(range.from),
             };
@@ -81,9 +88,10 @@ impl<E> Bisection<'_, E> {
         }
         at = start;
         while !self.has_ended(start, at, Verdict::Violated) {
-            let target = match range.tries_ends {
-                true => range.to,
-                false => range.floor(at + at.max(range.stride)).min(range.to),
+            let target = match (self.likely_edge)() {
+                Some((_, next)) if at < next => next,
+                _ if range.tries_ends => range.to,
+                _ => range.floor(at + at.max(range.stride)).min(range.to),
             };
             let Some(next) = self.probe(target, at, range.to + 1)? else {
                 break;
@@ -111,6 +119,15 @@ impl<E> Bisection<'_, E> {
     /// working, so checks begin there.
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
         let (ends, range) = (low..=high, self.range);
+        if self.extends_proofs && self.points[&low] == Verdict::Safe {
+            if low == 0 {
+                self.narrow(range.resolution, &mut low, &mut high)?;
+            }
+            if let Some((safe, violated)) = (self.likely_edge)() {
+                self.narrow(safe, &mut low, &mut high)?;
+                self.narrow(violated, &mut low, &mut high)?;
+            }
+        }
         let mut guesses = 0_u32;
         while let Some((violated, safe)) = self.guess(low, high) {
             guesses += 1;
@@ -118,22 +135,33 @@ impl<E> Bisection<'_, E> {
             let steps = growth.min((violated - safe).abs() / range.resolution / 2);
             let steps = steps.max(((violated - safe).abs() > range.resolution).into());
             let target = violated + (safe - violated).signum() * steps * range.resolution;
-            let Some(value) = self.probe(target, low, high)? else {
-                break;
-            };
-            if self.points[&value] == Verdict::Safe {
-                guesses = 0;
-            }
-            if self.points[&value] == self.points[&low] {
-                low = value;
-            } else {
-                high = value;
+            match self.narrow(target, &mut low, &mut high)? {
+                Some(Verdict::Safe) => guesses = 0,
+                Some(_) => {}
+                None => break,
             }
         }
         let points: Vec<_> = self.points.range(ends).map(|it| *it.0).collect();
         points
             .windows(2)
             .try_for_each(|it| self.bisect(it[0], it[1]))
+    }
+
+    /// Checks a value inside an interval whose ends differ, and makes it one of the ends.
+    fn narrow(&mut self, value: i64, low: &mut i64, high: &mut i64) -> Result<Option<Verdict>, E> {
+        let is_open = *low < value && value < *high && self.points[low] != self.points[high];
+        let probed = is_open
+            .then(|| self.probe(value, *low, *high))
+            .transpose()?;
+        Ok(probed.flatten().map(|value| {
+            let verdict = self.points[&value];
+            *(if verdict == self.points[low] {
+                low
+            } else {
+                high
+            }) = value;
+            verdict
+        }))
     }
 
     /// The last value of an interval that seems violated, and the interval's safe end.
@@ -223,6 +251,8 @@ mod tests {
             check: &mut |value| Ok::<_, ()>(verdict(value)),
             // Right at some values, and wrong at others.
             seems_violated: &|value| start != 0 && verdict(value - start % 100) == Violated,
+            extends_proofs: start <= 50,
+            likely_edge: &|| (start == 50).then_some((5_000, 5_080)),
             points: BTreeMap::new(),
         };
         assert_eq!(search.run(), Ok(()));

@@ -1,22 +1,25 @@
-//! Margins: the values of one key at which a configuration's verdict changes. Each value is an ordinary check.
+//! Margins: the values of one key at which a configuration's verdict changes. Each value is an ordinary check,
+//! unless the proof of a shorter pause extends to it.
 
 mod bisect;
+mod extension;
 mod json;
 mod plan;
 mod released;
 mod text;
 
 use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use fencepost_search::{Limit, Sketch};
+use fencepost_search::{Hints, Limit, PauseRange, Sketch};
 use indexmap::IndexSet;
 
 use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
 use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
+use extension::{Extension, is_pause_length};
 pub use json::json;
 pub use plan::Plan;
 pub use text::text;
@@ -27,8 +30,10 @@ pub struct Margin<'a> {
     plan: Plan<'a>,
     range: Range,
     points: BTreeMap<i64, Verdict>,
-    /// The check at each valid point at which some property applies.
+    /// The check at each valid point at which some property applies, and to which no other proof extends.
     checks: BTreeMap<i64, CheckResult>,
+    /// The points to which the proof of a shorter pause extends. It is not vacuous.
+    extended: BTreeSet<i64>,
     /// The check of the configuration as it stands, if that is none of the points: its value can be absent, unbounded
     /// or out of range.
     as_configured: Option<CheckResult>,
@@ -51,11 +56,17 @@ impl<'a> Plan<'a> {
         range: Range,
         mut search: impl FnMut(CheckPlan) -> Result<Option<CheckResult>, E>,
     ) -> Result<Margin<'a>, E> {
-        let mut checks = BTreeMap::new();
+        let (mut checks, mut extended) = (BTreeMap::<_, CheckResult>::new(), BTreeSet::new());
         let mut is_stopped = false;
         // That of the latest timed counterexample.
         let sketch = RefCell::new(None::<Arc<Sketch>>);
-        let mut search = |plan: CheckPlan| search(plan.refuting(sketch.borrow().clone()));
+        let extension = RefCell::new(None::<Extension>);
+        let extends_proofs = range.tries_ends
+            && matches!(self.check_at(range.to), Ok(Some(plan)) if is_pause_length(&plan, range.to));
+        let mut search = |plan: CheckPlan, pauses| {
+            let sketch = sketch.borrow().clone();
+            search(plan.refuting(Hints { sketch, pauses }))
+        };
         let seems_violated = |value| {
             let fits = |it: &Arc<Sketch>| matches!(self.check_at(value), Ok(Some(plan)) if it.fits(&plan.model.program));
             sketch.borrow().as_ref().is_some_and(fits)
@@ -67,9 +78,31 @@ impl<'a> Plan<'a> {
             let Ok(plan) = self.check_at(value) else {
                 return Ok(Verdict::Invalid);
             };
-            let Some(check) = plan.map(&mut search).transpose().map_err(Some)?.flatten() else {
+            // A report that has no edge shows the check at the end of the range.
+            let is_proved = |plan: &CheckPlan| {
+                let extension = extension.borrow();
+                value < range.to && extension.as_ref().is_some_and(|it| it.proves(plan, value))
+            };
+            let Some(plan) = plan else {
                 return Ok(Verdict::Safe);
             };
+            if is_proved(&plan) {
+                extended.insert(value);
+                return Ok(Verdict::Safe);
+            }
+            let violated = checks
+                .iter()
+                .find(|it| Verdict::of(it.1) == Verdict::Violated);
+            let pauses = (extends_proofs && extension.borrow().is_none()).then(|| PauseRange {
+                longest: violated.map_or(range.to, |it| *it.0),
+                resolution: range.resolution,
+            });
+            let Some(check) = search(plan, pauses).map_err(Some)? else {
+                return Ok(Verdict::Safe);
+            };
+            if pauses.is_some() {
+                extension.replace(Extension::of(&check));
+            }
             if let Some(latest) = check
                 .searches
                 .iter()
@@ -85,6 +118,8 @@ impl<'a> Plan<'a> {
             is_monotone: self.is_monotone,
             check: &mut check,
             seems_violated: &seems_violated,
+            extends_proofs,
+            likely_edge: &|| extension.borrow().as_ref().map(Extension::edge),
             points: BTreeMap::new(),
         };
         if let Err(Some(error)) = bisection.run() {
@@ -98,11 +133,12 @@ impl<'a> Plan<'a> {
         let plan = self.check_as_configured().ok().flatten();
         let plan = plan.filter(|_| !is_point && !is_stopped);
         Ok(Margin {
-            as_configured: plan.map(search).transpose()?.flatten(),
+            as_configured: plan.map(|it| search(it, None)).transpose()?.flatten(),
             points,
             plan: self,
             range,
             checks,
+            extended,
         })
     }
 }
@@ -214,7 +250,11 @@ impl Margin<'_> {
             .find_map(|(value, check)| check.error.is_some().then_some(*value))
             .or_else(|| nearest(Verdict::Violated, safe))
             .or_else(|| nearest(Verdict::Unknown, safe))
-            .or_else(|| self.values(Verdict::Safe).max())?;
+            .or_else(|| {
+                self.values(Verdict::Safe)
+                    .filter(|it| !self.extended.contains(it))
+                    .max()
+            })?;
         Some((
             value,
             self.checks.get(&value).map_or(&[], std::slice::from_ref),
@@ -240,7 +280,9 @@ impl Margin<'_> {
             .get(&value)
             .into_iter()
             .flat_map(CheckResult::rows);
-        self.points[&value] == Verdict::Safe && rows.all(|row| row.vacuity().is_some())
+        self.points[&value] == Verdict::Safe
+            && !self.extended.contains(&value)
+            && rows.all(|row| row.vacuity().is_some())
     }
 
     /// "safe up to 2.999 s; violated from 3 s; configured 50 ms".

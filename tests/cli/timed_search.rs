@@ -99,7 +99,7 @@ fn a_margin_follows_its_counterexample_to_the_edge() {
 /// The server's lease of 30 s ends after 29.703 s at a rate of 1.01, and the holder needs up to 5.42 s besides its pause.
 #[test]
 #[ignore = "exhaustive"]
-fn the_margin_of_a_pause_takes_two_proofs() {
+fn the_margin_of_a_pause_goes_straight_to_its_edge() {
     let report = json(
         "margin redis-single pause --variant defaults --property grant-overlap --set clock.drift=1% \
          --set adversary.pauses={count=1,length=\"8s\"}",

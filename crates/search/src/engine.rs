@@ -8,7 +8,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 use crate::failure::Failure;
 use crate::findings::Findings;
 use crate::limits::Limits;
-use crate::zones::Sketch;
+use crate::zones::Hints;
 
 /// A program and the properties to check.
 #[derive(Clone, Debug)]
@@ -39,8 +39,8 @@ pub struct Pass {
     pub renames_clients: bool,
     /// Whether the other processes of a cluster take no part.
     pub is_local: bool,
-    /// A counterexample of a similar timed program, which a large search tries first.
-    pub sketch: Option<Arc<Sketch>>,
+    /// What connects the search to those of similar timed programs.
+    pub hints: Hints,
 }
 
 impl Pass {
@@ -56,7 +56,7 @@ impl Pass {
             derives_promises: true,
             renames_clients: true,
             is_local: false,
-            sketch: None,
+            hints: Hints::default(),
         }
     }
 

@@ -12,7 +12,7 @@ use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
 use fencepost_semantics::vacuity;
 
 use crate::limits::Limit;
-use crate::zones::Sketch;
+use crate::zones::{LongestPause, Sketch};
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
 #[derive(Clone, Debug, Default)]
@@ -21,8 +21,10 @@ pub struct Findings {
     pub asked: PropertySet,
     /// A counterexample for each violated property.
     pub violations: BTreeMap<Property, Counterexample>,
-    /// The outline of a timed counterexample to a built-in safety property.
+    /// The outline of a timed counterexample to a built-in safety property, perhaps with a longer pause.
     pub sketch: Option<Arc<Sketch>>,
+    /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
+    pub longest_pause: Option<LongestPause>,
     /// Whether some counterexample may not have the fewest faults and steps.
     pub may_be_suboptimal: bool,
     /// The properties that a complete search found no violation of. Only these can be proved.
@@ -206,6 +208,7 @@ impl Findings {
             asked,
             violations,
             sketch,
+            longest_pause,
             may_be_suboptimal,
             unviolated,
             finished,
@@ -222,6 +225,7 @@ impl Findings {
             self.violations.entry(property).or_insert(counterexample);
         }
         self.sketch = self.sketch.take().or(sketch);
+        self.longest_pause = self.longest_pause.or(longest_pause);
         self.may_be_suboptimal |= may_be_suboptimal;
         self.unviolated = self.unviolated.union(unviolated);
         self.finished = self.finished.union(finished);

@@ -41,4 +41,4 @@ pub use limits::{Limit, Limits, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;
 pub use verdict::Verdict;
-pub use zones::Sketch;
+pub use zones::{Hints, LongestPause, PauseRange, Sketch, pause_length};

@@ -5,6 +5,7 @@ mod bases;
 mod explore;
 mod grid;
 mod laws;
+mod longer_pauses;
 mod protocols;
 mod quorums;
 mod sharing;

@@ -7,9 +7,9 @@ use fencepost_semantics::property::{Property, PropertyId, carrier};
 
 use super::{check_program, confirm_all};
 
-const SINGLE: &str = include_str!("../../../../tests/timed/single.toml");
-const SESSION: &str = include_str!("../../../../tests/timed/session.toml");
-const ELECTION: &str = include_str!("../../../../tests/timed/election.toml");
+pub(super) const SINGLE: &str = include_str!("../../../../tests/timed/single.toml");
+pub(super) const SESSION: &str = include_str!("../../../../tests/timed/session.toml");
+pub(super) const ELECTION: &str = include_str!("../../../../tests/timed/election.toml");
 
 /// The findings and the verdict. The oracle has confirmed the counterexample.
 pub(super) fn check(text: &str, property: &str, settings: &[&str]) -> (Findings, &'static str) {
@@ -105,6 +105,32 @@ fn a_fast_clock_or_a_jump_shortens_the_lease() {
             "violated"
         );
     }
+}
+
+/// The step after the work takes up to 10.1 ms of a fast clock. A slow wait and a fast deadline would overlap from 9.793 s.
+#[test]
+fn the_timers_of_each_interchangeable_client_drift_together() {
+    let text = "name = 'overrun'
+time.step = '10ms'
+clock.drift = '1%'
+parameter.work = '1s'
+service.lock = { use = 'library/lock', ttl = '30s' }
+[client.worker]
+copies = 2
+code = '''
+state
+  deadline: timer
+wait any
+take: want
+      retry lock.acquire every 1s
+      hold
+      start deadline for 10s
+      wait work
+end:  if deadline is over
+        wait any
+      drop
+'''";
+    assert_turns(text, "belief-overlap", &[], "work=9989ms", "work=9990ms");
 }
 
 /// The holder drops the lock after its work and one step.

@@ -22,6 +22,7 @@ impl Engine for ZonesWithClockRanges {
             return Ok(findings);
         };
         wider.program = Arc::new(program);
+        wider.hints.pauses = None;
         let covered = match Zones.search(&wider, limits) {
             Err(Abort::Failure(failure)) if failure.cause == Cause::Model => Findings::default(),
             result => result?,

@@ -27,7 +27,7 @@ use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::limits::Limits;
 use crate::reference::Reference;
-use crate::zones::{FIRST_PROBE, Sketch};
+use crate::zones::{FIRST_PROBE, Hints};
 use clock_ranges::ZonesWithClockRanges;
 use lassos::lasso_passes;
 #[cfg(test)]
@@ -67,37 +67,37 @@ pub fn check_until(
     until: Until,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
-    check_with(engine, task, until, None, limits)
+    check_with(engine, task, until, &Hints::default(), limits)
 }
 
-/// Like [`check`], but a large search of a timed program ends at its first violation. It tries the sketch first.
+/// Like [`check`], but a large search of a timed program ends at its first violation.
 ///
 /// # Errors
 /// As [`check`].
 pub fn refute(
     engine: &dyn Engine,
     task: &Task,
-    sketch: Option<&Arc<Sketch>>,
+    hints: &Hints,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
     let until = match task.program.timing {
         Some(_) => Until::AnyViolated,
         None => Until::AllViolated,
     };
-    check_with(engine, task, until, sketch, limits)
+    check_with(engine, task, until, hints, limits)
 }
 
 fn check_with(
     engine: &dyn Engine,
     task: &Task,
     until: Until,
-    sketch: Option<&Arc<Sketch>>,
+    hints: &Hints,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
             until,
-            sketch: sketch.cloned(),
+            hints: hints.clone(),
             ..Pass::new(task)
         };
         Driver::new(engine, pass, limits).run()

@@ -8,11 +8,15 @@ use std::collections::HashMap;
 use std::hash::{BuildHasher, Hash};
 use std::ops::{Deref, Range};
 use std::rc::Rc;
+use std::sync::Arc;
 
+use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
-use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symmetry, Timer};
+use fencepost_semantics::interpreter::timed::{
+    Interchangeable, Permutation, Site, Symmetry, Timer,
+};
 use fencepost_semantics::interpreter::{
     Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState,
 };
@@ -66,6 +70,8 @@ pub(super) struct Automaton {
     pub(super) is_relaxed: bool,
     /// For each list of timers, their windows in true time at any rates.
     windows: Vec<Rc<[Window]>>,
+    /// The deadline that those windows give to pauses, instead of the program's.
+    pub(super) pause_length: Option<Nanos>,
     pub(super) loop_history: LoopHistory,
     /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
     pub(super) repetitions: HashMap<EdgeId, Repetition>,
@@ -73,9 +79,9 @@ pub(super) struct Automaton {
     growth: usize,
 }
 
-pub(super) struct Location {
-    /// Its entry of [`Automaton::windows`].
-    pub(super) windows: Rc<[Window]>,
+struct Location {
+    /// The number of its list of timers.
+    timers: usize,
     /// Listed on demand, because no search may get here.
     actions: OnceCell<Rc<Actions>>,
     /// One for each action, once any has been executed.
@@ -175,6 +181,7 @@ impl Automaton {
             inexact_ranks: None,
             is_relaxed: false,
             windows: Vec::new(),
+            pause_length: None,
             loop_history: LoopHistory::default(),
             repetitions: HashMap::new(),
             growth: 0,
@@ -185,7 +192,40 @@ impl Automaton {
 
     /// Whether its paths have to be translated before they are executions.
     pub(super) fn is_reduced(&self) -> bool {
-        self.symmetry.is_some() || self.has_merged
+        self.symmetry.is_some() || self.has_merged || self.pause_length.is_some()
+    }
+
+    /// The product in which its paths are executions. `None` if there is no room for the length of its pauses.
+    pub(super) fn executable(&self) -> Option<Product> {
+        let Some(length) = self.pause_length else {
+            return Some(self.product.clone());
+        };
+        let mut program = self.program().clone();
+        let durations = &mut program.timing.as_mut()?.durations;
+        let index = durations.len().try_into().ok();
+        let index = index.filter(|it| *it <= MAX_DURATIONS)?;
+        durations.push(length);
+        for rule in &mut program.adversary.pauses {
+            rule.length = Some(index);
+        }
+        Some(Product::new(&Arc::new(program), self.product.asked))
+    }
+
+    /// Changes the deadline of all pauses.
+    pub(super) fn set_pause_length(&mut self, length: Nanos) {
+        self.pause_length = Some(length);
+        let lists = 0..self.windows.len();
+        self.windows = lists.map(|it| self.windows_of_list(it)).collect();
+    }
+
+    fn windows_of_list(&self, list: usize) -> Rc<[Window]> {
+        let mut timers = self.states.listed_timers(list).to_vec();
+        for timer in &mut timers {
+            if let (Site::Pause(_), Some(length)) = (timer.site, self.pause_length) {
+                timer.most = length;
+            }
+        }
+        Rates::Any.windows(self.program(), &timers)
     }
 
     /// Counts a new location or zone, and cancels the search at the memory limit.
@@ -211,8 +251,9 @@ impl Automaton {
         &self.product.world.program
     }
 
-    pub(super) fn location(&self, id: LocationId) -> &Location {
-        &self.locations[id]
+    /// The windows of a location's timers, in true time at any rates.
+    pub(super) fn windows(&self, id: LocationId) -> &Rc<[Window]> {
+        &self.windows[self.locations[id].timers]
     }
 
     pub(super) fn actions(&self, id: LocationId) -> &[Action] {
@@ -273,7 +314,7 @@ impl Automaton {
     }
 
     pub(super) fn timers(&self, id: LocationId) -> &[Timer] {
-        self.states.timers(id)
+        self.states.listed_timers(self.locations[id].timers)
     }
 
     /// The thread that takes an event, or on whose behalf it happens.
@@ -305,11 +346,10 @@ impl Automaton {
         if id == self.locations.len() {
             let timers = self.states.timer_list(id);
             if timers == self.windows.len() {
-                let windows = Rates::Any.windows(self.program(), &node.state.timers);
-                self.windows.push(windows);
+                self.windows.push(self.windows_of_list(timers));
             }
             self.locations.push(Location {
-                windows: Rc::clone(&self.windows[timers]),
+                timers,
                 actions: OnceCell::new(),
                 results: Box::default(),
                 loops: LoopCache::default(),

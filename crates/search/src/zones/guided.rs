@@ -6,7 +6,6 @@ use std::collections::{BTreeMap, BinaryHeap, HashMap};
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
 use super::dbm::Zone;
 use super::paths::{Link, Paths};
-use super::reach::Reach;
 use super::successor::Abstraction;
 use crate::Progress;
 
@@ -20,11 +19,15 @@ const FAULT_WEIGHT: usize = 4;
 pub(super) struct Distances(Vec<Option<Cost>>);
 
 impl Distances {
-    /// The distances along the edges that a search has taken.
-    pub(super) fn to(automaton: &Automaton, reachable: &Reach, goals: &[LocationId]) -> Distances {
+    /// The distances along some edges.
+    pub(super) fn to(
+        automaton: &Automaton,
+        edges: impl Iterator<Item = EdgeId>,
+        goals: &[LocationId],
+    ) -> Distances {
         automaton.reserve_for_graph();
         let mut incoming = vec![Vec::new(); automaton.locations()];
-        for edge in reachable.taken().map(|it| &automaton.edges[it]) {
+        for edge in edges.map(|it| &automaton.edges[it]) {
             incoming[edge.to].push((edge.from, edge.faults));
         }
         let shortest = |weight: fn(u32) -> u32| {
@@ -47,6 +50,11 @@ impl Distances {
             both.map(|(faults, edges)| Some((faults?, edges? as usize)))
                 .collect(),
         )
+    }
+
+    /// The lower bound on the faults from the initial location.
+    pub(super) fn fewest_faults(&self) -> Option<u32> {
+        Some(self.0[INITIAL]?.0)
     }
 
     pub(super) fn is_finite(&self, at: LocationId) -> bool {

@@ -145,7 +145,7 @@ fn find_lasso(
     }
     let distances = Distances::to(
         automaton,
-        reachable,
+        reachable.taken(),
         &Vec::from_iter(by_location.keys().copied()),
     );
     // Faults may repeat on the way to the cycle.

@@ -12,6 +12,7 @@ mod dbm;
 mod error;
 mod guided;
 mod liveness;
+mod longer_pauses;
 mod loops;
 mod outline;
 mod paths;
@@ -31,6 +32,7 @@ mod unroll;
 mod wakeups;
 mod witness;
 
+use std::sync::Arc;
 use std::time::Instant;
 
 use fencepost_language::program::Program;
@@ -39,6 +41,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::true_time;
 
+pub use self::longer_pauses::{LongestPause, PauseRange, pause_length};
 pub(crate) use self::round::FIRST_PROBE;
 use self::round::{Round, Strategy};
 pub use self::sketch::Sketch;
@@ -47,6 +50,15 @@ use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
+
+/// What the checks of similar timed programs pass on to a search, or want from it.
+#[derive(Clone, Debug, Default)]
+pub struct Hints {
+    /// A counterexample that a large search tries first.
+    pub sketch: Option<Arc<Sketch>>,
+    /// The pauses to which a proof of safety is extended, as [`Findings::longest_pause`].
+    pub pauses: Option<PauseRange>,
+}
 
 /// The result of looking for a counterexample.
 enum Answer<T> {
@@ -94,7 +106,7 @@ impl Engine for Zones {
             let mut round = Round::new(product, &mut strategy, &mut findings);
             let result = deadline.run(|| round.run());
             let Round {
-                automaton,
+                mut automaton,
                 reach,
                 is_complete,
                 ..
@@ -120,6 +132,16 @@ impl Engine for Zones {
                 findings.cutoffs.extend(automaton.product.cutoffs.met());
                 if !pass.builds_lassos {
                     findings.violations.retain(|it, _| !it.is_about_loops());
+                }
+                let is_safe =
+                    is_complete && findings.unviolated == pass.asked && pass.liveness().is_empty();
+                // If a limit stops this, the next search meets it again.
+                if let Some(range) = pass.hints.pauses.filter(|_| is_safe)
+                    && let Ok(Some((longest, sketch))) =
+                        deadline.run(|| longer_pauses::longest(&mut automaton, reach, range))
+                {
+                    findings.longest_pause = Some(longest);
+                    findings.sketch = sketch.map(Arc::new);
                 }
                 return Ok(findings);
             }

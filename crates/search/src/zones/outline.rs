@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, HashMap};
 use fencepost_semantics::interpreter::Event;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, EdgeId, Effect, INITIAL, LocationId};
 use super::dbm::Zone;
 use super::paths::Paths;
 use super::rates::Rates;
@@ -22,31 +22,39 @@ const ZONES_PER_EVENT: usize = 100;
 #[derive(Debug)]
 pub(super) struct Outline(Vec<Entry>);
 
-/// An event, and the hash of the code that it runs. That tells a grant from a refusal, or a reply from a timeout.
-#[derive(Debug, PartialEq)]
+#[derive(Clone, Debug)]
 struct Entry {
     event: Event,
-    code: u64,
-}
-
-impl Entry {
-    fn of(automaton: &Automaton, edge: EdgeId) -> Entry {
-        let edge = &automaton.edges[edge];
-        Entry {
-            event: edge.then.as_ref().unwrap_or(&edge.event).clone(),
-            code: edge.code,
-        }
-    }
+    /// The hash of the code that it must run. That tells a grant from a refusal, or a reply from a timeout.
+    code: Option<u64>,
 }
 
 impl Outline {
     pub(super) fn of(automaton: &Automaton, path: &[EdgeId]) -> Outline {
         let edges = path.iter().filter(|it| !is_movable(automaton, **it));
-        Outline(edges.map(|it| Entry::of(automaton, *it)).collect())
+        let entries = edges.map(|it| &automaton.edges[*it]).map(|it| Entry {
+            event: it.then.as_ref().unwrap_or(&it.event).clone(),
+            code: Some(it.code),
+        });
+        Outline(entries.collect())
     }
 
-    /// An execution that reaches a goal in an automaton without reductions.
+    /// An execution that reaches a goal in an automaton without reductions. Running the same code leaves the search few
+    /// choices, but a test of a timer may need the other result.
     pub(super) fn witness(
+        &self,
+        automaton: &mut Automaton,
+        loops: Loops,
+        is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
+    ) -> Option<Witness> {
+        self.at_some_rates(automaton, loops, is_goal).or_else(|| {
+            let mut events = Outline(self.0.clone());
+            events.0.iter_mut().for_each(|it| it.code = None);
+            events.at_some_rates(automaton, loops, is_goal)
+        })
+    }
+
+    fn at_some_rates(
         &self,
         automaton: &mut Automaton,
         loops: Loops,
@@ -136,7 +144,10 @@ fn moves(
             && let Some(enabled) = abstraction.enable(automaton, at, action.guard, zone)
         {
             for edge in automaton.take(at, number) {
-                if is_movable(automaton, edge) || Some(&Entry::of(automaton, edge)) == next {
+                let Effect { event, code, .. } = &*automaton.edges[edge];
+                let is_next = next
+                    .is_some_and(|it| it.event == *event && it.code.is_none_or(|it| it == *code));
+                if is_next || is_movable(automaton, edge) {
                     moves.push((edge, abstraction.follow(automaton, edge, &enabled)));
                 }
             }

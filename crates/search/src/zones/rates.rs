@@ -21,6 +21,14 @@ pub(super) enum Rates {
 }
 
 impl Rates {
+    /// The clock on which time is measured, unless that is true time.
+    pub(super) fn reference(&self) -> Option<u8> {
+        match self {
+            Rates::RelativeTo(clock) => Some(*clock),
+            Rates::Any | Rates::Fixed(_) => None,
+        }
+    }
+
     pub(super) fn windows(&self, program: &Program, timers: &[Timer]) -> Rc<[Window]> {
         let window = |timer: &Timer| {
             let (min, max) = self.bounds(program, timer);

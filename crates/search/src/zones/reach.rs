@@ -1,6 +1,8 @@
 //! Forward reachability over zones, as a fixed point. It keeps no paths.
 
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
+use std::rc::Rc;
 
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
@@ -26,6 +28,8 @@ pub(super) struct Part {
     zone: Zone,
     /// A thread that the only pause has stopped. A hull across these would let two clients be late at once.
     delayed: Option<ThreadId>,
+    /// The clock on which its time is measured, unless that is true time.
+    reference: Option<u8>,
 }
 
 /// The zones that have been reached so far.
@@ -34,12 +38,16 @@ pub(super) struct Reach {
     join: Join,
     /// Each zone, and whether it waits to be explored.
     stored: HashMap<LocationId, SmallVec<[(Part, bool); 1]>, foldhash::fast::FixedState>,
+    /// The finished search that this one continues. Its zones are copied when their location is reached again.
+    earlier: Option<Rc<Reach>>,
     /// Whether new locations with few timers come first. That finds violations sooner, because most need little
     /// concurrency. Breadth-first order reaches the fixed point in fewer steps.
     pub(super) prefers_few_timers: bool,
     /// The locations with waiting zones, by priority.
     waiting: BTreeMap<usize, VecDeque<LocationId>>,
     taken: Vec<bool>,
+    /// Each edge that was taken in the time of a clock, with the number of that clock in its source.
+    pub(super) references: BTreeSet<(EdgeId, u8)>,
     pub(super) zones: usize,
 }
 
@@ -49,9 +57,11 @@ impl Reach {
             abstraction,
             join,
             stored: HashMap::default(),
+            earlier: None,
             prefers_few_timers: false,
             waiting: BTreeMap::new(),
             taken: Vec::new(),
+            references: BTreeSet::new(),
             zones: 0,
         }
     }
@@ -64,6 +74,24 @@ impl Reach {
         let initial = abstraction.initial(automaton, 0);
         let mut reach = Reach::new(abstraction, join);
         reach.add(automaton, INITIAL, initial);
+        reach
+    }
+
+    /// Continues a finished search, after deadlines have been extended in some of its locations.
+    pub(super) fn resumed(
+        automaton: &mut Automaton,
+        earlier: &Rc<Reach>,
+        extended: impl Iterator<Item = LocationId>,
+    ) -> Reach {
+        let mut reach = Reach::new(earlier.abstraction.clone(), earlier.join);
+        reach.earlier = Some(Rc::clone(earlier));
+        for at in extended {
+            automaton.note_growth();
+            for mut part in earlier.parts_at(at).cloned() {
+                part.zone = reach.abstraction.wait(automaton, at, part.zone);
+                reach.add_part(automaton, at, part);
+            }
+        }
         reach
     }
 
@@ -99,24 +127,51 @@ impl Reach {
         (0..self.taken.len()).filter(|it| self.taken[*it])
     }
 
+    /// Forgets that it has taken any other edges.
+    pub(super) fn keep_taken(&mut self, edges: &BTreeSet<EdgeId>) {
+        for (edge, is_taken) in self.taken.iter_mut().enumerate() {
+            *is_taken &= edges.contains(&edge);
+        }
+    }
+
     /// Adds a zone, unless a known one subsumes it.
     pub(super) fn add(&mut self, automaton: &Automaton, at: LocationId, zone: Zone) {
-        let delayed = None;
-        self.add_part(automaton, at, Part { zone, delayed });
+        let (delayed, reference) = (None, self.abstraction.rates.reference());
+        self.add_part(
+            automaton,
+            at,
+            Part {
+                zone,
+                delayed,
+                reference,
+            },
+        );
+    }
+
+    /// The abstraction in which a part's zone is meant.
+    fn abstraction_of(&self, part: &Part) -> Cow<'_, Abstraction> {
+        let own = part.reference.map(|it| self.abstraction.measured_on(it));
+        own.map_or(Cow::Borrowed(&self.abstraction), Cow::Owned)
     }
 
     fn add_part(&mut self, automaton: &Automaton, at: LocationId, mut part: Part) {
-        let windows = self.abstraction.windows(automaton, at);
-        let stored = self.stored.entry(at).or_default();
-        if stored
-            .iter()
-            .rev()
-            .any(|it| it.0.zone.subsumes(&part.zone, &windows))
-        {
+        let windows = self.abstraction_of(&part).windows(automaton, at);
+        let subsumes = |one: &Part, other: &Part| {
+            one.reference == other.reference && one.zone.subsumes(&other.zone, &windows)
+        };
+        let stored = self.stored.entry(at).or_insert_with(|| {
+            let earlier = self.earlier.as_ref().and_then(|it| it.stored.get(&at));
+            self.zones += earlier.map_or(0, SmallVec::len);
+            earlier.cloned().unwrap_or_default()
+        });
+        if stored.iter().rev().any(|it| subsumes(&it.0, &part)) {
             return;
         }
         if self.join == Join::Hull {
-            let alike = stored.iter().filter(|it| it.0.delayed == part.delayed);
+            let kind = (part.delayed, part.reference);
+            let alike = stored
+                .iter()
+                .filter(|it| (it.0.delayed, it.0.reference) == kind);
             alike.for_each(|it| part.zone.join(&it.0.zone));
         }
         if stored.iter().all(|it| !it.1) {
@@ -127,7 +182,7 @@ impl Reach {
             self.waiting.entry(key).or_default().push_back(at);
         }
         self.zones -= stored.len();
-        stored.retain(|it| !part.zone.subsumes(&it.0.zone, &windows));
+        stored.retain(|it| !subsumes(&part, &it.0));
         stored.push((part, true));
         self.zones += stored.len();
     }
@@ -146,15 +201,24 @@ impl Reach {
             waiting: self.waiting.values().map(VecDeque::len).sum(),
         };
         crate::cancel::report(progress, false);
-        let successors = self
-            .abstraction
-            .successors(automaton, at, &part.zone, allows);
+        let abstraction = self.abstraction_of(part).into_owned();
+        let successors = abstraction.successors(automaton, at, &part.zone, allows);
         self.taken.resize(automaton.edges.len(), false);
         for (edge, zone) in successors {
             self.taken[edge] = true;
+            self.references.extend(part.reference.map(|it| (edge, it)));
+            let reference = abstraction.renamed(automaton, edge).rates.reference();
             let edge = &automaton.edges[edge];
             let delayed = delayed_after(automaton, edge, part.delayed);
-            self.add_part(automaton, edge.to, Part { zone, delayed });
+            self.add_part(
+                automaton,
+                edge.to,
+                Part {
+                    zone,
+                    delayed,
+                    reference,
+                },
+            );
         }
     }
 
@@ -164,7 +228,23 @@ impl Reach {
         automaton: &mut Automaton,
         allows: &dyn Fn(EdgeId, &Edge) -> bool,
     ) -> Option<LocationId> {
-        let at = self.waiting.values_mut().find_map(VecDeque::pop_front)?;
+        let at = self.pop()?;
+        self.explore(automaton, at, allows);
+        Some(at)
+    }
+
+    /// Takes the next location from the queue. It is not queued again until it has been explored.
+    pub(super) fn pop(&mut self) -> Option<LocationId> {
+        self.waiting.values_mut().find_map(VecDeque::pop_front)
+    }
+
+    /// Adds the successors of a location's waiting zones.
+    pub(super) fn explore(
+        &mut self,
+        automaton: &mut Automaton,
+        at: LocationId,
+        allows: &dyn Fn(EdgeId, &Edge) -> bool,
+    ) {
         let stored = self.stored.entry(at).or_default().iter_mut();
         let parts: SmallVec<[Part; 2]> = stored
             .filter_map(|it| std::mem::take(&mut it.1).then(|| it.0.clone()))
@@ -172,7 +252,6 @@ impl Reach {
         parts
             .iter()
             .for_each(|part| self.expand(automaton, at, part, allows));
-        Some(at)
     }
 }
 

@@ -64,8 +64,9 @@ impl Strategy {
             reduces: pass.program.properties.selected.is_none(),
             fills_links: false,
             needs_one: pass.until == Until::AnyViolated,
-            sketch: pass.sketch.clone(),
+            sketch: pass.hints.sketch.clone(),
             expects_large: pass
+                .hints
                 .sketch
                 .as_ref()
                 .is_some_and(|it| it.is_from_large_search),
@@ -167,7 +168,7 @@ impl<'a> Round<'a> {
             self.record_path(sketch.property, witness, is_cheapest);
         }
         for property in Vec::from_iter(self.suspects.keys().copied()) {
-            self.decide_safety(property, &|goal, automaton| {
+            self.decide_safety(property, &|goal, automaton, _| {
                 goal.probe(
                     automaton,
                     if goal.faults < faults {
@@ -368,7 +369,9 @@ impl<'a> Round<'a> {
     fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.automaton.product.asked;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
-            if !self.decide_safety(property, &|goal, automaton| goal.decide(automaton))? {
+            if !self.decide_safety(property, &|goal, automaton, reach| {
+                goal.decide(automaton, reach)
+            })? {
                 if self.automaton.is_reduced() {
                     return Ok(false);
                 }
@@ -429,7 +432,7 @@ impl<'a> Round<'a> {
     fn decide_safety(
         &mut self,
         property: Option<Property>,
-        search: &dyn Fn(&Goal<'_>, &mut Automaton) -> Answer<Witness>,
+        search: &dyn Fn(&Goal<'_>, &mut Automaton, &mut Reach) -> Answer<Witness>,
     ) -> Result<bool, Failure> {
         if self.strategy.needs_one && !self.is_complete && !self.violated().is_empty() {
             return Ok(false);
@@ -442,10 +445,13 @@ impl<'a> Round<'a> {
                     |it| automaton.states.remainder(at).violated.contains(it),
                 )
             },
-            distances: Distances::to(&self.automaton, &self.reach, suspects),
+            distances: Distances::to(&self.automaton, self.reach.taken(), suspects),
             faults: self.facts[&suspects[0]].faults,
         };
-        match (search(&goal, &mut self.automaton), property) {
+        match (
+            search(&goal, &mut self.automaton, &mut self.reach),
+            property,
+        ) {
             (Answer::Found(witness, is_cheapest), Some(property)) => {
                 self.record_path(property, witness, is_cheapest);
                 Ok(true)
@@ -463,20 +469,13 @@ impl<'a> Round<'a> {
     }
 
     fn record_path(&mut self, property: Property, mut witness: Witness, is_cheapest: bool) {
-        let Product { asked, world, .. } = &self.automaton.product;
-        if let (Some((events, outline, loops)), None) =
-            (witness.origin.take(), &world.program.properties.selected)
-        {
-            let sketch = Sketch {
-                is_from_large_search: self.is_large(),
-                property,
-                asked: *asked,
-                loops,
-                events,
-                outline,
-            };
-            self.findings.sketch.get_or_insert(Arc::new(sketch));
-        }
+        let sketch = Sketch::of(
+            &mut witness,
+            property,
+            &self.automaton.product,
+            self.is_large(),
+        );
+        self.findings.sketch = self.findings.sketch.take().or(sketch.map(Arc::new));
         self.record(property, witness.into(), is_cheapest);
     }
 

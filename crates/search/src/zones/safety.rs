@@ -1,10 +1,12 @@
 //! Decides whether a set of locations is reachable, with more precision each time a path turns out to be spurious.
 
+use std::collections::BTreeSet;
+
 use fencepost_semantics::interpreter::timed::Interchangeable;
 
 use super::Answer;
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, LocationId};
+use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
 use super::guided::{Distances, Guided, Order};
 use super::outline::Outline;
 use super::rates::{self, Rates};
@@ -43,8 +45,8 @@ impl Goal<'_> {
         }
     }
 
-    /// The distances must cover the whole over-approximation.
-    pub(super) fn decide(&self, automaton: &mut Automaton) -> Answer<Witness> {
+    /// The distances must cover `reach`, the whole over-approximation.
+    pub(super) fn decide(&self, automaton: &mut Automaton, reach: &mut Reach) -> Answer<Witness> {
         let cheapest = Order::Cheapest {
             min: self.faults,
             max: u32::MAX,
@@ -77,14 +79,15 @@ impl Goal<'_> {
             // not prove it.
             let can_jump = !automaton.program().adversary.clocks.jumps.is_empty();
             let choices = witness::clock_choices(automaton, spurious.as_slice());
-            for (_, clocks) in choices
-                .iter()
-                .filter(|_| (choices.len() > 1 || can_jump) && loops == Loops::All)
-            {
-                // Fixed rates tell the clocks apart.
-                if automaton.symmetry.is_some() {
-                    return Answer::Undecided;
-                }
+            let tries_rates = (choices.len() > 1 || can_jump) && loops == Loops::All;
+            // Fixed rates tell the clocks apart.
+            if tries_rates && automaton.symmetry.is_some() {
+                return match self.is_excluded_by_clocks(automaton, reach, &[Join::Hull]) {
+                    true => Answer::Impossible,
+                    false => Answer::Undecided,
+                };
+            }
+            for (_, clocks) in choices.iter().filter(|_| tries_rates) {
                 let fixed = Abstraction::with_rates(loops, Rates::Fixed(clocks.rates.clone()));
                 if let found @ Answer::Found(..) =
                     self.attempt(automaton, fixed, order, budget, &mut None)
@@ -92,33 +95,51 @@ impl Goal<'_> {
                     return found;
                 }
             }
-            if loops == Loops::All && self.is_excluded_by_clocks(automaton) {
+            if loops == Loops::All
+                && self.is_excluded_by_clocks(automaton, reach, &[Join::Hull, Join::Union])
+            {
                 return Answer::Impossible;
             }
         }
         Answer::Undecided
     }
 
-    /// Searches once in the time of each drifting clock. An execution takes only edges that all these searches take.
-    fn is_excluded_by_clocks(&self, automaton: &mut Automaton) -> bool {
-        // A renaming would move timers from one clock to another.
-        if automaton.symmetry.is_some() {
-            return false;
-        }
-        let mut last: Option<Reach> = None;
-        for join in [Join::Hull, Join::Union] {
-            for clock in rates::drifting(automaton.program()) {
-                let abstraction = Abstraction::with_rates(Loops::All, Rates::RelativeTo(clock));
-                let reach = Reach::complete(automaton, abstraction, join, &|id, edge| {
-                    self.distances.is_finite(edge.to)
-                        && last.as_ref().is_none_or(|it| it.has_taken(id))
-                });
-                let mut reached = (0..automaton.locations()).filter(|it| reach.has_reached(*it));
-                if !reached.any(|it| (self.contains)(automaton, it)) {
-                    return true;
-                }
-                last = Some(reach);
+    /// Searches in the time of each drifting clock. An execution takes only edges that are taken in the time of every
+    /// clock, whatever its name is there. The others are removed, as long as that changes anything.
+    fn is_excluded_by_clocks(
+        &self,
+        automaton: &mut Automaton,
+        in_true_time: &mut Reach,
+        joins: &[Join],
+    ) -> bool {
+        let clocks = rates::drifting(automaton.program());
+        let reached = (0..automaton.locations()).filter(|it| in_true_time.has_reached(*it));
+        let goals = Vec::from_iter(reached.filter(|it| (self.contains)(automaton, *it)));
+        let mut edges = BTreeSet::from_iter(in_true_time.taken());
+        let mut joins = joins.iter().peekable();
+        while let Some(join) = joins.peek() {
+            let distances = Distances::to(automaton, edges.iter().copied(), &goals);
+            if !distances.is_finite(INITIAL) {
+                return true;
             }
+            // Exact zones are many, so they get only the edges towards the goal.
+            let is_exact = **join == Join::Union;
+            edges.retain(|it| !is_exact || distances.is_finite(automaton.edges[*it].to));
+            let mut taken = BTreeSet::new();
+            for clock in &clocks {
+                let abstraction = Abstraction::with_rates(Loops::All, Rates::RelativeTo(*clock));
+                let allows = |id, _: &Edge| edges.contains(&id);
+                taken.append(
+                    &mut Reach::complete(automaton, abstraction, **join, &allows).references,
+                );
+            }
+            let before = edges.len();
+            edges.retain(|edge| clocks.iter().all(|it| taken.contains(&(*edge, *it))));
+            if !is_exact {
+                // No execution takes the others, which may exclude the next goal too.
+                in_true_time.keep_taken(&edges);
+            }
+            joins.next_if(|_| edges.len() == before);
         }
         false
     }
@@ -129,9 +150,14 @@ impl Goal<'_> {
             return witness::finite(automaton, path, loops, self.contains)
                 .or_else(|| Outline::of(automaton, path).witness(automaton, loops, self.contains));
         }
-        let mut full = Automaton::new(automaton.product.clone(), &Interchangeable::default());
+        let product = match automaton.symmetry {
+            Some(_) => automaton.product.clone(),
+            None => automaton.executable()?,
+        };
+        let mut full = Automaton::new(product, &Interchangeable::default());
         let witness = if automaton.symmetry.is_some() {
             full.merges_wakeups = automaton.merges_wakeups;
+            full.pause_length = automaton.pause_length;
             let path = symmetry::lift(automaton, path, &mut full);
             debug_assert!(path.is_some(), "renaming commutes with every event");
             self.witness(&mut full, &path?, loops)

@@ -48,7 +48,7 @@ impl Scout {
         let suspects = Vec::from_iter(self.suspects.get(&property)?.iter().copied());
         let goal = Goal {
             contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
-            distances: Distances::to(automaton, &self.reach, &suspects),
+            distances: Distances::to(automaton, self.reach.taken(), &suspects),
             faults: 0,
         };
         match goal.probe(automaton, Loops::All) {

@@ -18,14 +18,33 @@ use super::witness::{self, Witness};
 pub struct Sketch {
     pub(super) property: Property,
     /// Some events end a timer of their monitors.
-    pub(super) asked: PropertySet,
-    pub(super) loops: Loops,
-    pub(super) events: Vec<Event>,
-    pub(super) outline: Outline,
+    asked: PropertySet,
+    loops: Loops,
+    events: Vec<Event>,
+    outline: Outline,
     pub(super) is_from_large_search: bool,
 }
 
 impl Sketch {
+    /// Takes the sketch from a counterexample to a built-in property.
+    pub(super) fn of(
+        witness: &mut Witness,
+        property: Property,
+        product: &Product,
+        is_from_large_search: bool,
+    ) -> Option<Sketch> {
+        let (events, outline, loops) = witness.origin.take()?;
+        let is_built_in = product.world.program.properties.selected.is_none();
+        is_built_in.then_some(Sketch {
+            property,
+            asked: product.asked,
+            loops,
+            events,
+            outline,
+            is_from_large_search,
+        })
+    }
+
     /// Whether the events seem to violate the property in a program. This is quick, and no verdict.
     #[must_use]
     pub fn fits(&self, program: &Arc<Program>) -> bool {

@@ -100,7 +100,7 @@ impl States {
 
     pub(super) fn get(&self, id: usize) -> ProductState {
         let mut node = self.remainder(id).clone();
-        node.state.timers = self.timers(id).to_vec();
+        node.state.timers = self.timers[self.timer_list(id)].clone();
         node.memory = self.memories[self.keys[id][2] as usize].clone();
         let mut key = self.keys[id][3..].iter().map(|it| *it as usize);
         node.state.threads = self.threads.get(&mut key);
@@ -115,8 +115,8 @@ impl States {
         &self.remainders[self.keys[id][0] as usize]
     }
 
-    pub(super) fn timers(&self, id: usize) -> &[Timer] {
-        &self.timers[self.timer_list(id)]
+    pub(super) fn listed_timers(&self, list: usize) -> &[Timer] {
+        &self.timers[list]
     }
 
     /// The number of a state's list of timers. New lists get consecutive ones.

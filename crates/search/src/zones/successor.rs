@@ -39,7 +39,7 @@ impl Abstraction {
 
     pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> Rc<[Window]> {
         match &self.rates {
-            Rates::Any => Rc::clone(&automaton.location(at).windows),
+            Rates::Any => Rc::clone(automaton.windows(at)),
             rates => rates.windows(automaton.program(), automaton.timers(at)),
         }
     }
@@ -90,16 +90,34 @@ impl Abstraction {
 
     /// The zone after an edge and any delay, given the zone in which the edge is enabled.
     pub(super) fn follow(&self, automaton: &mut Automaton, edge: EdgeId, enabled: &Zone) -> Zone {
+        let renamed = self.renamed(automaton, edge);
         let edge = &automaton.edges[edge];
         let extra = automaton.timers(edge.from).len()..enabled.clocks();
         let (to, zone) = (
             edge.to,
             enabled.assign(edge.origins().chain(extra.map(Some))),
         );
-        self.wait(automaton, to, zone)
+        renamed.wait(automaton, to, zone)
     }
 
-    fn wait(&self, automaton: &mut Automaton, at: LocationId, mut zone: Zone) -> Zone {
+    /// The same abstraction in the target of an edge, which may have renamed the clock that time is measured on.
+    pub(super) fn renamed(&self, automaton: &Automaton, edge: EdgeId) -> Cow<'_, Abstraction> {
+        let (Some(clock), Some(symmetry)) = (self.rates.reference(), &automaton.symmetry) else {
+            return Cow::Borrowed(self);
+        };
+        let clock = symmetry.clock(&automaton.edges[edge].permutation, clock);
+        Cow::Owned(self.measured_on(clock))
+    }
+
+    pub(super) fn measured_on(&self, clock: u8) -> Abstraction {
+        Abstraction {
+            rates: Rates::RelativeTo(clock),
+            ..*self
+        }
+    }
+
+    /// A zone after any delay.
+    pub(super) fn wait(&self, automaton: &mut Automaton, at: LocationId, mut zone: Zone) -> Zone {
         if !automaton.may_wait(at) {
             return zone;
         }

@@ -137,7 +137,7 @@ impl State {
                 }
             });
         }
-        for (slot, meaning) in memory.iter_mut().zip(meanings) {
+        for (slot, meaning) in memory.iter_mut().zip(meanings).filter(|it| *it.0 != 0) {
             if let Some(it) = remembered(program, *slot, *meaning) {
                 *slot = match rank(&live, it) {
                     0 => 0,
@@ -172,7 +172,7 @@ impl State {
         let strong = memory
             .iter()
             .zip(meanings)
-            .filter(|it| matches!(it.1, SlotType::Rank(..) | SlotType::Id(_)));
+            .filter(|it| *it.0 != 0 && matches!(it.1, SlotType::Rank(..) | SlotType::Id(_)));
         let mut live: SmallVec<_> = strong
             .filter_map(|(slot, meaning)| remembered(program, *slot, *meaning))
             .collect();

@@ -128,6 +128,19 @@ impl Symmetry {
         })
     }
 
+    /// The new number of a modelled clock.
+    pub fn clock(&self, permutation: &Permutation, clock: u8) -> u8 {
+        let swaps = permutation
+            .0
+            .iter()
+            .flat_map(|it| &self.transpositions[*it].clocks);
+        let renamed = swaps.fold(usize::from(clock), |it, swap| match *swap {
+            (one, other) | (other, one) if it == one => other,
+            _ => it,
+        });
+        u8::try_from(renamed).expect("clocks have 8-bit ids")
+    }
+
     /// The permutation that reverses `undone` and then applies `then`.
     pub fn undo_before(&self, undone: &Permutation, then: &Permutation) -> Permutation {
         let shortest = self.classes.iter().flat_map(|class| {

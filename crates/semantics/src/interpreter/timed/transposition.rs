@@ -31,7 +31,7 @@ pub(super) struct Transposition {
     nodes: Swaps,
     threads: Swaps,
     links: Swaps,
-    clocks: Swaps,
+    pub(super) clocks: Swaps,
     /// For each service, the deadlines of its actions.
     actions: Vec<Swaps>,
     slots: Swaps,

@@ -1,0 +1,230 @@
+//! Continues a complete search with longer pauses, to find the longest for which it shows no violation.
+//!
+//! The length of a pause is only the deadline of its timer. So the automaton is the same for every length, and what is
+//! reachable with short pauses stays reachable with longer ones. Partial searches choose the length, and one complete
+//! search proves it.
+
+use std::rc::Rc;
+
+use fencepost_language::program::Program;
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::timed::Site;
+use fencepost_semantics::property::PropertySet;
+
+use super::Answer;
+use super::acceleration::Loops;
+use super::automaton::{Automaton, LocationId};
+use super::error::is_error;
+use super::guided::Distances;
+use super::reach::Reach;
+use super::safety::Goal;
+use super::sketch::Sketch;
+
+/// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
+const EXCESSES: [Nanos; 3] = [1, 8, 64];
+
+/// The lengths of a pause that a caller is interested in.
+#[derive(Clone, Copy, Debug)]
+pub struct PauseRange {
+    /// The longest one.
+    pub longest: Nanos,
+    /// The others are multiples of this.
+    pub resolution: Nanos,
+}
+
+/// The longest pause of a [`PauseRange`] at which the over-approximation has no violation.
+#[derive(Clone, Copy, Debug)]
+pub struct LongestPause {
+    /// Its length.
+    pub length: Nanos,
+    /// The properties whose proofs cover it. For others it is only a guess.
+    pub proved: PropertySet,
+    /// A slightly longer pause, which is probably violated.
+    pub next: Nanos,
+}
+
+/// The longest pause of a timed program, if it has one rule for pauses.
+#[must_use]
+pub fn pause_length(program: &Program) -> Option<Nanos> {
+    match &program.adversary.pauses[..] {
+        [rule] => Some(program.timing.as_ref()?.duration(rule.length?)),
+        _ => None,
+    }
+}
+
+/// What a search with longer pauses adds to the base, up to its first suspects.
+struct Trial {
+    length: Nanos,
+    reach: Reach,
+    suspects: Vec<LocationId>,
+}
+
+struct Search<'a> {
+    automaton: &'a mut Automaton,
+    /// The complete search with the program's own pauses.
+    base: Rc<Reach>,
+    /// Its locations in which a pause lasts.
+    paused: Vec<LocationId>,
+    delivers_first: bool,
+}
+
+/// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
+/// counterexample for [`LongestPause::next`], if one is easy to find.
+pub(super) fn longest(
+    automaton: &mut Automaton,
+    base: Reach,
+    PauseRange {
+        longest,
+        resolution,
+    }: PauseRange,
+) -> Option<(LongestPause, Option<Sketch>)> {
+    let own = pause_length(automaton.program()).filter(|it| *it < longest)?;
+    let mut search = Search::new(automaton, base)?;
+    let mut length = longest;
+    while length > own {
+        let shortest = search
+            .run(length, None)
+            .map(|it| search.shorten(it, own, resolution));
+        match shortest {
+            Some(shortest) => length = own.max((shortest - 1) / resolution * resolution),
+            None if search.delivers_first => {}
+            None => break,
+        }
+        search.delivers_first = false;
+    }
+    let proved = proved(search.automaton);
+    let beyond = EXCESSES.map(|it| longest.min((length / resolution + it) * resolution));
+    let mut longer = beyond.into_iter().filter(|it| *it > length);
+    let refuted = longer.find_map(|it| Some((it, search.refute(it)?)));
+    let next = refuted.as_ref().map_or(beyond[0], |it| it.0);
+    Some((
+        LongestPause {
+            length,
+            proved,
+            next,
+        },
+        refuted.map(|it| it.1),
+    ))
+}
+
+/// The properties that a complete search without suspects proves, with no bound and no further search by the driver.
+fn proved(automaton: &Automaton) -> PropertySet {
+    let (product, program) = (&automaton.product, automaton.program());
+    let is_exact = automaton.inexact_ranks.is_none()
+        && product.cutoffs.met().next().is_none()
+        && program.without_merged_notices().is_none()
+        && program.with_clock_ranges().is_none();
+    match is_exact {
+        true => product.asked,
+        false => PropertySet::EMPTY,
+    }
+}
+
+fn is_suspect(automaton: &Automaton, at: LocationId) -> bool {
+    !automaton.states.remainder(at).violated.is_empty() || is_error(automaton, at)
+}
+
+impl<'a> Search<'a> {
+    fn new(automaton: &'a mut Automaton, base: Reach) -> Option<Self> {
+        let reached = (0..automaton.locations()).filter(|it| base.has_reached(*it));
+        if reached.clone().any(|it| is_suspect(automaton, it)) {
+            return None;
+        }
+        let is_paused = |at: &LocationId| {
+            let mut timers = automaton.timers(*at).iter();
+            timers.any(|it| matches!(it.site, Site::Pause(_)))
+        };
+        Some(Search {
+            paused: reached.filter(is_paused).collect(),
+            base: Rc::new(base),
+            // Pauses far beyond the edge can add very many locations, so a search like the scout's comes first.
+            delivers_first: true,
+            automaton,
+        })
+    }
+
+    /// Searches the locations that have a distance, or all of them. `None` if it reaches a fixed point without a suspect.
+    fn run(&mut self, length: Nanos, within: Option<&Distances>) -> Option<Trial> {
+        self.automaton.set_pause_length(length);
+        let contains = |at| within.is_none_or(|it| it.is_finite(at));
+        let sources = self.paused.iter().copied().filter(|it| contains(*it));
+        let mut reach = Reach::resumed(self.automaton, &self.base, sources);
+        reach.abstraction.delivers_first = self.delivers_first;
+        let (mut suspects, mut steps, mut budget) = (Vec::new(), 0, usize::MAX);
+        while steps < budget
+            && let Some(at) = reach.pop()
+        {
+            steps += 1;
+            if is_suspect(self.automaton, at) {
+                suspects.push(at);
+                // Later suspects often need a shorter pause.
+                budget = budget.min(if within.is_some() {
+                    0
+                } else {
+                    steps + steps / 2
+                });
+            } else {
+                reach.explore(self.automaton, at, &|_, edge| contains(edge.to));
+            }
+        }
+        (!suspects.is_empty()).then_some(Trial {
+            length,
+            reach,
+            suspects,
+        })
+    }
+
+    /// The shortest pause above `safe` with which the edges of a trial still lead to a suspect.
+    fn shorten(&mut self, trial: Trial, mut safe: Nanos, resolution: Nanos) -> Nanos {
+        let Trial {
+            mut length,
+            reach,
+            suspects,
+        } = trial;
+        let within = Distances::to(self.automaton, reach.taken(), &suspects);
+        drop(reach);
+        // The first trial usually comes close to the edge, so later ones descend in growing strides.
+        let mut stride = if self.delivers_first {
+            Nanos::MAX
+        } else {
+            16 * resolution
+        };
+        loop {
+            let next = (safe / resolution + 1) * resolution;
+            if next >= length {
+                return length;
+            }
+            let target = safe.midpoint(length).max(length - stride);
+            let target = next.max(target - target % resolution);
+            stride = stride.saturating_mul(8);
+            match self.run(target, Some(&within)) {
+                Some(_) => length = target,
+                None => safe = target,
+            }
+        }
+    }
+
+    fn refute(&mut self, length: Nanos) -> Option<Sketch> {
+        let trial = self.run(length, None)?;
+        let states = &self.automaton.states;
+        let violated = |at: LocationId| states.remainder(at).violated;
+        let property = violated(trial.suspects[0]).iter().next()?;
+        let suspects = trial.suspects.iter().copied();
+        let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));
+        let edges = self.base.taken().chain(trial.reach.taken());
+        let distances = Distances::to(self.automaton, edges, &suspects);
+        let goal = Goal {
+            contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
+            faults: distances.fewest_faults()?,
+            distances,
+        };
+        [Loops::WithoutFaults, Loops::All]
+            .into_iter()
+            .find_map(|loops| match goal.probe(self.automaton, loops) {
+                Answer::Found(mut witness, _) => {
+                    Sketch::of(&mut witness, property, &self.automaton.product, false)
+                }
+                Answer::Impossible | Answer::Undecided => None,
+            })
+    }
+}

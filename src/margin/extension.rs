@@ -1,0 +1,46 @@
+//! The extension of a proof to longer pauses, which saves checking them.
+
+use fencepost_search::{LongestPause, pause_length};
+use fencepost_semantics::property::PropertyId;
+
+use super::Verdict;
+use crate::check::{CheckPlan, CheckResult};
+
+/// What a safe check has found out about longer pauses.
+pub(super) struct Extension {
+    longest: LongestPause,
+    /// Whether the check's proofs are not vacuous, and rest on no bound of the search and no guessed annotation.
+    is_conclusive: bool,
+}
+
+/// Whether a value is the length of all pauses in its check.
+pub(super) fn is_pause_length(plan: &CheckPlan, value: i64) -> bool {
+    pause_length(&plan.model.program) == Some(value)
+}
+
+impl Extension {
+    pub(super) fn of(check: &CheckResult) -> Option<Extension> {
+        let mut searches = check.searches.iter();
+        let longest = searches.clone().find_map(|it| it.findings.longest_pause)?;
+        (Verdict::of(check) == Verdict::Safe).then(|| Extension {
+            longest,
+            is_conclusive: check.rows().any(|it| it.vacuity().is_none())
+                && searches.all(|it| it.findings.bounds.is_empty() && it.assumed.is_none()),
+        })
+    }
+
+    /// The longest pause that seems safe, and a longer one that seems violated.
+    pub(super) fn edge(&self) -> (i64, i64) {
+        (self.longest.length, self.longest.next)
+    }
+
+    /// Whether the check of another value would be safe.
+    pub(super) fn proves(&self, plan: &CheckPlan, value: i64) -> bool {
+        let LongestPause { length, proved, .. } = self.longest;
+        let is_proved = |id: &PropertyId| id.built_in().is_some_and(|it| proved.contains(it));
+        self.is_conclusive
+            && value <= length
+            && is_pause_length(plan, value)
+            && plan.properties.iter().all(is_proved)
+    }
+}
