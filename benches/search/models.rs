@@ -10,7 +10,7 @@ pub(crate) const SAFETY: [&str; 8] = [
     "etcd-mutex --variant pauses --set ttl=12",
     "zookeeper --variant pauses --set session=12",
     "chubby --variant pauses --set lease=16 --set client.worker.copies=3",
-    "kubernetes-lease --variant pauses --set lease-duration=150 --set renew-deadline=100 --set retry-period=2",
+    "kubernetes-lease --variant pauses --set lease-duration=15 --set renew-deadline=10 --set retry-period=2",
     "kubernetes-lease --variant as-documented --set lease-duration=30 --set renew-deadline=20 --set client.candidate.copies=3",
 ];
 
@@ -20,14 +20,14 @@ pub(crate) const LARGE: [&str; 5] = [
     "redis-single --variant as-documented --set ttl=14 --set client.worker.copies=3",
     "etcd-mutex --variant pauses --set ttl=18",
     "zookeeper --variant pauses --set session=21",
-    "kubernetes-lease --variant pauses --set lease-duration=15 --set renew-deadline=10 --set retry-period=2 --set client.candidate.copies=3",
+    "kubernetes-lease --variant pauses --set lease-duration=21 --set renew-deadline=14 --set retry-period=2",
 ];
 
 /// Millions of states with the monitors of all properties.
 pub(crate) const ALL_PROPERTIES: [&str; 3] = [
     "redis-single --variant as-documented --set ttl=40",
     "etcd-mutex --variant pauses --set ttl=6",
-    "kubernetes-lease --variant pauses --set lease-duration=45 --set renew-deadline=30 --set retry-period=2",
+    "kubernetes-lease --variant pauses --set lease-duration=9 --set renew-deadline=6 --set retry-period=2",
 ];
 
 /// Millions of states are cheaper than the counterexample.
