@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use clap::Args;
-use fencepost_harness::Template;
+use fencepost_harness::Runtime;
 use fencepost_loader::template;
 
 use super::output::emit;
@@ -24,7 +24,7 @@ pub(super) struct New {
     name: String,
     /// Write a worker for `fencepost test` in this language, instead of a model
     #[arg(long, value_name = "LANGUAGE")]
-    worker: Option<Template>,
+    worker: Option<Runtime>,
 }
 
 fn name(text: &str) -> Result<String, String> {
@@ -46,12 +46,12 @@ fn name(text: &str) -> Result<String, String> {
 
 impl New {
     pub(super) fn run(&self) -> CliResult {
-        let extension = self.worker.map_or("toml", Template::extension);
+        let extension = self.worker.map_or("toml", Runtime::extension);
         let path = PathBuf::from(format!("{}.{extension}", self.name));
         let shown = path.display();
         let (text, next_steps) = match self.worker {
             Some(worker) => (
-                worker.text().to_owned(),
+                worker.template().to_owned(),
                 worker.next_steps(&shown.to_string()),
             ),
             None => (

@@ -57,7 +57,9 @@ struct page {
     int64_t is_server;
     int64_t refused_port;
     int64_t ran_out_of_timers;
+    _Atomic int64_t wall_offset;
     int64_t ports[PORTS];
+    int64_t closed_ports[PORTS]; /* given ports that refuse connections for now */
     struct timer timers[TIMERS];
 };
 
@@ -145,13 +147,13 @@ static struct timeval timeval_of(int64_t time) {
 
 static int64_t origin(clockid_t clock) {
     bool is_realtime = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
-    return is_realtime ? REALTIME_ORIGIN : MONOTONIC_ORIGIN;
+    return is_realtime ? REALTIME_ORIGIN + page()->wall_offset : MONOTONIC_ORIGIN;
 }
 
 /* The time until an absolute deadline. A condition variable does not tell its clock, but the origins are far apart. */
 static int64_t time_until(const struct timespec *deadline) {
     int64_t time = nanoseconds(deadline);
-    return time - (time > REALTIME_ORIGIN / 2 ? REALTIME_ORIGIN : MONOTONIC_ORIGIN) - page()->now;
+    return time - origin(time > REALTIME_ORIGIN / 2 ? CLOCK_REALTIME : CLOCK_MONOTONIC) - page()->now;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
@@ -426,9 +428,9 @@ unsigned alarm(unsigned seconds) {
 
 /* Connections */
 
-static bool is_given_port(int64_t port) {
+static bool is_among(const int64_t *ports, int64_t port) {
     for (int index = 0; index < PORTS; index++) {
-        if (page()->ports[index] == port) {
+        if (ports[index] == port) {
             return true;
         }
     }
@@ -450,8 +452,9 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     int64_t port = ntohs(is_v4 ? v4->sin_port : v6->sin6_port);
     bool is_loopback = is_v4 ? v4->sin_addr.s_addr == htonl(INADDR_LOOPBACK)
                              : IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr) && v6->sin6_addr.s6_addr32[3] == htonl(INADDR_LOOPBACK);
-    if (!page()->is_server && !(is_loopback && is_given_port(port))) {
-        if (!is_given_port(port)) {
+    bool is_given = is_among(page()->ports, port);
+    if (!page()->is_server && (!is_loopback || !is_given || is_among(page()->closed_ports, port))) {
+        if (!is_given) {
             page()->refused_port = port;
         }
         errno = ECONNREFUSED;

@@ -14,6 +14,7 @@ mod findings;
 mod options;
 mod property;
 mod report;
+mod runtime;
 mod schedule;
 #[cfg(unix)]
 pub mod server;
@@ -27,6 +28,7 @@ use std::sync::atomic::AtomicBool;
 pub use error::{Error, Result};
 pub use options::Options;
 pub use report::{Case, Report, Status};
+pub use runtime::Runtime;
 pub use template::Template;
 
 /// How far a test is.

@@ -1,8 +1,10 @@
-//! The workers that `fencepost new` writes.
+//! The templates of version 0.3, as a view of the table of runtimes.
 
 use clap::ValueEnum;
 
-/// The language of a worker.
+use crate::runtime::{self, Runtime};
+
+/// The language of a worker. [`Runtime`] has all languages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Template {
     /// A Python script
@@ -12,30 +14,25 @@ pub enum Template {
 }
 
 impl Template {
+    fn runtime(self) -> Runtime {
+        match self {
+            Template::Python => runtime::PYTHON,
+            Template::Node => runtime::NODE,
+        }
+    }
+
     /// The extension of its file.
     pub fn extension(self) -> &'static str {
-        match self {
-            Template::Python => "py",
-            Template::Node => "mjs",
-        }
+        self.runtime().extension()
     }
 
     /// The source.
     pub fn text(self) -> &'static str {
-        match self {
-            Template::Python => include_str!("../templates/worker.py"),
-            Template::Node => include_str!("../templates/worker.mjs"),
-        }
+        self.runtime().template()
     }
 
     /// The commands that install its client library and test it.
     pub fn next_steps(self, file: &str) -> String {
-        let (install, test) = match self {
-            Template::Python => ("pip install redis", "--fork -- python3"),
-            Template::Node => ("npm install ioredis", "-- node"),
-        };
-        format!(
-            "Install its client:  {install}\nTest it:             fencepost test {test} {file}\n"
-        )
+        self.runtime().next_steps(file)
     }
 }

@@ -18,6 +18,8 @@ pub(super) const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
 
 const WORD: usize = 8;
 const NANOSECONDS: u64 = 1_000_000;
+/// 25 years. The library tells a deadline's clock by its size, so the two clocks must stay far apart.
+const LARGEST_OFFSET: Millis = 25 * 365 * 86_400_000;
 
 // The words of `struct page`.
 const NOW: usize = 0;
@@ -26,8 +28,11 @@ const DEATH_SIGNAL: usize = 2;
 const IS_SERVER: usize = 3;
 const REFUSED_PORT: usize = 4;
 const RAN_OUT_OF_TIMERS: usize = 5;
-const FIRST_PORT: usize = 6;
-const FIRST_TIMER: usize = 16;
+const WALL_OFFSET: usize = 6;
+const FIRST_PORT: usize = 7;
+const FIRST_CLOSED_PORT: usize = FIRST_PORT + PORTS;
+const FIRST_TIMER: usize = FIRST_CLOSED_PORT + PORTS;
+const PORTS: usize = 10;
 const TIMERS: usize = 128;
 
 // The words of `struct timer`.
@@ -101,8 +106,22 @@ impl Clock {
     }
 
     pub(super) fn allow_ports(&self, ports: &[u16]) -> Result<()> {
-        let mut words = (FIRST_PORT..FIRST_TIMER).zip(ports);
-        words.try_for_each(|(word, port)| self.write(word, (*port).into()))
+        self.write_ports(FIRST_PORT, ports)
+    }
+
+    /// Makes new connections to these allowed ports fail, as if nothing listened there. Replaces the last list.
+    pub(super) fn refuse_ports(&self, ports: &[u16]) -> Result<()> {
+        self.write_ports(FIRST_CLOSED_PORT, ports)
+    }
+
+    fn write_ports(&self, first_word: usize, ports: &[u16]) -> Result<()> {
+        if ports.len() > PORTS {
+            return Err(Error::new(format!(
+                "a worker can have at most {PORTS} ports"
+            )));
+        }
+        let port = |index: usize| ports.get(index).copied().map_or(0, u64::from);
+        (0..PORTS).try_for_each(|index| self.write(first_word + index, port(index)))
     }
 
     /// The last port that a worker tried to connect to and was not given.
@@ -113,6 +132,17 @@ impl Clock {
 
     pub(super) fn set(&self, now: Millis) -> Result<()> {
         self.write(NOW, now * NANOSECONDS)
+    }
+
+    /// Shifts the wall clock until the next call. Monotonic time and the waits that have begun are unaffected.
+    pub(super) fn set_wall_offset(&self, offset_ms: i64) -> Result<()> {
+        if offset_ms.unsigned_abs() > LARGEST_OFFSET {
+            return Err(Error::new("a wall clock can be wrong by at most 25 years"));
+        }
+        self.write(
+            WALL_OFFSET,
+            (offset_ms * NANOSECONDS.cast_signed()).cast_unsigned(),
+        )
     }
 
     pub(super) fn seed(&self, seed: u32) -> Result<()> {

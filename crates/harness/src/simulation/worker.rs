@@ -1,5 +1,6 @@
 //! A worker's process: starts it on the virtual clock, waits for it, reads its output, and kills it.
 
+use std::borrow::Cow;
 use std::fs;
 use std::io::{self, PipeReader, Read, Write};
 use std::os::fd::OwnedFd;
@@ -17,13 +18,13 @@ use super::clock::{self, Clock, Timer};
 use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
 use crate::error::{Error, Result};
 use crate::options::Options;
-use crate::schedule::{Work, worker_name};
+use crate::runtime::{self, Setting};
+use crate::schedule::worker_name;
 
 const FORK_SERVER: (&str, &str) = (
     "fork_server.py",
     include_str!("../../preload/fork_server.py"),
 );
-const NODE_SEED: (&str, &str) = ("seed.cjs", include_str!("../../preload/seed.cjs"));
 const LIBRARY: &str = "clock.so";
 
 const OUTPUT_LIMIT: usize = 4 << 20;
@@ -35,8 +36,11 @@ const SHOWN_WIDTH: usize = 200;
 /// Writes the files that workers load.
 pub(super) fn install(directory: &Path) -> Result<()> {
     fs::write(directory.join(LIBRARY), clock::LIBRARY)?;
-    for (name, text) in [FORK_SERVER, NODE_SEED] {
-        fs::write(directory.join(name), text)?;
+    fs::write(directory.join(FORK_SERVER.0), FORK_SERVER.1)?;
+    for setting in runtime::settings() {
+        if let Setting::Load { file, text, .. } = setting {
+            fs::write(directory.join(file), text)?;
+        }
     }
     Ok(())
 }
@@ -81,7 +85,7 @@ pub(super) struct Worker<'a> {
     ports: Vec<u16>,
     pub(super) clock: Clock,
     process: Option<Process>,
-    work: Option<Work>,
+    variables: Vec<(&'static str, String)>,
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
@@ -111,7 +115,7 @@ impl<'a> Worker<'a> {
             ports,
             clock,
             process: None,
-            work: None,
+            variables: Vec::new(),
             output: Vec::new(),
             unread: Vec::new(),
             status: None,
@@ -126,15 +130,12 @@ impl<'a> Worker<'a> {
         u32::from(self.options.seed) << 8 | name
     }
 
-    fn command(&self, work: Work) -> Command {
+    fn command(&self) -> Command {
         let mut words: Vec<_> = self.options.command.iter().map(PathBuf::from).collect();
         if let Some(script) = self.options.script_position().filter(|_| self.options.fork) {
             words.insert(script, self.directory.join(FORK_SERVER.0));
         }
         let lock_ports: Vec<_> = self.ports[1..].iter().map(u16::to_string).collect();
-        let mut node_options = std::env::var_os("NODE_OPTIONS").unwrap_or_default();
-        node_options.push(" --require ");
-        node_options.push(self.directory.join(NODE_SEED.0));
         let mut command = Command::new(&words[0]);
         command
             .args(&words[1..])
@@ -142,22 +143,30 @@ impl<'a> Worker<'a> {
             .env("FENCEPOST_PORTS", lock_ports.join(","))
             .env("FENCEPOST_DATA_PORT", self.ports[0].to_string())
             .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
-            .env(
-                "FENCEPOST_WORK_MS",
-                work.duration(self.options.lease).to_string(),
-            )
             .env("FENCEPOST_SEED", self.seed().to_string())
-            .env("NODE_OPTIONS", node_options)
-            // The kernel's queues of io_uring would hide work from the test for quiescence.
-            .env("UV_USE_IO_URING", "0")
-            .env("PYTHONHASHSEED", "0")
-            .env("PYTHONUNBUFFERED", "1")
+            .envs(self.variables.iter().cloned())
             .process_group(0);
+        for setting in runtime::settings() {
+            match setting {
+                Setting::Set(variable, value) => command.env(variable, value),
+                Setting::Load {
+                    variable,
+                    option,
+                    file,
+                    ..
+                } => {
+                    let mut value = std::env::var_os(variable).unwrap_or_default();
+                    value.push(format!(" {option} "));
+                    value.push(self.directory.join(file));
+                    command.env(variable, value)
+                }
+            };
+        }
         self.clock.attach(&mut command);
         command
     }
 
-    fn spawn(&self, work: Work) -> io::Result<Process> {
+    fn spawn(&self) -> io::Result<Process> {
         let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
         for reader in [&stdout, &stderr] {
             fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
@@ -170,7 +179,7 @@ impl<'a> Worker<'a> {
             }
             false => (None, Stdio::null()),
         };
-        let mut command = self.command(work);
+        let mut command = self.command();
         let child = command
             .stdin(stdin)
             .stdout(stdout_writer)
@@ -184,11 +193,11 @@ impl<'a> Worker<'a> {
         })
     }
 
-    /// Starts a run. The clock must be set first.
-    pub(super) fn start(&mut self, work: Work) -> Result<()> {
-        // A fork server's imports may have read the environment, so it serves only one length of work.
-        if self.work.replace(work) != Some(work) {
-            self.process = None;
+    /// Starts a run, with `variables` added to the environment. The clock must be set first.
+    pub(super) fn start(&mut self, variables: Vec<(&'static str, String)>) -> Result<()> {
+        // A fork server's imports may have read the environment.
+        if self.variables != variables {
+            (self.process, self.variables) = (None, variables);
         }
         (self.status, self.next_timer) = (None, None);
         self.output.clear();
@@ -196,7 +205,7 @@ impl<'a> Worker<'a> {
         self.clock.clear_timers()?;
         self.clock.seed(self.seed())?;
         if self.process.is_none() {
-            self.process = Some(self.spawn(work).map_err(|error| {
+            self.process = Some(self.spawn().map_err(|error| {
                 Error::new(format!("cannot run `{}`: {error}", self.options.command[0]))
             })?);
             if self.options.fork {
@@ -337,9 +346,14 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
+    /// Standard output and standard error of this run.
+    pub(super) fn output(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(&self.output)
+    }
+
     /// The last line of the output that names an error.
     pub(super) fn last_error(&self) -> Option<String> {
-        let output = String::from_utf8_lossy(&self.output);
+        let output = self.output();
         let mut lines = output.lines().rev().map(str::trim);
         let line = lines.find(|it| it.contains("Error") || it.contains("Exception"));
         line.map(shortened)
@@ -354,7 +368,7 @@ impl<'a> Worker<'a> {
                  127.0.0.1, at the ports in FENCEPOST_PORTS and FENCEPOST_DATA_PORT."
             );
         }
-        let output = String::from_utf8_lossy(&self.output);
+        let output = self.output();
         let mut lines: Vec<_> = output
             .lines()
             .rev()

@@ -91,7 +91,8 @@ pub(super) fn run(lane: &mut Lane<'_>, setup: Setup<'_>) -> Result<Record> {
         lane,
     };
     for &worker in &run.workers {
-        run.lane.workers[worker].start(setup.schedule.workload.0[worker])?;
+        let work = setup.schedule.workload.0[worker].duration(run.lane.options.lease);
+        run.lane.workers[worker].start(vec![("FENCEPOST_WORK_MS", work.to_string())])?;
         run.lane.workers[worker].is_examined = setup.alone.is_some();
     }
     run.take_steps()?;
