@@ -145,7 +145,8 @@ def type_of(value):
         case "impl_trait", it:
             return f"impl {bounds(it)}"
         case "dyn_trait", it:
-            return "dyn " + " + ".join(path_of(one["trait"]) for one in it["traits"])
+            traits = [path_of(one["trait"]) for one in it["traits"]]
+            return "_" if "_" in traits else "dyn " + " + ".join(traits)
         case "qualified_path", it:
             return f"{type_of(it['self_type'])}::{it['name']}"
         case "function_pointer", {"sig": it}:
@@ -186,7 +187,8 @@ def function(path, it, owners=()):
     arguments = [f"any::<{ty}>()" if is_inferred(ty) else name for name, ty in inputs.items()]
     body = f"{path}({', '.join(arguments)})"
     if is_inferred(result):
-        body, result = f"let _: {result.removeprefix(' -> ')} = {body};", ""
+        annotation = "_" if "impl " in result else result.removeprefix(" -> ")
+        body, result = f"let _: {annotation} = {body};", ""
     head = "const " * it["header"]["is_const"] + header("f", [*owners, it], parameters, result)
     return f"{head} {{ {body} }}"
 
@@ -236,7 +238,7 @@ def data_type(path, definition, it):
                 trait = "serde::de::DeserializeOwned"
             trait = trait.replace("std::panic::", "").replace("std::fmt::", "")
             trait = trait.replace("<&", "<&'static ")
-            if not is_inferred(trait):
+            if not is_inferred(trait) and not is_inferred(this):
                 traits.setdefault((header("f", [block]), this), []).append(trait)
     for (head, this), names in traits.items():
         if head == "fn f()":
@@ -256,6 +258,8 @@ def implementations(path, it):
             continue
         parameters = ", ".join(f"{name}: {type_of(ty)}" for name, ty in inner["sig"]["inputs"])
         head = header(member["name"], [inner], parameters, returns(inner["sig"]))
+        if inner["has_body"] and is_inferred(returns(inner["sig"])):
+            continue  # Other crates cannot name its result, so they cannot override it.
         if inner["has_body"]:
             provided += f"\n    {head} {{ unreachable!() }}"
         else:

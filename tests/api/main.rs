@@ -35,3 +35,5 @@ mod facade;
 mod v0_1;
 #[rustfmt::skip]
 mod v0_2;
+#[rustfmt::skip]
+mod v0_3;

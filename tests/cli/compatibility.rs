@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 3. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 4. Never edit them.
 
 use std::fs;
 use std::process::Output;
@@ -8,17 +8,18 @@ use std::process::Output;
 use fencepost_loader::ModelFile;
 use serde_json::Value;
 
-use crate::process::{check_text, fencepost, stderr, stdout};
+use crate::process::{check_text, command, fencepost, stderr, stdout};
 
 const FORMAT_1: &str = include_str!("released/format-1/models/no-expiry.toml");
 const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 3] = [
+const RELEASED_MODELS: [(&str, usize); 4] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
+    ("format-4/models", 6),
 ];
 
 fn released(path: &str) -> String {
@@ -68,7 +69,11 @@ fn released_models_load() {
 
 #[test]
 fn built_in_models_keep_their_released_parameters_and_variants() {
-    for (format, name) in [(2, "redis-single"), (3, "kubernetes-lease")] {
+    for (format, name) in [
+        (2, "redis-single"),
+        (3, "kubernetes-lease"),
+        (4, "shedlock"),
+    ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
         let new = fencepost::catalogue::get(name).unwrap();
@@ -101,8 +106,15 @@ fn released_models_get_their_verdicts_except_a_corrected_one() {
 
 #[test]
 fn small_released_models_pass_without_warnings() {
-    for name in ["my-lock", "semaphore-refilled", "single"] {
-        let path = released(&format!("format-3/models/{name}.toml"));
+    for (format, name) in [
+        (3, "my-lock"),
+        (3, "semaphore-refilled"),
+        (3, "single"),
+        (4, "my-lock"),
+        (4, "backoff"),
+        (4, "leader-polls-marked"),
+    ] {
+        let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
         assert!(!text.contains("warning"), "{text}");
     }
@@ -131,11 +143,52 @@ fn released_schedules_show_their_violation_and_its_fix() {
             "on-disk=yes",
         ),
         ("format-3/schedules/timed.toml", "resource.fencing=on"),
+        ("format-4/schedules/saved.toml", "resource.fencing=on"),
     ] {
         let path = released(schedule);
         expect_exit(1, &fencepost(&["run", &path]));
         expect_exit(0, &fencepost(&["run", &path, "--set", fix]));
     }
+}
+
+#[test]
+fn a_released_model_with_under_keeps_its_proof() {
+    let path = released("format-4/old-token-with-under.toml");
+    expect_exit(
+        0,
+        &fencepost(&["check", &path, "--property=stale-overwrite"]),
+    );
+}
+
+/// Objects may have gained fields.
+fn assert_extends(new: &Value, old: &Value, path: &str) {
+    match (new, old) {
+        (Value::Object(new), Value::Object(old)) => {
+            for (key, old) in old {
+                assert!(new.contains_key(key), "{path}/{key}");
+                assert_extends(&new[key], old, &format!("{path}/{key}"));
+            }
+        }
+        (Value::Array(new), Value::Array(old)) if new.len() == old.len() => {
+            for (index, old) in old.iter().enumerate() {
+                assert_extends(&new[index], old, &format!("{path}/{index}"));
+            }
+        }
+        _ => assert_eq!(new, old, "{path}"),
+    }
+}
+
+#[test]
+fn a_released_history_gets_its_released_report() {
+    let output = command(&["audit", "paused-holder.jsonl", "--format=json"])
+        .current_dir(released("format-4/histories"))
+        .output()
+        .unwrap();
+    expect_exit(1, &output);
+    let old = include_str!("released/format-4/histories/paused-holder.report.json");
+    let mut old: Value = serde_json::from_str(old).unwrap();
+    old["fencepost"] = env!("CARGO_PKG_VERSION").into();
+    assert_extends(&json(&output), &old, "");
 }
 
 #[test]
@@ -313,7 +366,7 @@ fn json_matches_the_released_schemas() {
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        for release in ["format-2", "format-3"] {
+        for release in ["format-2", "format-3", "format-4"] {
             let schema = fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
             let schema: Value = serde_json::from_slice(&schema).unwrap();
             jsonschema::validate(&schema, &output).unwrap();
@@ -323,15 +376,15 @@ fn json_matches_the_released_schemas() {
 
 #[test]
 fn released_flags_still_exist() {
-    let model = "fencing set variant";
+    let model = "fencing clients set variant";
     let search = "engine threads no-reductions max-states max-memory timeout hosts process";
-    let commands: [(&str, &[&str]); 13] = [
+    let commands: [(&str, &[&str]); 16] = [
         (
             "check",
             &[
                 model,
                 search,
-                "property format out trace-format trace-out report",
+                "property format out trace-format trace-out report itf-dialect verbose watch",
             ],
         ),
         ("explore", &[model, search, "property addr open"]),
@@ -343,15 +396,31 @@ fn released_flags_still_exist() {
             "margin",
             &[model, search, "property resolution from to format"],
         ),
-        ("run", &["fencing set"]),
+        ("run", &["fencing clients set property verbose"]),
         ("study", &[search]),
-        ("models", &[model, "expanded slots format"]),
-        ("new", &[]),
+        ("models", &[model, "expanded slots format pages verbose"]),
+        ("new", &["worker"]),
         ("fmt", &["check"]),
         (
             "export",
-            &[model, "property bound-counters exact-notices format out"],
+            &[
+                model,
+                "property bound-counters exact-notices repeat-notices format out",
+            ],
         ),
+        (
+            "audit",
+            &["skew ttl time-unit property examples format out"],
+        ),
+        (
+            "test",
+            &[
+                "server nodes lease workers workload fork seed",
+                "faults kinds budget horizon schedule threads timeout",
+                "expect save-expect history format out",
+            ],
+        ),
+        ("lsp", &[]),
         ("schema", &[]),
         ("completions", &[]),
         ("man", &["dir"]),
@@ -362,7 +431,9 @@ fn released_flags_still_exist() {
             let flag = format!("--{flag}");
             let mut lines = help.lines();
             assert!(
-                lines.any(|line| line.split_whitespace().next() == Some(&flag)),
+                lines.any(
+                    |line| line.split_whitespace().find(|it| !it.ends_with(',')) == Some(&flag)
+                ),
                 "{command} {flag}"
             );
         }
