@@ -93,7 +93,7 @@ def table(headings: list[str], rows: list[list[str]]) -> str:
 
 def overview_row(library: Library) -> list[str]:
     report = json.loads(library.report.read_text())
-    own = [f"`{it.name}`" for it in findings(library) if it.cause == "library"]
+    own = [f"`{it.name}`" for it in findings(library) if it.cause != "lease"]
     return [
         f"[{library.name}](../examples/libraries/{library.worker})",
         f"{'PyPI' if library.is_python else 'npm'} {library.version()}",
@@ -104,8 +104,8 @@ def overview_row(library: Library) -> list[str]:
 
 def section(library: Library) -> str:
     """The findings of one library. Each of its own must have a cause in libraries.toml, and each cause a finding."""
-    found = sorted(findings(library), key=lambda it: it.cause != "library")
-    own = {it.name for it in found if it.cause == "library"}
+    found = sorted(findings(library), key=lambda it: it.cause == "lease")
+    own = {it.name for it in found if it.cause != "lease"}
     if own != set(library.causes):
         sys.exit(f"{library.name}: the report has {sorted(own)}, but libraries.toml explains {sorted(library.causes)}")
     rows = [
@@ -113,13 +113,13 @@ def section(library: Library) -> str:
             f"`{it.name}`",
             f"`{it.schedule}`",
             ", ".join(it.faults),
-            library.causes[it.name] if it.cause == "library" else "Every lease",
+            library.causes[it.name] if it.cause != "lease" else "Every lease",
         ]
         for it in found
     ]
     report = json.loads(library.report.read_text())
     options = f" Options: `{' '.join(library.options)}`." if library.options else ""
-    warnings = "".join(f"\nWarning: {it}\n" for it in report["warnings"])
+    warnings = "".join(f"\n{it}\n" for it in report["warnings"])
     return (
         f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n\n"
         + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows)

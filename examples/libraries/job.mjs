@@ -13,6 +13,22 @@ export const servers = String(process.env.FENCEPOST_PORTS)
   .map((port) => new Redis(Number(port), HOST));
 
 /**
+ * Uses the lock in each round, and lives on, as a service does after an error too.
+ * @param {() => Promise<void>} useLock
+ * @returns {Promise<never>}
+ */
+export async function serve(useLock) {
+  for (let round = 0; round < Number(process.env.FENCEPOST_ROUNDS); round++) {
+    if (round > 0) {
+      await sleep(Number(process.env.FENCEPOST_REST_MS));
+    }
+    await useLock().catch(console.error);
+  }
+  await sleep(Number(process.env.FENCEPOST_LINGER_MS));
+  process.exit(0);
+}
+
+/**
  * Appends the worker's name to the data, unless the lock is reported lost.
  * @param {AbortSignal} lost
  * @param {() => boolean} isHeld Asked at the start, and just before the write.

@@ -2,6 +2,8 @@
 
 import os
 import threading
+import time
+import traceback
 from collections.abc import Callable
 
 import redis
@@ -23,11 +25,23 @@ class Job:
         """A client for each lock server."""
         return [redis.Redis(host=HOST, port=port) for port in self.ports]
 
+    def serve(self, use_lock: Callable[[], object]) -> None:
+        """Uses the lock in each round, and lives on, as a service does after an error too."""
+        for turn in range(int(os.environ["FENCEPOST_ROUNDS"])):
+            if turn > 0:
+                time.sleep(int(os.environ["FENCEPOST_REST_MS"]) / 1000)
+            try:
+                use_lock()
+            except Exception:
+                traceback.print_exc()
+        time.sleep(int(os.environ["FENCEPOST_LINGER_MS"]) / 1000)
+
     def run(self, is_held: Callable[[], object]) -> None:
         """Acts as holder. `is_held` is asked just before the write."""
         store = redis.Redis(host=HOST, port=int(os.environ["FENCEPOST_DATA_PORT"]), decode_responses=True)
         with self._mutex:
             self._is_holding = True
+            self._ended.clear()
             print("hold", flush=True)
         try:
             value = store.get("data") or ""

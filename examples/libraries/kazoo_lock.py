@@ -13,7 +13,13 @@ job = Job()
 client = KazooClient(f"{HOST}:{job.ports[0]}", timeout=job.lease_seconds)
 client.add_listener(on_change)
 client.start()
-with client.Lock("/job"):
-    if client.connected:
-        job.run(lambda: client.connected)
-client.stop()
+lock = client.Lock("/job")
+
+
+def use_lock() -> None:
+    with lock:
+        if client.connected:
+            job.run(lambda: client.connected)
+
+
+job.serve(use_lock)

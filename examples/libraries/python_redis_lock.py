@@ -1,11 +1,15 @@
 """python-redis-lock, with automatic renewal. It takes whole seconds."""
 
-import contextlib
-
 import redis_lock
 from job import Job
 
 job = Job()
 lock = redis_lock.Lock(job.servers()[0], "job", expire=job.lease_seconds, auto_renewal=True)
-with contextlib.suppress(redis_lock.NotAcquired), lock:
-    job.run(lambda: lock.get_owner_id() == lock.id)
+
+
+def use_lock() -> None:
+    with lock:
+        job.run(lambda: lock.get_owner_id() == lock.id)
+
+
+job.serve(use_lock)

@@ -4,5 +4,11 @@ from job import Job
 
 job = Job()
 lock = job.servers()[0].lock("job", timeout=job.lease_seconds, raise_on_release_error=False)
-with lock:
-    job.run(lock.owned)
+
+
+def use_lock() -> None:
+    with lock:
+        job.run(lock.owned)
+
+
+job.serve(use_lock)

@@ -1,6 +1,5 @@
 """The class `RedisLock` of sherlock. It takes whole seconds."""
 
-import contextlib
 import math
 
 import sherlock
@@ -8,5 +7,11 @@ from job import Job
 
 job = Job()
 lock = sherlock.RedisLock("job", client=job.servers()[0], expire=int(job.lease_seconds), timeout=math.inf)
-with contextlib.suppress(sherlock.LockException), lock:
-    job.run(lock.renew)
+
+
+def use_lock() -> None:
+    with lock:
+        job.run(lock.renew)
+
+
+job.serve(use_lock)

@@ -2,12 +2,12 @@
 
 import { LockFactory } from "@verrou/core";
 import { RedisStore } from "@verrou/core/drivers/redis";
-import { expiresIn, leaseMs, run, servers } from "./job.mjs";
+import { expiresIn, leaseMs, run, serve, servers } from "./job.mjs";
 
 const lock = new LockFactory(new RedisStore({ connection: servers[0] })).createLock("job", leaseMs);
-if (await lock.acquire()) {
-  await run(expiresIn(lock.getRemainingTime() ?? 0), () => !lock.isExpired());
-  // The release of an expired lock fails.
-  await lock.release().catch(console.error);
-}
-process.exit(0);
+await serve(async () => {
+  if (await lock.acquire()) {
+    await run(expiresIn(lock.getRemainingTime() ?? 0), () => !lock.isExpired());
+    await lock.release();
+  }
+});
