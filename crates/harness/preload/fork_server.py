@@ -10,6 +10,7 @@ from __future__ import annotations
 import ast
 import atexit
 import contextlib
+import functools
 import gc
 import os
 import sys
@@ -25,6 +26,16 @@ def run_imports(module: ast.Module, script: str) -> None:
         # The worker runs the import again, and reports its failure.
         with contextlib.suppress(Exception):
             exec(compile(ast.Module([statement], []), script, "exec"), {})
+
+
+def warm_up() -> None:
+    """Does once what clients do on their first connection: load the codec for host names, and look up their version."""
+    "localhost".encode("idna")
+    if metadata := sys.modules.get("importlib.metadata"):
+        version = vars(metadata)["version"] = functools.lru_cache(maxsize=None)(metadata.version)
+        for name in [name for name, it in sys.modules.copy().items() if "." not in name and hasattr(it, "__path__")]:
+            with contextlib.suppress(Exception):
+                version(name)
 
 
 def serve() -> None:
@@ -70,6 +81,7 @@ def main() -> None:
     # The first handler runs last, after the script's threads have ended.
     atexit.register(worker.skip_teardown)
     run_imports(module, script)
+    warm_up()
     if threading.active_count() > 1:
         sys.exit("An import starts a thread, which a fork would lose. Leave out --fork.")
     # Keeps the garbage collector from copying the pages of the imported modules.

@@ -21,14 +21,18 @@ pub(crate) enum Expected {
 /// What is expected of each property, and the line that says so.
 pub(crate) type Expectations = BTreeMap<Property, (Expected, usize)>;
 
-pub(crate) fn read(path: &Path) -> Result<Expectations> {
+/// A file of format 1 has no `format`. It is held only to the kinds of fault and the properties that it knew.
+pub(crate) const FORMAT: u8 = 2;
+
+/// Returns the file's format too.
+pub(crate) fn read(path: &Path) -> Result<(u8, Expectations)> {
     let shown = path.display();
     let text = std::fs::read_to_string(path)
         .map_err(|error| Error::new(format!("{shown} cannot be read: {error}")))?;
     parse(&text).map_err(|(line, message)| Error::new(format!("{shown}:{line}: {message}")))
 }
 
-fn parse(text: &str) -> Result<Expectations, (usize, String)> {
+fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
     let line = |span: Range<usize>| {
         text.bytes()
             .take(span.start)
@@ -38,7 +42,17 @@ fn parse(text: &str) -> Result<Expectations, (usize, String)> {
     };
     let table = DeTable::parse(text)
         .map_err(|error| (error.span().map_or(1, line), error.message().to_owned()))?;
-    let entries = table.get_ref().iter().map(|(key, value)| {
+    let format = match table.get_ref().get("format") {
+        None => 1,
+        Some(value) => (value.get_ref().as_integer().and_then(|it| it.as_str().parse().ok()))
+            .filter(|it| (1..=FORMAT).contains(it))
+            .ok_or_else(|| (line(value.span()), format!("this version reads `format = {FORMAT}` and older; a newer file needs a newer Fencepost")))?,
+    };
+    let entries = table
+        .get_ref()
+        .iter()
+        .filter(|it| it.0.get_ref() != "format");
+    let entries = entries.map(|(key, value)| {
         let line = line(key.span());
         let property = Property::all()
             .find(|it| it.name() == key.get_ref())
@@ -56,7 +70,7 @@ fn parse(text: &str) -> Result<Expectations, (usize, String)> {
         let expected = expected(value.get_ref()).map_err(|message| (line, message))?;
         Ok((property, (expected, line)))
     });
-    entries.collect()
+    Ok((format, entries.collect::<Result<_, _>>()?))
 }
 
 fn expected(value: &DeValue<'_>) -> Result<Expected, String> {
@@ -83,8 +97,9 @@ mod tests {
 
     #[test]
     fn each_expectation_keeps_its_line() {
-        let read =
+        let (format, read) =
             parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]").unwrap();
+        assert_eq!(format, 1);
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
         assert_eq!(read[&Property::StuckLock], (Expected::NotFound, 1));
         assert_eq!(read[&Property::WorkDone], (Expected::ViolatedBy(kinds), 3));
@@ -98,6 +113,7 @@ mod tests {
             ("\nstuck-lock = []", "kinds of fault"),
             ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
             ("\nstuck-lock", "="),
+            ("\nformat = 3", "newer Fencepost"),
         ] {
             let error = parse(text).unwrap_err();
             assert!(

@@ -18,7 +18,7 @@ pub(crate) struct Step {
     pub(crate) pattern: Option<String>,
 }
 
-/// A violation in a schedule that has shown it twice.
+/// A violation in a schedule that has shown it twice, unless the search was stopped in between.
 #[derive(Clone, Debug)]
 pub(crate) struct Example {
     pub(crate) schedule: Schedule,
@@ -32,8 +32,13 @@ pub(crate) struct Example {
 pub(crate) struct Traits {
     /// The key whose owner has the grant. Without one, nothing is known about grants.
     pub(crate) lock_key: Option<Vec<u8>>,
-    /// Whether a long holder extends its lease.
-    pub(crate) renews: bool,
+    /// The candidates that fit less well.
+    pub(crate) other_keys: Vec<Vec<u8>>,
+    pub(crate) is_semaphore: bool,
+    /// Whether a holder neither renews its lease nor watches it: it sends nothing to the lock servers, and never stops.
+    pub(crate) has_fixed_lease: bool,
+    /// Whether workers live on after their last round.
+    pub(crate) lingers: bool,
     /// Whether a worker releases the lock before it prints `drop`.
     pub(crate) drops_late: bool,
     pub(crate) has_tokens: bool,
@@ -44,17 +49,22 @@ pub(crate) struct Traits {
 impl Traits {
     /// Why a property cannot be judged, if it cannot.
     pub(crate) fn obstacle(&self, property: Property) -> Option<&'static str> {
-        let grants = (self.lock_key.is_none()).then_some("no Redis key shows who has the lock");
+        let grants = (self.lock_key.is_none()).then_some("no key shows who has the lock");
         let writes = (self.writers.is_empty()).then_some("no worker writes `data`");
         match property {
-            Property::Audited(Audited::BeliefOverlap) | Property::StuckLock => None,
+            Property::Audited(Audited::BeliefOverlap)
+            | Property::BeliefWithoutEnd
+            | Property::StuckLock
+            | Property::HoldWithoutGrant
+            | Property::WorkerFailure => None,
+            Property::WorkDone => writes,
+            _ if self.is_semaphore => Some("a semaphore has several holders"),
             Property::Audited(Audited::TokenOrder) => {
                 (!self.has_tokens).then_some("`hold` has no token")
             }
-            Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate)
-            | Property::WorkDone => writes,
+            Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate) => writes,
             Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
-            Property::Audited(_) | Property::BeliefWithoutEnd => grants,
+            Property::Audited(_) | Property::ShortLease => grants,
         }
     }
 }
@@ -73,7 +83,7 @@ pub(crate) struct Findings {
     /// For each property and cause, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
     pub(crate) examples: BTreeMap<(Property, Cause), BTreeMap<String, Example>>,
     /// Violations that did not recur when their schedule ran again.
-    pub(crate) unconfirmed: BTreeMap<Property, Schedule>,
+    pub(crate) unconfirmed: BTreeMap<(Property, Cause), Schedule>,
     /// The number of schedules that were run, by their number of faults.
     pub(crate) schedules: [usize; 3],
     /// A digest of the schedules and of the order of their steps.

@@ -52,14 +52,17 @@ pub fn run(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Report> {
     options.validate()?;
-    let expectations = options
+    let (format, expectations) = options
         .expect
         .as_deref()
         .map(expectations::read)
-        .transpose()?;
+        .transpose()?
+        .unzip();
+    let mut options = options.clone();
+    options.expects_format_1 = format == Some(1);
     Ok(Report {
-        findings: search(options, stop, progress)?,
-        options: options.clone(),
+        findings: search(&options, stop, progress)?,
+        options,
         expectations: expectations.unwrap_or_default(),
     })
 }

@@ -7,10 +7,11 @@ use std::time::Duration;
 use clap::{Args, ValueEnum, value_parser};
 
 use crate::error::{Error, Result};
-use crate::schedule::{Kind, Millis, Schedule, Work, Workload, name_of};
+use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, name_of};
 
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
+const DEFAULT_YIELDS: u8 = 2;
 const DEFAULT_HORIZON: u64 = 6;
 
 /// The kind of server that grants the lock.
@@ -20,6 +21,20 @@ pub(crate) enum ServerKind {
     Zookeeper,
     #[value(alias = "postgresql")]
     Postgres,
+}
+
+impl ServerKind {
+    /// Whether a session lasts until TCP notices that its client has gone.
+    pub(crate) fn relies_on_keepalives(self) -> bool {
+        self == ServerKind::Postgres
+    }
+}
+
+/// A cause whose findings do not fail the test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum Accepted {
+    /// What every lease suffers without a fence at the data
+    Lease,
 }
 
 /// What to run, and under which schedules.
@@ -34,13 +49,25 @@ pub struct Options {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = "Servers")]
     pub(crate) nodes: u8,
 
+    /// The key, node or advisory lock that shows who has the lock [default: found by trying each]
+    #[arg(long, value_name = "KEY", help_heading = "Servers")]
+    pub(crate) lock_key: Option<String>,
+
     /// The lease that workers are told to use; work and faults are measured in leases
     #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = "Workers")]
     pub(crate) lease: Millis,
 
-    /// Number of workers [default: 2]
-    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=3), help_heading = "Workers")]
+    /// Number of workers [default: one more than --permits]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Workers")]
     workers: Option<u8>,
+
+    /// How many workers may hold at once, for a semaphore
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..MOST_WORKERS as i64), help_heading = "Workers")]
+    permits: u8,
+
+    /// How often each worker takes the lock, with the same lock object
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=20), help_heading = "Workers")]
+    rounds: u8,
 
     /// The work of A, or of each worker: short, long or endless, as in `long,short` (repeatable) [default: all three]
     #[arg(long, value_name = "WORK", help_heading = "Workers")]
@@ -58,7 +85,7 @@ pub struct Options {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(0..=2), help_heading = "Schedules")]
     pub(crate) faults: u8,
 
-    /// Kinds of fault to try, separated by commas [default: all but restart-empty]
+    /// Kinds of fault to try, separated by commas [default: all but restart-empty and jumps of a server's clock]
     #[arg(
         long,
         value_name = "KIND",
@@ -67,6 +94,10 @@ pub struct Options {
         help_heading = "Schedules"
     )]
     kinds: Vec<Kind>,
+
+    /// Most times that a worker lets the others overtake it, in a schedule without faults [default: 2]
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(0..=8), help_heading = "Schedules")]
+    yields: Option<u8>,
 
     /// Most schedules with two faults; they are a repeatable sample of all [default: 1000]
     #[arg(long, value_name = "SCHEDULES", help_heading = "Schedules")]
@@ -77,7 +108,7 @@ pub struct Options {
     pub(crate) horizon: u64,
 
     /// Run only this schedule, as in `short,short/A:3:pause`, and print its whole timeline
-    #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "budget", "expect"], help_heading = "Schedules")]
+    #[arg(long, value_name = "SCHEDULE", conflicts_with_all = ["workers", "workload", "faults", "kinds", "yields", "budget", "expect"], help_heading = "Schedules")]
     pub(crate) schedule: Option<Schedule>,
 
     /// Schedules to run at once; the result does not depend on it [default: the number of cores, at most 8]
@@ -87,6 +118,14 @@ pub struct Options {
     /// Stop after this real time, as in `90s` or `5m`, and report what was found
     #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
     pub(crate) timeout: Option<Duration>,
+
+    /// Pass if all findings have this cause
+    #[arg(long, value_enum, value_name = "CAUSE")]
+    pub(crate) accept: Option<Accepted>,
+
+    /// Whether `expect` names a file of format 1, which selects the defaults of its time.
+    #[arg(skip)]
+    pub(crate) expects_format_1: bool,
 
     /// Pass only if the findings are those that this TOML file lists
     #[arg(long, value_name = "FILE")]
@@ -127,6 +166,21 @@ impl Options {
                 "--fork needs a Python script, as in `fencepost test --fork -- python worker.py`",
             ));
         }
+        if self.kinds.contains(&Kind::Yield) {
+            return Err(Error::new("`yield` is not a fault; use --yields N"));
+        }
+        if self.permits > 1
+            && self
+                .workloads()
+                .iter()
+                .any(|it| it.0.len() <= self.permits())
+        {
+            return Err(Error::new(format!(
+                "{} --permits need at least {} workers, or none would have to wait",
+                self.permits,
+                self.permits + 1
+            )));
+        }
         let mut lengths = self.workload.iter().map(|it| it.0.len());
         match self.workers {
             Some(workers) if lengths.any(|it| it > 1 && it != usize::from(workers)) => Err(
@@ -146,7 +200,13 @@ impl Options {
         if let Some(schedule) = &self.schedule {
             return vec![schedule.workload.clone()];
         }
-        let of = |holder| Workload::of(holder, self.workers.unwrap_or(2).into());
+        let of = |holder| {
+            Workload::of(
+                holder,
+                self.permits(),
+                self.workers.unwrap_or(self.permits + 1).into(),
+            )
+        };
         let mut workloads: Vec<_> = match self.workload.is_empty() {
             true => Work::value_variants().iter().copied().map(of).collect(),
             false => (self.workload.iter())
@@ -170,7 +230,24 @@ impl Options {
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
-        self.kinds.contains(&kind) || self.kinds.is_empty() && kind != Kind::RestartEmpty
+        let is_default = !kind.breaks_server() && (kind.is_in_format_1() || !self.expects_format_1);
+        self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
+    }
+
+    pub(crate) fn yields(&self) -> u8 {
+        self.yields.unwrap_or(if self.expects_format_1 {
+            0
+        } else {
+            DEFAULT_YIELDS
+        })
+    }
+
+    pub(crate) fn permits(&self) -> usize {
+        self.permits.into()
+    }
+
+    pub(crate) fn rounds(&self) -> usize {
+        self.rounds.into()
     }
 
     pub(crate) fn budget(&self) -> usize {
@@ -190,6 +267,12 @@ impl Options {
             (self.nodes != 1).then(|| format!("--nodes {}", self.nodes)),
             (self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
+            (self.permits != 1).then(|| format!("--permits {}", self.permits)),
+            (self.rounds != 1).then(|| format!("--rounds {}", self.rounds)),
+            (self.lock_key.as_ref())
+                .and_then(|it| shlex::try_quote(it).ok())
+                .map(|it| format!("--lock-key={it}")),
+            self.accept.map(|it| format!("--accept {}", name_of(&it))),
             (self.seed != 1).then(|| format!("--seed {}", self.seed)),
             self.fork.then(|| "--fork".to_owned()),
         ];

@@ -1,4 +1,4 @@
-//! The properties of a test: those of an audit, and three that need the end of a run.
+//! The properties of a test: those of an audit, and those that need more than a history.
 
 use fencepost_audit::Property as Audited;
 
@@ -8,19 +8,28 @@ pub(crate) enum Property {
     BeliefWithoutEnd,
     StuckLock,
     WorkDone,
+    HoldWithoutGrant,
+    ShortLease,
+    WorkerFailure,
+}
+
+impl From<Audited> for Property {
+    fn from(property: Audited) -> Property {
+        Property::Audited(property)
+    }
 }
 
 impl Property {
     pub(crate) fn all() -> impl Iterator<Item = Property> {
-        let progress = [
+        let own = [
             Property::BeliefWithoutEnd,
             Property::StuckLock,
             Property::WorkDone,
+            Property::HoldWithoutGrant,
+            Property::ShortLease,
+            Property::WorkerFailure,
         ];
-        Audited::ALL
-            .into_iter()
-            .map(Property::Audited)
-            .chain(progress)
+        Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
 
     pub(crate) fn name(self) -> &'static str {
@@ -29,7 +38,15 @@ impl Property {
             Property::BeliefWithoutEnd => "belief-without-end",
             Property::StuckLock => "stuck-lock",
             Property::WorkDone => "work-done",
+            Property::HoldWithoutGrant => "hold-without-grant",
+            Property::ShortLease => "short-lease",
+            Property::WorkerFailure => "worker-failure",
         }
+    }
+
+    /// Whether an expectations file without a `format` knows it.
+    pub(crate) fn is_in_format_1(self) -> bool {
+        self <= Property::WorkDone
     }
 
     /// Whether its violation damages the data.
@@ -46,6 +63,10 @@ impl Property {
 pub(crate) enum Cause {
     /// The library, or the worker's use of it.
     Library,
+    /// The grants are not observed, and the run shows no excuse.
+    Unknown,
+    /// A server that lost its data, or whose clock jumped.
+    Server,
     /// No lock library: the lease ended under a holder that could not know.
     Lease,
 }
@@ -54,6 +75,8 @@ impl Cause {
     pub(crate) fn name(self) -> &'static str {
         match self {
             Cause::Library => "library",
+            Cause::Unknown => "unknown",
+            Cause::Server => "server",
             Cause::Lease => "lease",
         }
     }

@@ -8,7 +8,8 @@ use clap::ValueEnum;
 /// Milliseconds of virtual time.
 pub(crate) type Millis = u64;
 
-const WORKER_NAMES: [&str; 3] = ["A", "B", "C"];
+pub(crate) const MOST_WORKERS: usize = 6;
+const WORKER_NAMES: [&str; MOST_WORKERS] = ["A", "B", "C", "D", "E", "F"];
 
 pub(crate) fn worker_name(worker: usize) -> &'static str {
     WORKER_NAMES[worker]
@@ -51,10 +52,10 @@ impl Work {
 pub(crate) struct Workload(pub(crate) Vec<Work>);
 
 impl Workload {
-    /// One holder, and short rivals.
-    pub(crate) fn of(holder: Work, workers: usize) -> Workload {
+    /// A holder for each permit, and short rivals.
+    pub(crate) fn of(holder: Work, permits: usize, workers: usize) -> Workload {
         let mut work = vec![Work::Short; workers];
-        work[0] = holder;
+        work[..permits.min(workers)].fill(holder);
         Workload(work)
     }
 }
@@ -67,7 +68,7 @@ impl FromStr for Workload {
         let work = work.collect::<Result<Vec<Work>, _>>()?;
         match work.len() <= WORKER_NAMES.len() {
             true => Ok(Workload(work)),
-            false => Err("a workload has at most three workers".to_owned()),
+            false => Err(format!("a workload has at most {MOST_WORKERS} workers")),
         }
     }
 }
@@ -107,19 +108,98 @@ pub(crate) enum Kind {
     Restart,
     /// A lock server restarts without its data; only on request
     RestartEmpty,
+    /// A lock server breaks the worker's connections, and refuses new ones for 2.5 leases
+    Refuse,
+    /// The worker's wall clock is 1.5 leases ahead from the start
+    ClockAhead,
+    /// The same, behind
+    ClockBehind,
+    /// The worker's wall clock jumps 1.5 leases forward
+    ClockJump,
+    /// The same, back
+    ClockJumpBack,
+    /// The first lock server's wall clock is 1.5 leases ahead from the start
+    ServerClockAhead,
+    /// The same, behind
+    ServerClockBehind,
+    /// A lock server's wall clock jumps 1.5 leases forward; only on request
+    ServerClockJump,
+    /// The same, back; only on request
+    ServerClockJumpBack,
+    /// No fault: the other workers go first, until they wait
+    #[value(hide = true)]
+    Yield,
 }
 
 impl Kind {
+    pub(crate) fn faults() -> impl Iterator<Item = Kind> {
+        Kind::value_variants()
+            .iter()
+            .copied()
+            .filter(|it| *it != Kind::Yield)
+    }
+
+    /// Whether an expectations file without a `format` knows it.
+    pub(crate) fn is_in_format_1(self) -> bool {
+        self <= Kind::RestartEmpty
+    }
+
+    /// Whether it makes a server break its promises. These are tried only on request.
+    pub(crate) fn breaks_server(self) -> bool {
+        matches!(
+            self,
+            Kind::RestartEmpty | Kind::ServerClockJump | Kind::ServerClockJumpBack
+        )
+    }
+
+    /// Whether it affects all workers, and not only the one whose request it happens at.
+    pub(crate) fn strikes_server(self) -> bool {
+        self.breaks_server()
+            || matches!(
+                self,
+                Kind::Restart | Kind::ServerClockAhead | Kind::ServerClockBehind
+            )
+    }
+
+    /// Whether a worker gets an error from one server, while the others answer.
+    pub(crate) fn fails_one_node(self) -> bool {
+        use Kind::{LoseReply, LoseRequest, Refuse, Restart, RestartEmpty};
+        matches!(
+            self,
+            LoseRequest | LoseReply | Refuse | Restart | RestartEmpty
+        )
+    }
+
+    /// Whether it holds from the start of the run, which is request 0.
+    pub(crate) fn is_from_start(self) -> bool {
+        use Kind::{ClockAhead, ClockBehind, ServerClockAhead, ServerClockBehind};
+        matches!(
+            self,
+            ClockAhead | ClockBehind | ServerClockAhead | ServerClockBehind
+        )
+    }
+
+    /// By how many milliseconds it moves a wall clock.
+    pub(crate) fn clock_shift(self, lease: Millis) -> Option<i64> {
+        let shift = (lease * 3 / 2).cast_signed();
+        match self {
+            Kind::ClockAhead | Kind::ClockJump | Kind::ServerClockAhead | Kind::ServerClockJump => {
+                Some(shift)
+            }
+            Kind::ClockBehind
+            | Kind::ClockJumpBack
+            | Kind::ServerClockBehind
+            | Kind::ServerClockJumpBack => Some(-shift),
+            _ => None,
+        }
+    }
+
     pub(crate) fn is_pause(self) -> bool {
         matches!(self, Kind::Pause | Kind::PauseReply)
     }
 
     pub(crate) fn is_partition(self) -> bool {
         matches!(self, Kind::Partition | Kind::Isolate)
-    }
-
-    pub(crate) fn is_restart(self) -> bool {
-        matches!(self, Kind::Restart | Kind::RestartEmpty)
     }
 
     /// Whether it is tried at a request to the data store too. The store and its connections do not fail.
@@ -132,8 +212,11 @@ impl Kind {
     }
 
     pub(crate) fn can_end_at_event(self) -> bool {
-        use Kind::{Delay, DelayReply, Partition, Pause, PauseReply};
-        matches!(self, Pause | PauseReply | Delay | DelayReply | Partition)
+        use Kind::{Delay, DelayReply, Partition, Pause, PauseReply, Refuse};
+        matches!(
+            self,
+            Pause | PauseReply | Delay | DelayReply | Partition | Refuse
+        )
     }
 
     /// How long it lasts, unless an event ends it. `None` for a fault that is over at once.
@@ -158,7 +241,7 @@ pub(crate) enum Trigger {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Fault {
     pub(crate) worker: usize,
-    /// Counted from 1.
+    /// Counted from 1, or 0 for the start of the run.
     pub(crate) request: u32,
     pub(crate) kind: Kind,
     pub(crate) until: Option<Trigger>,
@@ -183,11 +266,20 @@ impl FromStr for Fault {
         if until.is_some() && !kind.can_end_at_event() {
             return Err(format!("`{}` cannot end at an event", name_of(&kind)));
         }
+        if kind.is_from_start() && request != "0" {
+            let name = name_of(&kind);
+            return Err(format!(
+                "`{name}` holds from the start; write {worker}:0:{name}"
+            ));
+        }
         Ok(Fault {
             worker: (WORKER_NAMES.iter().position(|name| *name == worker))
-                .ok_or_else(|| format!("`{worker}` is not a worker; use A, B or C"))?,
-            request: (request.parse().ok().filter(|number| *number > 0))
-                .ok_or_else(|| format!("`{request}` is not the number of a request, from 1"))?,
+                .ok_or_else(|| format!("`{worker}` is not a worker; use A, B, C and so on"))?,
+            request: (request
+                .parse()
+                .ok()
+                .filter(|number| *number > 0 || kind.is_from_start()))
+            .ok_or_else(|| format!("`{request}` is not the number of a request, from 1"))?,
             kind,
             until,
         })
@@ -214,6 +306,7 @@ pub(crate) struct Schedule {
 const NO_FAULT: &str = "none";
 
 fn joined(mut kinds: Vec<Kind>) -> String {
+    kinds.retain(|it| *it != Kind::Yield);
     kinds.sort();
     match kinds.is_empty() {
         true => NO_FAULT.to_owned(),
@@ -227,6 +320,14 @@ impl Schedule {
             workload,
             faults: Vec::new(),
         }
+    }
+
+    /// The number of its faults. A change of order is none.
+    pub(crate) fn fault_count(&self) -> usize {
+        self.faults
+            .iter()
+            .filter(|it| it.kind != Kind::Yield)
+            .count()
     }
 
     /// The kinds of its faults, by which findings are grouped: `none`, `pause`, `pause+crash`.
@@ -251,6 +352,7 @@ impl Schedule {
             .map(|it| (it.worker, it.kind, it.until))
             .collect();
         (
+            self.fault_count(),
             faults.len(),
             self.workload.0.len(),
             self.workload.clone(),
@@ -302,6 +404,7 @@ mod tests {
     fn a_schedule_reads_back_from_its_text() {
         for text in [
             "short,short",
+            "short,short/B:0:clock-ahead/A:2:yield",
             "endless,short/B:12:isolate",
             "long,short,short/A:3:pause-reply-until-hold/C:1:crash",
         ] {
@@ -319,7 +422,8 @@ mod tests {
             ("short,short/A:1:nap", "not a kind of fault"),
             ("short,short/A:1:crash-until-hold", "cannot end at an event"),
             ("short,short/A:1:pause/A:1:crash", "second fault"),
-            ("short,short,short,short", "at most three"),
+            ("long,long,long,long,long,long,long", "at most 6"),
+            ("short,short/B:2:clock-ahead", "write B:0:clock-ahead"),
         ] {
             let error = text.parse::<Schedule>().unwrap_err();
             assert!(error.contains(message), "{text}: {error}");

@@ -1,12 +1,11 @@
 //! The report for programs. `docs/test.md` describes it.
 
-use clap::ValueEnum;
 use serde_json::{Value, json};
 
 use super::{Group, Report, Status};
 use crate::findings::Step;
 use crate::property::Property;
-use crate::schedule::{Kind, name_of, worker_name};
+use crate::schedule::{Kind, Schedule, name_of, worker_name};
 
 const FORMAT: u32 = 1;
 
@@ -29,21 +28,23 @@ impl Report {
     pub fn json(&self) -> String {
         let (options, findings) = (&self.options, &self.findings);
         let is_search = options.schedule.is_none();
-        let kinds = Kind::value_variants()
-            .iter()
-            .filter(|it| is_search && options.tries(**it));
+        let kinds = Kind::faults().filter(|it| is_search && options.tries(*it));
         let report = json!({
             "format": FORMAT,
             "command": options.command,
             "server": findings.server,
             "status": status(self.status()),
+            "accept": options.accept.as_ref().map(name_of),
             "exit_code": self.status().exit_code(),
             "bounds": {
                 "nodes": options.nodes,
                 "lease_ms": options.lease,
                 "workloads": options.workloads().iter().map(ToString::to_string).collect::<Vec<_>>(),
-                "faults": options.schedule.as_ref().map_or(options.faults.into(), |it| it.faults.len()),
-                "kinds": kinds.map(name_of).collect::<Vec<_>>(),
+                "faults": options.schedule.as_ref().map_or(options.faults.into(), Schedule::fault_count),
+                "kinds": kinds.map(|it| name_of(&it)).collect::<Vec<_>>(),
+                "yields": if is_search { options.yields() } else { 0 },
+                "rounds": options.rounds(),
+                "permits": options.permits(),
                 "horizon_leases": options.horizon,
                 "seed": options.seed,
                 "text": self.bounds(),

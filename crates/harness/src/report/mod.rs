@@ -1,6 +1,7 @@
 //! Turns findings into verdicts, and decides whether the test passes.
 
 mod json;
+mod scope;
 mod text;
 mod timeline;
 
@@ -8,7 +9,7 @@ use std::collections::BTreeSet;
 
 use fencepost_audit::Property as Audited;
 
-use crate::expectations::{Expectations, Expected};
+use crate::expectations::{self, Expectations, Expected};
 use crate::findings::{Example, Findings};
 use crate::options::Options;
 use crate::property::{Cause, Property};
@@ -126,7 +127,10 @@ impl Report {
 
     /// An expectations file that lists the findings, unless the search was stopped.
     pub fn expectations(&self) -> Option<String> {
-        let header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n";
+        let mut header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n".to_owned();
+        if !self.options.expects_format_1 {
+            header += &format!("format = {}\n", expectations::FORMAT);
+        }
         let lines = Property::all().filter_map(|property| {
             let kinds = self.kinds(property, |it| it.decides);
             let kinds = if kinds.is_empty() {
@@ -137,8 +141,7 @@ impl Report {
             let kinds: Vec<_> = kinds.iter().map(|it| format!("\"{it}\"")).collect();
             (!kinds.is_empty()).then(|| format!("{} = [{}]\n", property.name(), kinds.join(", ")))
         });
-        (!self.findings.was_stopped)
-            .then(|| std::iter::once(header.to_owned()).chain(lines).collect())
+        (!self.findings.was_stopped).then(|| std::iter::once(header).chain(lines).collect())
     }
 
     fn groups(&self) -> Vec<Group<'_>> {
@@ -165,11 +168,17 @@ impl Report {
     }
 
     fn decides(&self, property: Property, cause: Cause) -> bool {
-        match property {
-            Property::Audited(Audited::UnlockedWrite) => false,
-            // A worker with a token relies on its fence, which is there for just this case.
-            Property::Audited(Audited::HoldAfterExpiry) if self.findings.traits.has_tokens => false,
-            _ => cause == Cause::Library || property.is_effect(),
+        let (traits, is_old) = (&self.findings.traits, self.options.expects_format_1);
+        match (property, cause) {
+            (_, Cause::Lease) => property.is_effect() && self.options.accept.is_none(),
+            // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
+            (Property::Audited(Audited::HoldAfterExpiry), _) => {
+                !traits.has_tokens || traits.writers.is_empty()
+            }
+            // Such a file lists only what failed a test in its time.
+            (Property::Audited(Audited::UnlockedWrite), _) if is_old => false,
+            (_, Cause::Server) if is_old && self.options.nodes == 1 => property.is_effect(),
+            _ => !is_old || property.is_in_format_1(),
         }
     }
 
@@ -199,7 +208,11 @@ impl Report {
                 text::count(self.schedules(), "schedule")
             ));
         }
-        let unconfirmed = findings.unconfirmed.get(&property);
+        let unconfirmed = findings.unconfirmed.iter().find_map(|(group, schedule)| {
+            let matters = self.decides(property, group.1) || self.groups_of(property).is_empty();
+            (group.0 == property && matters && !findings.examples.contains_key(group))
+                .then_some(schedule)
+        });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         let cut_short = findings.cut_short.first();
@@ -245,29 +258,24 @@ impl Report {
             );
         }
         let schedules = text::count(self.schedules(), "schedule");
-        match (self.verdict(property), missing) {
-            (Verdict::NotAsked(reason), _) if expected.is_some() => (
+        match (self.verdict(property), self.doubt(property), missing) {
+            (Verdict::NotAsked(reason), ..) if expected.is_some() => (
                 Status::Failed,
                 format!("has an expectation, but is not asked: {reason}"),
             ),
-            (Verdict::NotAsked(reason), _) => (Status::Passed, format!("not asked: {reason}")),
-            (Verdict::Unknown(reason), _) => (Status::Unknown, format!("unknown: {reason}")),
-            (_, Some(kinds)) => match self.doubt(property) {
-                Some(reason) => (Status::Unknown, format!("unknown: {reason}")),
-                None => (
-                    Status::Failed,
-                    format!("expected with {kinds}, but not found so in {schedules}"),
-                ),
-            },
-            (Verdict::NotFound, None) => (Status::Passed, format!("not found in {schedules}")),
-            (Verdict::Violated, None) if self.findings.was_stopped => (
-                Status::Unknown,
-                format!("violated, and the search was stopped after {schedules}"),
+            (Verdict::NotAsked(reason), ..) => (Status::Passed, format!("not asked: {reason}")),
+            (Verdict::Unknown(reason), ..) | (_, Some(reason), _) => {
+                (Status::Unknown, format!("unknown: {reason}"))
+            }
+            (_, _, Some(kinds)) => (
+                Status::Failed,
+                format!("expected with {kinds}, but not found so in {schedules}"),
             ),
-            (Verdict::Violated, None) if expected.is_some() => {
+            (Verdict::NotFound, ..) => (Status::Passed, format!("not found in {schedules}")),
+            (Verdict::Violated, ..) if expected.is_some() => {
                 (Status::Passed, "violated, as expected".to_owned())
             }
-            (Verdict::Violated, None) => (
+            (Verdict::Violated, ..) => (
                 Status::Passed,
                 "violated, which does not fail the test".to_owned(),
             ),

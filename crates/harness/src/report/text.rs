@@ -3,12 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use clap::ValueEnum;
-
 use super::{Group, Report, Status, Verdict, timeline};
-use crate::options::ServerKind;
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Schedule, name_of, worker_name};
+use crate::schedule::name_of;
 
 const WIDTH: usize = 100;
 
@@ -24,7 +21,7 @@ fn paragraph(text: &str) -> String {
     textwrap::fill(text, options) + "\n"
 }
 
-fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
+pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let items: Vec<_> = items.into_iter().map(|it| it.to_string()).collect();
     items.join(separator)
 }
@@ -54,7 +51,7 @@ impl Report {
     /// The report for people.
     pub fn text(&self) -> String {
         let groups = self.groups();
-        let mut sections = vec![self.title()];
+        let mut sections = vec![self.conclusion() + &self.advice(&groups) + &self.title()];
         match &self.findings.single_run {
             Some(run) => sections.push(timeline::render(&run.timeline)),
             None => sections.extend(self.examples(&groups)),
@@ -63,6 +60,14 @@ impl Report {
             (
                 Cause::Library,
                 "What this library, or the worker's use of it, gets wrong:",
+            ),
+            (
+                Cause::Unknown,
+                "Cause unknown; the grants are not observed, and the run shows no excuse:",
+            ),
+            (
+                Cause::Server,
+                "What a server causes that loses its data, or whose clock jumps:",
             ),
             (
                 Cause::Lease,
@@ -76,15 +81,41 @@ impl Report {
                 .collect();
             sections.extend((!rows.is_empty()).then(|| format!("{heading}\n{rows}")));
         }
-        let lines = [self.other_verdicts(), self.warnings(), vec![self.bounds()]].concat();
+        let lines = [
+            Vec::from_iter(self.lock()),
+            self.other_verdicts(),
+            self.warnings(),
+            vec![self.bounds()],
+        ]
+        .concat();
         sections.push(lines.iter().map(|it| paragraph(it)).collect());
-        sections.push(self.conclusion());
         sections.join("\n")
     }
 
-    /// One timeline for each property that fails. Those with the same schedule share it.
+    fn advice(&self, groups: &[Group<'_>]) -> String {
+        let is_lease = |it: &Group<'_>| it.cause == Cause::Lease;
+        let failures = || groups.iter().filter(|it| self.fails(it));
+        match (
+            failures().any(is_lease) && self.options.expect.is_none(),
+            failures().all(is_lease),
+        ) {
+            (false, _) => String::new(),
+            (true, true) => paragraph(
+                "Every lease suffers this. Add a fence at the data, or use --accept lease to judge only the library.",
+            ),
+            (true, false) => paragraph(
+                "Every lease suffers some of this. Use --accept lease to judge only the library.",
+            ),
+        }
+    }
+
+    /// One timeline for each property that fails, and those of every lease only if no other does. Properties with the
+    /// same schedule share it.
     fn examples(&self, groups: &[Group<'_>]) -> Vec<String> {
         let mut failures: Vec<_> = groups.iter().filter(|it| self.fails(it)).collect();
+        if failures.iter().any(|it| it.cause != Cause::Lease) {
+            failures.retain(|it| it.cause != Cause::Lease);
+        }
         failures.dedup_by_key(|it| it.property);
         failures.sort_by_key(|it| (it.cause, &it.examples[0].schedule));
         let by_schedule =
@@ -127,25 +158,20 @@ impl Report {
         if self.findings.single_run.is_some() {
             return first;
         }
-        let row = |schedule: &Schedule| format!("      {:<13} {schedule}\n", schedule.kinds());
-        match group.decides {
-            true => group
-                .examples
-                .iter()
-                .fold(first, |text, it| text + &row(&it.schedule)),
-            false => {
-                let others = joined(
-                    group.examples[1..].iter().map(|it| it.schedule.kinds()),
-                    ", ",
-                );
-                let others = if others.is_empty() {
-                    others
-                } else {
-                    format!("      also with {others}\n")
-                };
-                first + &row(&group.examples[0].schedule) + &others
-            }
-        }
+        let others = joined(
+            group.examples[1..].iter().map(|it| it.schedule.kinds()),
+            ", ",
+        );
+        let also = if others.is_empty() {
+            ""
+        } else {
+            "; also with "
+        };
+        let line = paragraph(&format!(
+            "  in {}{also}{others}",
+            group.examples[0].schedule
+        ));
+        first + &textwrap::indent(&line, "    ")
     }
 
     fn other_verdicts(&self) -> Vec<String> {
@@ -168,76 +194,6 @@ impl Report {
             .collect()
     }
 
-    pub(super) fn warnings(&self) -> Vec<String> {
-        let findings = &self.findings;
-        let diverged = findings.diverged.first().map(|first| {
-            format!(
-                "Warning: {} did not repeat the steps before the fault, first {first}. The worker has \
-                 a race or randomness that the seed does not control, so other runs may find more.",
-                count(findings.diverged.len(), "schedule")
-            )
-        });
-        let gave_up = findings.gave_up.iter().map(|worker| {
-            format!(
-                "Warning: worker {} ends without holding when it has a rival and nothing fails. Let it \
-                 wait or retry, or a takeover is never tested.",
-                worker_name(*worker)
-            )
-        });
-        let drops_late = findings.traits.drops_late.then(|| {
-            "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
-        });
-        diverged
-            .into_iter()
-            .chain(gave_up)
-            .chain(drops_late)
-            .collect()
-    }
-
-    pub(super) fn bounds(&self) -> String {
-        let (options, findings) = (&self.options, &self.findings);
-        let horizon = format!(
-            "A run ends {} leases after its last fault or progress.",
-            options.horizon
-        );
-        let kinds = Kind::value_variants().iter();
-        let untried = joined(kinds.filter(|it| !options.tries(**it)).map(name_of), ", ");
-        let faults = match (options.faults, findings.over_budget) {
-            (0, _) => "no faults".to_owned(),
-            (1, _) => "one fault".to_owned(),
-            (_, 0) => "up to two faults".to_owned(),
-            (_, left) => format!(
-                "one fault, and {} of at least {} schedules with two (--budget)",
-                findings.schedules[2],
-                findings.schedules[2] + left
-            ),
-        };
-        let scope = match &options.schedule {
-            Some(schedule) => format!("only {schedule}"),
-            None if untried.is_empty() || options.faults == 0 => {
-                format!("{}; {faults}", self.workloads())
-            }
-            None => format!("{}; {faults}, but no {untried}", self.workloads()),
-        };
-        let keepalive = match options.server {
-            ServerKind::Postgres => " TCP keepalives are not simulated.",
-            _ => "",
-        };
-        format!(
-            "Bounds: {scope}. {horizon} Clocks agree, and races between a worker's threads are not explored.{keepalive}"
-        )
-    }
-
-    fn workloads(&self) -> String {
-        let workloads = self.options.workloads();
-        let noun = if workloads.len() == 1 {
-            "workload"
-        } else {
-            "workloads"
-        };
-        format!("{noun} {}", joined(workloads, " and "))
-    }
-
     fn conclusion(&self) -> String {
         let judged = Property::all().map(|it| (it.name(), self.judge(it)));
         let failures: Vec<_> = judged.filter(|(_, it)| it.0 == Status::Failed).collect();
@@ -250,11 +206,22 @@ impl Report {
             (Status::Passed, None) if self.findings.examples.is_empty() => {
                 "Passed: nothing was found.\n".to_owned()
             }
+            (Status::Passed, None) if self.findings.examples.keys().any(|it| it.0.is_effect()) => {
+                "Passed, with --accept lease. The data is not safe without a fence.\n".to_owned()
+            }
             (Status::Passed, None) => "Passed: nothing was found but notes.\n".to_owned(),
             (Status::Passed, Some(file)) => {
                 format!("Passed: the findings are those of {}.\n", file.display())
             }
-            (Status::Unknown, _) => format!("Unknown: the test could not decide.{stopped}\n"),
+            (Status::Unknown, _) => {
+                let reason = Property::all()
+                    .find_map(|it| self.doubt(it))
+                    .filter(|_| stopped.is_empty());
+                paragraph(&format!(
+                    "Unknown: {}.{stopped}",
+                    reason.as_deref().unwrap_or("the test could not decide")
+                ))
+            }
             (Status::Failed, None) => paragraph(&format!(
                 "Failed: {}.{stopped}",
                 joined(failures.iter().map(|it| it.0), ", ")

@@ -5,7 +5,7 @@ pub mod redis;
 pub mod zookeeper;
 
 use std::fs::{self, File, Permissions};
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::os::unix::fs::{PermissionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -22,6 +22,7 @@ use tempfile::TempDir;
 use crate::error::{Error, Result};
 
 const START_TIMEOUT: Duration = Duration::from_secs(120);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A server process in its own temporary directory. Dropping it stops the process and removes the directory.
@@ -208,6 +209,14 @@ pub fn find_program(name: &str, directories: &[PathBuf], package: &str) -> Resul
                 "`{name}` is not on PATH; on Debian, install the package `{package}`"
             ))
         })
+}
+
+/// The harness's own connection to a server.
+pub(crate) fn connect(port: u16) -> Result<TcpStream> {
+    let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
+    stream.set_nodelay(true)?;
+    stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
+    Ok(stream)
 }
 
 /// Distinct loopback ports that are free now.

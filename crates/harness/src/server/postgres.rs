@@ -65,14 +65,4 @@ impl Cluster {
             format!("host all {role} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 password\n");
         server.write_file("data/pg_hba.conf", rules).map(drop)
     }
-
-    /// A command that runs `sql` as the superuser.
-    pub(crate) fn psql(&self, port: u16, sql: &str) -> Command {
-        let mut psql = command(
-            &self.initdb.with_file_name("psql"),
-            &format!("-X -q -h 127.0.0.1 -p {port} -U {SUPERUSER} -d postgres -c"),
-        );
-        psql.arg(sql).env_clear().env("PGPASSWORD", &self.password);
-        psql
-    }
 }

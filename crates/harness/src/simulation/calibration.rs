@@ -1,105 +1,214 @@
-//! Runs each worker alone, to check that it keeps its contract and to learn how its lock looks.
+//! Runs the workers without faults, to check that they keep their contract and to learn how their lock looks.
 
+use super::codec::text::word;
+use super::contract::{self, FLUSH};
 use super::lane::Lane;
-use super::ledger::DATA_KEY;
 use super::pool::Pool;
-use super::record::Conduct;
+use super::record::{End, Hold, Moment, Record};
 use super::run::{Setup, run};
-use super::worker::ending;
-use crate::error::Result;
+use crate::error::{Error, Result};
 use crate::findings::Traits;
-use crate::schedule::{Schedule, Work, Workload, worker_name};
+use crate::options::Options;
+use crate::schedule::{Schedule, Work, Workload};
 
 struct SoloRun {
-    conduct: Conduct,
-    /// The keys that existed at `hold` and not at the end.
-    lock_keys: Vec<Vec<u8>>,
+    hold: Hold,
+    /// The keys at `hold` that belonged to a session, or were gone at the end.
+    candidates: Vec<Vec<u8>>,
+    writes: bool,
+    lingers: bool,
+    has_fixed_lease: bool,
     server: String,
 }
 
+/// How well a key explains the holds of runs without faults. The least is the best.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Fit {
+    /// The holds and takeovers that do not agree with it, under contention.
+    contradictions: usize,
+    /// Whether it ends under a lone holder. A lock that renews has one key that does not.
+    lapses: bool,
+    /// A lock is taken before the keys that it protects.
+    first_grant: Option<Moment>,
+    has_overlap: bool,
+    drops_late: bool,
+}
+
 /// Returns the traits, and the version of the lock server.
-pub(super) fn calibrate(pool: &mut Pool<'_>, workers: usize) -> Result<(Traits, String)> {
-    let solos = pool.map((0..workers).collect(), move |lane, worker| {
-        run_alone(lane, *worker, workers)
+pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Traits, String)> {
+    let workers = 0..options.most_workers();
+    let solos = pool.map(workers.clone().collect(), |lane, worker| {
+        run_alone(lane, *worker)
     })?;
-    let is_common = |key: &&Vec<u8>| {
-        solos
-            .iter()
-            .all(|it| it.lock_keys.contains(key) && !it.conduct.is_shared)
-    };
-    let mut traits = Traits {
-        lock_key: solos[0].lock_keys.iter().find(is_common).cloned(),
-        renews: false,
-        drops_late: false,
-        has_tokens: solos.iter().any(|it| it.conduct.has_token),
-        writers: (0..workers)
-            .filter(|it| solos[*it].conduct.has_written)
+    let candidates = candidates(options, &solos)?;
+    let fits = pool.map(candidates.clone(), |lane, key| fit(lane, key))?;
+    // If the workers exclude each other and a key says otherwise, it is something else, such as a queue or a counter.
+    let best = (fits.iter().zip(&candidates))
+        .filter(|(it, _)| it.contradictions == 0 || it.has_overlap || options.lock_key.is_some())
+        .min_by_key(|it| it.0);
+    let lock_key = best.map(|it| it.1.clone());
+    let traits = Traits {
+        drops_late: best.is_some_and(|it| it.0.drops_late),
+        other_keys: candidates
+            .into_iter()
+            .filter(|it| Some(it) != lock_key.as_ref())
             .collect(),
+        lock_key,
+        is_semaphore: options.permits() > 1,
+        has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
+        lingers: solos.iter().all(|it| it.lingers),
+        has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
+        writers: workers.filter(|it| solos[*it].writes).collect(),
     };
-    let lock_key = traits.lock_key.clone();
-    let runs = vec![(Work::Long, Some(0)), (Work::Short, None)];
-    let records = pool.map(runs, move |lane, &(work, alone)| {
-        let schedule = &Schedule::without_faults(Workload::of(work, workers));
-        run(
-            lane,
-            Setup {
-                schedule,
-                lock_key: lock_key.as_deref(),
-                alone,
-            },
-        )
-    })?;
-    traits.renews = records[0].workers[0].has_renewed;
-    traits.drops_late = records[1].workers.iter().any(|it| it.released_before_drop);
-    // If the workers exclude each other and the key says otherwise, it is something else, such as a queue or a counter.
-    if records[1].has_holder_without_key && !records[1].has_overlap {
-        traits.lock_key = None;
-    }
     Ok((traits, solos[0].server.clone()))
 }
 
-fn run_alone(lane: &mut Lane<'_>, worker: usize, workers: usize) -> Result<SoloRun> {
-    let schedule = &Schedule::without_faults(Workload::of(Work::Short, workers));
-    let record = run(
-        lane,
-        Setup {
-            schedule,
-            lock_key: None,
-            alone: Some(worker),
-        },
-    )?;
-    let conduct = record.workers[worker].clone();
-    let data = lane.nodes[0]
-        .keys
-        .get(DATA_KEY)
-        .map(|it| String::from_utf8_lossy(&it.value));
-    let name = worker_name(worker);
-    let waited = format!("within {} leases of virtual time", lane.options.horizon);
-    let breach = match conduct.status {
-        Some(status) if !status.success() => Some(ending(status)),
-        Some(_) if !conduct.has_held => Some("exited without printing `hold`".to_owned()),
-        Some(_) if !conduct.has_dropped => Some("exited without printing `drop`".to_owned()),
-        None if !conduct.has_held => Some(format!("did not print `hold` {waited}")),
-        None if !conduct.has_dropped => Some(format!("did not print `drop` {waited}")),
-        _ => data
-            .filter(|it| it.trim_matches([' ', ',', ';', '\n']) != name)
-            .map(|_| format!("did not just append its name, {name}, to the string or list `data`")),
+fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
+    let is_exclusive = options.permits() == 1 && solos.iter().all(|it| !it.hold.is_shared);
+    let Some(name) = &options.lock_key else {
+        let is_common =
+            |key: &&Vec<u8>| is_exclusive && solos.iter().all(|it| it.candidates.contains(key));
+        return Ok(solos[0]
+            .candidates
+            .iter()
+            .filter(is_common)
+            .cloned()
+            .collect());
     };
-    if let Some(breach) = breach {
-        return Err(
-            lane.workers[worker].error(&format!("{breach}, when it ran alone and without faults"))
-        );
+    let (key, keys) = (name.as_bytes().to_vec(), &solos[0].hold.keys);
+    if !is_exclusive {
+        Err(Error::new(
+            "a key has one owner, so a shared lock or a semaphore has none; leave out --lock-key",
+        ))
+    } else if keys.contains(&key) {
+        Ok(vec![key])
+    } else {
+        let names: Vec<_> = keys
+            .iter()
+            .map(|it| format!("`{}`", it.escape_ascii()))
+            .collect();
+        let names = if names.is_empty() {
+            "no key".to_owned()
+        } else {
+            names.join(", ")
+        };
+        Err(Error::new(format!(
+            "--lock-key `{}` does not exist when worker A holds; the servers have {names}",
+            word(&key)
+        )))
     }
+}
+
+fn run_without_faults(lane: &mut Lane<'_>, work: Work, setup: Setup<'_>) -> Result<Record> {
+    let workload = Workload(vec![work; lane.workers.len()]);
+    run(lane, &Schedule::without_faults(workload), setup)
+}
+
+fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
+    let setup = Setup {
+        alone: Some(worker),
+        ..Setup::ONE_ROUND
+    };
+    let short = run_without_faults(lane, Work::Short, setup)?;
+    if let Some(breach) = contract::breach(lane, &short, worker) {
+        return Err(lane.workers[worker].error(&breach));
+    }
+    let hold = short.holds[0].clone();
     let remaining = lane.majority_keys();
-    let lock_keys = conduct
-        .keys_at_hold
+    let has_session = |key: &[u8]| {
+        lane.nodes[1]
+            .keys
+            .get(key)
+            .is_some_and(|it| it.session.is_some())
+    };
+    let candidates = hold
+        .keys
         .iter()
-        .filter(|it| !remaining.contains(it))
+        .filter(|it| !remaining.contains(it) || has_session(it))
         .cloned()
         .collect();
+
+    let buffered = contract::alone(
+        "printed `hold` only together with `drop`, after its work",
+        &format!("Its output is buffered; {FLUSH}"),
+    );
+    let buffered = lane.workers[worker].error(&buffered);
+    let endless = run_without_faults(lane, Work::Endless, setup)?;
+    if contract::is_buffered(&short, &endless) {
+        return Err(buffered);
+    }
+    check_rounds(lane, worker, &short)?;
+    let is_silent = |hold: &Hold| {
+        endless.workers[worker]
+            .contacts
+            .iter()
+            .all(|it| it.time <= hold.from.time)
+    };
     Ok(SoloRun {
-        conduct,
-        lock_keys,
+        hold,
+        candidates,
+        writes: !short.writes.is_empty(),
+        lingers: short.workers[worker].exit.is_none(),
+        has_fixed_lease: endless
+            .holds
+            .iter()
+            .any(|it| it.until.is_none() && is_silent(it)),
         server: lane.nodes[1].version(),
+    })
+}
+
+/// A worker that does exactly the same with several rounds as with one does not know of them.
+fn check_rounds(lane: &mut Lane<'_>, worker: usize, one_round: &Record) -> Result<()> {
+    let rounds = lane.options.rounds();
+    if one_round.holds.len() >= rounds {
+        return Ok(());
+    }
+    let setup = Setup {
+        alone: Some(worker),
+        rounds,
+        lingers: true,
+        lock_key: None,
+    };
+    let record = run_without_faults(lane, Work::Short, setup)?;
+    if record.digest() != one_round.digest() || record.is_waiting(worker, rounds) {
+        return Ok(());
+    }
+    let advice = "With --rounds, it must take the lock FENCEPOST_ROUNDS times";
+    Err(lane.workers[worker].error(&contract::alone("did not start another round", advice)))
+}
+
+fn fit(lane: &mut Lane<'_>, key: &[u8]) -> Result<Fit> {
+    let setup = Setup {
+        lock_key: Some(key),
+        ..Setup::ONE_ROUND
+    };
+    let endless = run_without_faults(
+        lane,
+        Work::Endless,
+        Setup {
+            alone: Some(0),
+            ..setup
+        },
+    )?;
+    let record = run_without_faults(lane, Work::Short, setup)?;
+    let end_under = |record: &Record, hold: &Hold| {
+        let end = record
+            .end_of_grant(hold)
+            .filter(|end| hold.until.is_none_or(|it| end.0 < it));
+        end.map(|it| it.1)
+    };
+    let holds = || record.holds.iter();
+    let contradicts = |it: &&Hold| {
+        it.grant.is_none() || matches!(end_under(&record, it), Some(End::Expired | End::Replaced))
+    };
+    Ok(Fit {
+        contradictions: holds().filter(contradicts).count(),
+        lapses: endless
+            .holds
+            .iter()
+            .any(|it| end_under(&endless, it).is_some()),
+        first_grant: endless.grants.first().map(|it| it.from),
+        has_overlap: holds().any(|new| holds().filter(|it| it.includes(new.from)).count() > 1),
+        drops_late: holds().any(|it| end_under(&record, it) == Some(End::Released)),
     })
 }

@@ -1,5 +1,6 @@
 //! The faults that are in effect, and what they hold back.
 
+use super::node::STORE;
 use super::proxy::Connection;
 use super::record::Record;
 use crate::schedule::{Fault, Kind, Millis, Trigger};
@@ -7,6 +8,7 @@ use crate::schedule::{Fault, Kind, Millis, Trigger};
 struct Active {
     fault: Fault,
     connection: usize,
+    lock_node: usize,
     ends: Millis,
     /// Whether its worker held the lock when it began.
     struck_holder: bool,
@@ -30,16 +32,38 @@ pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
         Kind::Crash => format!("crashes before sending #{number}"),
         Kind::Restart => format!("{server} restarts with its data at #{number}"),
         Kind::RestartEmpty => format!("{server} restarts without its data at #{number}"),
+        Kind::Refuse => format!("{server} refuses its connections from #{number} on"),
+        Kind::ClockAhead => "its wall clock is 1.5 leases ahead".to_owned(),
+        Kind::ClockBehind => "its wall clock is 1.5 leases behind".to_owned(),
+        Kind::ClockJump => format!("its wall clock jumps 1.5 leases forward at #{number}"),
+        Kind::ClockJumpBack => format!("its wall clock jumps 1.5 leases back at #{number}"),
+        Kind::ServerClockAhead => format!("{server}'s wall clock is 1.5 leases ahead"),
+        Kind::ServerClockBehind => format!("{server}'s wall clock is 1.5 leases behind"),
+        Kind::ServerClockJump => {
+            format!("{server}'s wall clock jumps 1.5 leases forward at #{number}")
+        }
+        Kind::ServerClockJumpBack => {
+            format!("{server}'s wall clock jumps 1.5 leases back at #{number}")
+        }
+        Kind::Yield => return format!("is overtaken at #{number}"),
     };
     format!("FAULT: {text}")
 }
 
 impl Faults {
-    pub(super) fn begin(&mut self, fault: Fault, connection: usize, ends: Millis, record: &Record) {
-        let struck_holder = record.workers[fault.worker].holds;
+    pub(super) fn begin(
+        &mut self,
+        fault: Fault,
+        connection: usize,
+        lock_node: usize,
+        ends: Millis,
+        record: &Record,
+    ) {
+        let struck_holder = record.is_holding(fault.worker);
         self.0.push(Active {
             fault,
             connection,
+            lock_node,
             ends,
             struck_holder,
         });
@@ -49,18 +73,23 @@ impl Faults {
         self.0.iter().map(|it| it.ends).min()
     }
 
-    /// Ends the faults whose time is over.
-    pub(super) fn expire(&mut self, record: &mut Record) {
-        let now = record.now;
+    /// Ends the faults whose time is over, and returns whether there were any.
+    pub(super) fn expire(&mut self, record: &mut Record) -> bool {
+        let (now, count) = (record.now, self.0.len());
         for Active { fault, .. } in self.0.extract_if(.., |it| it.ends <= now) {
             let text = match fault.kind {
                 kind if kind.is_pause() => "resumes".to_owned(),
-                kind if kind.is_partition() => "is connected again".to_owned(),
+                Kind::Partition => "is connected again".to_owned(),
+                Kind::Refuse => "can connect again".to_owned(),
                 Kind::DelayReply => format!("the delay of the reply to #{} ends", fault.request),
                 _ => format!("the delay of #{} ends", fault.request),
             };
             record.note(Some(fault.worker), text);
+            if let Some(applied) = record.applied.iter_mut().find(|it| it.fault == fault) {
+                applied.until = now;
+            }
         }
+        self.0.len() < count
     }
 
     /// Ends the faults of other workers that wait for this event. If `last` could have, the record says so.
@@ -95,12 +124,18 @@ impl Faults {
         self.of(worker).any(|it| it.fault.kind.is_pause())
     }
 
+    pub(super) fn refusing_nodes(&self, worker: usize) -> impl Iterator<Item = usize> {
+        self.of(worker)
+            .filter(|it| it.fault.kind == Kind::Refuse)
+            .map(|it| it.lock_node)
+    }
+
     /// Whether nothing passes in either direction, not even the closing of the connection.
     pub(super) fn blocks(&self, connection: &Connection) -> bool {
         let is_cut_off = self
             .of(connection.worker)
             .any(|it| it.fault.kind.is_partition());
-        self.is_paused(connection.worker) || is_cut_off && connection.node != 0
+        self.is_paused(connection.worker) || is_cut_off && connection.node != STORE
     }
 
     pub(super) fn holds_request(&self, connection: &Connection) -> bool {

@@ -7,12 +7,15 @@ use std::sync::atomic::AtomicBool;
 
 use tempfile::TempDir;
 
-use super::node::{Node, tick};
+use super::node::Node;
+use super::service::tick;
 use super::worker::{self, Worker};
 use crate::error::Result;
 use crate::options::{Options, ServerKind};
 use crate::schedule::Millis;
 use crate::server::private_directory;
+
+const SECOND: Millis = 1000;
 
 /// The kernel kills a process when the thread that started it ends, so a lane stays on its thread.
 pub(super) struct Lane<'a> {
@@ -22,6 +25,8 @@ pub(super) struct Lane<'a> {
     pub(super) listeners: Vec<Vec<TcpListener>>,
     /// The data store, then the lock servers.
     pub(super) nodes: Vec<Node>,
+    /// The time of the servers' clocks at the start of the run, and the time since.
+    start: Millis,
     now: Millis,
     _directory: TempDir,
 }
@@ -52,6 +57,7 @@ impl<'a> Lane<'a> {
             workers,
             listeners,
             nodes,
+            start: 0,
             now: 0,
             _directory: directory,
         })
@@ -74,28 +80,47 @@ impl<'a> Lane<'a> {
             .flat_map(|it| &it.keys)
             .filter(|it| has_majority(it.0));
         let keys: BTreeSet<_> = keys
-            .map(|(name, key)| (key.expires.is_none(), !key.is_string, name))
+            .map(|(name, key)| (key.expires.is_none(), key.is_collection, name))
             .collect();
         keys.into_iter().map(|it| it.2.clone()).collect()
     }
 
-    /// Removes all traces of the last run, and returns the time at which the next one starts.
-    pub(super) fn reset(&mut self) -> Result<Millis> {
+    /// Puts a worker's wall clock ahead of the servers' by this much.
+    pub(super) fn set_worker_offset(&self, worker: usize, offset: i64) -> Result<()> {
+        self.workers[worker]
+            .clock
+            .set_wall_offset(self.start.cast_signed() + offset)
+    }
+
+    /// Refuses a worker's connections to these nodes, and to no others.
+    pub(super) fn refuse(&self, worker: usize, nodes: impl Iterator<Item = usize>) -> Result<()> {
+        let ports = nodes.map(|it| Ok(self.listeners[worker][it].local_addr()?.port()));
+        self.workers[worker]
+            .clock
+            .refuse_ports(&ports.collect::<Result<Vec<_>>>()?)
+    }
+
+    /// Removes all traces of the last run.
+    pub(super) fn reset(&mut self) -> Result<()> {
         for listener in self.listeners.iter().flatten() {
             while listener.accept().is_ok() {}
         }
-        // The clock of a server with timers must not go back. It starts each run at the same phase of them.
-        let start = match self.options.server {
-            ServerKind::Redis => 0,
-            _ => (self.now + 1).next_multiple_of(tick(self.options.lease) * 10),
-        };
-        self.set_time(start)?;
-        for node in &mut self.nodes {
-            node.empty()?;
-            while node.expire_due_timer()? {
-                node.settle()?;
+        // The clock of a server with timers must not go back, not even from an offset. Each run starts at the same
+        // phase of its ticks, and at a whole second, so that a worker's floating-point times round alike.
+        if self.nodes.iter().any(|it| it.profile.has_timers) {
+            let lease = self.options.lease;
+            self.start = (self.start + self.now + 2 * lease).next_multiple_of(SECOND);
+            while !self.start.is_multiple_of(tick(lease)) {
+                self.start += SECOND;
             }
         }
-        Ok(start)
+        for worker in 0..self.workers.len() {
+            self.set_worker_offset(worker, 0)?;
+            self.refuse(worker, std::iter::empty())?;
+        }
+        self.nodes
+            .iter_mut()
+            .try_for_each(|it| it.reset(self.start))?;
+        self.set_time(0)
     }
 }

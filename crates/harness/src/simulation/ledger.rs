@@ -1,117 +1,191 @@
 //! Derives grants and writes from the keys of the servers, so that no script has to be understood.
 //!
-//! The lock's key belongs to the worker whose request created it, or replaced an entry that its owner wrote. A worker
-//! has a grant while it owns the key on a majority of the servers.
+//! The lock's key belongs to the worker of its session. Without a session, it belongs to the worker whose request created
+//! it, or replaced an entry that its owner wrote. A worker has a grant while it owns the key on a majority of the servers.
 
-use fencepost_audit::{FOREVER, Op};
+use std::collections::HashMap;
 
-use super::node::{Entries, Key, Keys};
-use super::record::{Record, nanos};
-use super::resp;
-use crate::schedule::{Millis, worker_name};
+use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
-pub(super) const DATA_KEY: &[u8] = b"data";
+use super::codec::text::word;
+use super::codec::{DATA_KEY, Session};
+use super::record::{End, Grant, Hold, Record, Write, nanos};
+use super::service::{Entries, Key, Keys};
+use crate::property::Property;
+use crate::schedule::{MOST_WORKERS, Millis, worker_name};
+
 const NEVER: Millis = Millis::MAX;
 
-/// What made a server's keys change.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Origin {
-    Request(usize),
-    /// Time, a restart, or a closed connection.
-    Server,
+/// A library may ask for a little less than it was told to, to allow for drift.
+pub(super) fn shortest_lease(lease: Millis) -> Millis {
+    lease * 9 / 10
 }
 
-struct Promise {
+/// What made a server's keys change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Origin {
+    /// A request of a worker, or the closing of its connection.
+    Worker {
+        worker: usize,
+        sent: Millis,
+    },
+    Time,
+    /// A fault that broke connections.
+    Disconnection,
+    /// A loss of data, or a jump of the clock.
+    ServerFault,
+}
+
+impl Origin {
+    fn request(self) -> Option<(usize, Millis)> {
+        match self {
+            Origin::Worker { worker, sent } => Some((worker, sent)),
+            _ => None,
+        }
+    }
+}
+
+/// The lock's key on one server.
+struct Claim {
     owner: usize,
     key: Key,
     /// The entries that the owner wrote. Waiters may keep others in the same key.
     written: Entries,
-    /// When the owner last changed the key, or anyone its expiry.
+    /// When the request was sent by which the owner last changed the key, or anyone its expiry.
     since: Millis,
+    /// The time from the request that set its expiry until then.
+    life: Millis,
 }
 
-impl Promise {
-    /// What a key stands for after a step.
+impl Claim {
+    /// What a key stands for after a step. `session_owner` is the worker of its session.
     fn after(
-        old: Option<&Promise>,
+        old: Option<&Claim>,
         key: &Key,
-        requester: Option<usize>,
+        session_owner: Option<usize>,
+        origin: Origin,
         now: Millis,
-    ) -> Option<Promise> {
-        let is_new = |entry: &&[u8; 40]| old.is_none_or(|it| !it.key.entries.contains(*entry));
-        let added: Entries = key.entries.iter().filter(is_new).copied().collect();
+    ) -> Option<Claim> {
+        let (requester, sent) = origin.request().unzip();
+        let added = old.map_or_else(|| key.entries.clone(), |it| &key.entries - &it.key.entries);
+        let same_expiry = old.filter(|it| it.key.expires == key.expires || sent.is_none());
         let (owner, written, is_unchanged) = match old {
+            // Any request of a session is a sign of life.
+            _ if key.session.is_some() => {
+                let is_same = old.map(|it| it.owner) == session_owner;
+                (session_owner?, added, is_same && requester != session_owner)
+            }
             Some(old) if requester == Some(old.owner) => (
                 old.owner,
                 &(&old.written & &key.entries) | &added,
                 old.key == *key,
             ),
-            Some(old) if added.is_empty() || old.written.is_subset(&key.entries) => (
-                old.owner,
-                old.written.clone(),
-                old.key.expires == key.expires,
-            ),
+            Some(old) if added.is_empty() || old.written.is_subset(&key.entries) => {
+                (old.owner, old.written.clone(), same_expiry.is_some())
+            }
             _ => (requester?, added, false),
         };
-        Some(Promise {
+        let sent = sent.unwrap_or(now);
+        // A deadline in the value may count from the sending. The server counts its own from now.
+        let changed = if key.expires.is_none() && key.session.is_none() {
+            sent
+        } else {
+            now
+        };
+        let life = key.expires.map_or(NEVER, |it| it.saturating_sub(sent + 1));
+        Some(Claim {
             owner,
             key: key.clone(),
             written,
-            since: old.filter(|_| is_unchanged).map_or(now, |it| it.since),
+            since: old.filter(|_| is_unchanged).map_or(changed, |it| it.since),
+            life: same_expiry
+                .filter(|it| it.owner == owner)
+                .map_or(life, |it| it.life),
         })
     }
 }
 
 pub(super) struct Ledger {
     lock_key: Option<Vec<u8>>,
-    /// The time of the clocks at the start of the run.
-    start: Millis,
     lease: Millis,
+    /// The worker of each session.
+    pub(super) sessions: HashMap<Session, usize>,
     /// For each lock server.
-    promises: Vec<Option<Promise>>,
+    claims: Vec<Option<Claim>>,
+    key_counts: Vec<usize>,
     /// When each worker's current grant ends.
-    grants: [Option<Millis>; 3],
-    has_had_grant: [bool; 3],
+    grants: [Option<Millis>; MOST_WORKERS],
     /// Each value that the data has had, from the empty one on.
     versions: Vec<Vec<u8>>,
 }
 
 impl Ledger {
-    pub(super) fn new(
-        lock_key: Option<Vec<u8>>,
-        nodes: usize,
-        start: Millis,
-        lease: Millis,
-    ) -> Ledger {
+    pub(super) fn new(lock_key: Option<Vec<u8>>, nodes: usize, lease: Millis) -> Ledger {
         Ledger {
             lock_key,
-            start,
             lease,
-            promises: (0..nodes).map(|_| None).collect(),
-            grants: [None; 3],
-            has_had_grant: [false; 3],
+            sessions: HashMap::new(),
+            claims: (0..nodes).map(|_| None).collect(),
+            key_counts: vec![0; nodes],
+            grants: [None; MOST_WORKERS],
             versions: vec![Vec::new()],
         }
     }
 
-    pub(super) fn has_had_grant(&self, worker: usize) -> bool {
-        self.has_had_grant[worker]
-    }
-
-    /// A lease that the servers have lost still counts, until it expires or its worker stops acting as holder.
-    pub(super) fn observe_drop(&self, worker: usize, record: &mut Record) {
-        if self.has_had_grant[worker] && self.grants[worker].is_none() {
-            record.event(Op::Release, worker);
-        }
-    }
-
     /// What distinguishes one stage of a run from another.
-    pub(super) fn stage(&self) -> ([bool; 3], usize) {
+    pub(super) fn stage(&self) -> ([bool; MOST_WORKERS], usize) {
         (self.grants.map(|it| it.is_some()), self.versions.len())
     }
 
+    /// Begins a hold now, under the worker's last grant. One that has ended counts unless it was released or used.
+    pub(super) fn observe_hold(&self, hold: Hold, record: &mut Record) {
+        let worker = hold.worker;
+        record.event(Op::Hold, worker).token = hold.token;
+        if record.is_holding(worker) {
+            return;
+        }
+        let last = record.grants.iter().rposition(|it| it.worker == worker);
+        let is_unused = record.holds.iter().all(|it| it.grant != last);
+        let grant = last.filter(|it| {
+            record.grants[*it]
+                .end
+                .is_none_or(|it| is_unused && it.1 != End::Released)
+        });
+        record.holds.push(Hold {
+            from: record.moment(),
+            grant,
+            ..hold
+        });
+        record.workers[worker].has_given_up = false;
+        self.check_life(worker, record);
+    }
+
+    /// Ends the worker's hold, if it has one. A lease that the servers have lost counts until then.
+    pub(super) fn observe_drop(&self, worker: usize, record: &mut Record) {
+        if let Some(hold) = record
+            .last_hold(worker)
+            .filter(|_| record.is_holding(worker))
+        {
+            record.holds[hold].until = Some(record.moment());
+            record.event(Op::Drop, worker);
+            if self.has_lost_grant(worker, record) {
+                record.event(Op::Release, worker);
+            }
+        }
+    }
+
+    fn has_lost_grant(&self, worker: usize, record: &Record) -> bool {
+        self.grants[worker].is_none() && record.grants.iter().any(|it| it.worker == worker)
+    }
+
     /// Returns whether the worker's request has changed the data.
-    pub(super) fn observe_data(&mut self, keys: &Keys, worker: usize, record: &mut Record) -> bool {
+    pub(super) fn observe_data(
+        &mut self,
+        keys: &Keys,
+        worker: usize,
+        hold: Option<usize>,
+        record: &mut Record,
+    ) -> bool {
         let value = keys
             .get(DATA_KEY)
             .map(|it| it.value.clone())
@@ -123,18 +197,42 @@ impl Ledger {
         let earlier = self.versions.iter().enumerate();
         let prefixes = earlier.filter(|(_, it)| value.starts_with(it) && it.len() < value.len());
         let basis = prefixes.max_by_key(|(_, it)| it.len()).map_or(0, |it| it.0);
-        let version = self.versions.len();
-        let shown = resp::word(&value);
+        let (version, shown) = (self.versions.len(), word(&value));
         record.note(
             None,
             format!("data is {shown}: version {version}, based on version {basis}"),
         );
+        record.writes.push(Write {
+            worker,
+            hold,
+            event: record.events.len(),
+        });
         let event = record.event(Op::Write, worker);
         event.version = Some(version.to_string().into());
         event.based_on = Some(basis.to_string().into());
-        record.workers[worker].has_written = true;
         self.versions.push(value);
         true
+    }
+
+    fn session_owner(&self, key: &Key) -> Option<usize> {
+        self.sessions.get(&key.session?).copied()
+    }
+
+    /// Records what holds for any key, since that of the lock may be unknown.
+    fn observe_any_keys(&mut self, node: usize, keys: &Keys, origin: Origin, record: &mut Record) {
+        let now = record.moment();
+        if std::mem::replace(&mut self.key_counts[node], keys.len()) > keys.len() {
+            record.last_deletion = Some(now);
+        }
+        for (worker, conduct) in record.workers.iter_mut().enumerate() {
+            let has_key = keys
+                .values()
+                .any(|it| self.session_owner(it) == Some(worker));
+            if conduct.has_session_key && !has_key && origin == Origin::Disconnection {
+                conduct.disconnections.push(now);
+            }
+            conduct.has_session_key = has_key;
+        }
     }
 
     pub(super) fn observe_lock(
@@ -144,60 +242,78 @@ impl Ledger {
         origin: Origin,
         record: &mut Record,
     ) {
-        let Some(lock_key) = &self.lock_key else {
-            return;
-        };
-        let (old, new) = (self.promises[node].take(), keys.get(lock_key));
-        let requester = match origin {
-            Origin::Request(worker) => Some(worker),
-            Origin::Server => None,
-        };
-        self.promises[node] =
-            new.and_then(|key| Promise::after(old.as_ref(), key, requester, record.now));
-        let owner = self.promises[node].as_ref().map(|it| it.owner);
-
-        let mut yields = requester;
-        if let (Some(old), Some(requester)) = (&old, requester)
-            && old.owner != requester
-        {
-            record.has_holder_without_key |=
-                new.is_some() && owner != Some(old.owner) && record.workers[old.owner].holds;
-            // The end of a lease may be written in the value, for the next worker to enforce.
-            let is_overdue = old.since + self.lease <= record.now;
-            if is_overdue || new.is_some() && old.key.expires.is_none() {
-                yields = Some(old.owner);
-            } else if new.is_none() {
-                record.note(
-                    None,
-                    format!(
-                        "{}'s request deletes {}'s key",
-                        worker_name(requester),
-                        worker_name(old.owner)
-                    ),
-                );
-                record.event(Op::Release, requester).owner = Some(worker_name(old.owner).into());
+        self.observe_any_keys(node, keys, origin, record);
+        let key = self.lock_key.as_ref().and_then(|it| keys.get(it));
+        let old = self.claims[node].take();
+        self.claims[node] = key.and_then(|key| {
+            Claim::after(
+                old.as_ref(),
+                key,
+                self.session_owner(key),
+                origin,
+                record.now,
+            )
+        });
+        let owner = self.claims[node].as_ref().map(|it| it.owner);
+        // A grant ends before the one that replaces it begins.
+        if let Some(old) = old.filter(|it| Some(it.owner) != owner) {
+            let end = match origin {
+                Origin::Worker { worker, .. } if worker == old.owner => End::Released,
+                Origin::Time => End::Expired,
+                Origin::Disconnection => End::Disconnected,
+                Origin::ServerFault => End::Lost,
+                // The end of a lease may be written in the value, for the next worker to enforce.
+                Origin::Worker { .. } if old.since + self.lease <= record.now => End::Expired,
+                Origin::Worker { .. } if key.is_some() && old.key.session.is_none() => {
+                    End::Replaced
+                }
+                Origin::Worker { worker, .. } => {
+                    let (name, owner) = (worker_name(worker), worker_name(old.owner));
+                    record.note(None, format!("{name}'s request deletes {owner}'s key"));
+                    record.event(Op::Release, worker).owner = Some(owner.into());
+                    End::Deleted
+                }
+            };
+            match self.grant_end(old.owner) {
+                Some(_) => self.update_grant(old.owner, record),
+                None => self.end_grant(old.owner, end, record),
             }
         }
-        // A grant ends before the one that replaces it begins.
-        let others = (0..self.grants.len()).filter(|it| Some(*it) != requester);
-        for worker in others.chain(requester) {
-            let end = match yields == Some(worker) {
-                true if requester == Some(worker) => End::Released,
-                true => End::TakenOver,
-                false => End::Lapsed,
-            };
-            self.update_grant(worker, end, record);
+        if let Some(owner) = owner {
+            self.update_grant(owner, record);
+            self.check_life(owner, record);
+        }
+    }
+
+    fn claims_of(&self, worker: usize) -> impl Iterator<Item = &Claim> {
+        self.claims
+            .iter()
+            .flatten()
+            .filter(move |it| it.owner == worker)
+    }
+
+    fn check_life(&self, worker: usize, record: &mut Record) {
+        if let Some(life) = self.claims_of(worker).map(|it| it.life).max()
+            && life < shortest_lease(self.lease)
+            && record.is_holding(worker)
+        {
+            let [life, lease] = [life, self.lease].map(|it| show_duration(nanos(it)));
+            let message = format!(
+                "{}'s key lasts {life}, but the lease is {lease}",
+                worker_name(worker)
+            );
+            record
+                .key_violations
+                .push((Property::ShortLease, message, record.moment()));
         }
     }
 
     /// The lock's key, if a worker acts as holder under a grant that has ended, and another has one now.
-    pub(super) fn key_of_successor(&self, worker: usize, record: &Record) -> Option<String> {
-        let is_replaced = record.workers[worker].holds
-            && self.has_had_grant[worker]
-            && self.grants[worker].is_none()
+    pub(super) fn key_of_successor(&self, worker: usize, record: &Record) -> Option<&[u8]> {
+        let is_replaced = record.is_holding(worker)
+            && self.has_lost_grant(worker, record)
             && self.grants.iter().any(Option::is_some);
-        let key = self.lock_key.as_ref().filter(|_| is_replaced)?;
-        Some(String::from_utf8_lossy(key).into_owned())
+        self.lock_key.as_deref().filter(|_| is_replaced)
     }
 
     /// Such a worker has written the key. A renewal in the instant of the owner's leaves even the expiry as it was.
@@ -209,97 +325,95 @@ impl Ledger {
         record: &mut Record,
     ) {
         let new = self.lock_key.as_ref().and_then(|it| keys.get(it));
-        if let (Some(old), Some(new)) = (&self.promises[node], new)
+        if let (Some(old), Some(new)) = (&self.claims[node], new)
             && old.owner != worker
             && old.key.entries == new.entries
             && new.expires.is_some()
             && new.expires >= old.key.expires
         {
-            let (name, owner) = (worker_name(worker), worker_name(old.owner));
-            let message = format!("{name} renews {owner}'s key");
+            let message = format!(
+                "{} renews {}'s key",
+                worker_name(worker),
+                worker_name(old.owner)
+            );
             record.note(None, &message);
+            let property = Property::Audited(Audited::RegrantWhileHolding);
             record
-                .foreign_renewal
-                .get_or_insert((message, record.steps.len()));
+                .key_violations
+                .push((property, message, record.moment()));
         }
     }
 
     /// The time until which the worker owns a majority.
     fn grant_end(&self, worker: usize) -> Option<Millis> {
-        let owned = self
-            .promises
-            .iter()
-            .flatten()
-            .filter(|it| it.owner == worker);
-        let mut ends: Vec<_> = owned
-            .map(|it| it.key.expires.map_or(NEVER, |it| it - self.start))
+        let mut ends: Vec<_> = self
+            .claims_of(worker)
+            .map(|it| it.key.expires.unwrap_or(NEVER))
             .collect();
         ends.sort_by(|a, b| b.cmp(a));
-        ends.get(self.promises.len() / 2).copied()
+        ends.get(self.claims.len() / 2).copied()
     }
 
-    fn update_grant(&mut self, worker: usize, end: End, record: &mut Record) {
-        let (name, now) = (worker_name(worker), record.now);
-        let new = self.grant_end(worker);
-        let ttl = |end: Millis| {
-            if end == NEVER {
-                FOREVER
-            } else {
-                nanos(end.saturating_sub(now))
-            }
+    /// Begins, extends or shortens the grant of a worker that owns a majority.
+    fn update_grant(&mut self, worker: usize, record: &mut Record) {
+        let Some(new) = self.grant_end(worker) else {
+            return;
         };
-        match (std::mem::replace(&mut self.grants[worker], new), new) {
-            (None, Some(new)) => {
+        let name = worker_name(worker);
+        let ttl = Some(if new == NEVER {
+            FOREVER
+        } else {
+            nanos(new.saturating_sub(record.now))
+        });
+        match self.grants[worker].replace(new) {
+            None => {
                 record.note(None, format!("{name} has the lock"));
-                record.event(Op::Acquire, worker).ttl = Some(ttl(new));
-                record.workers[worker].lapsed_since = None;
-                self.has_had_grant[worker] = true;
+                record.event(Op::Acquire, worker).ttl = ttl;
+                record.grants.push(Grant {
+                    worker,
+                    from: record.moment(),
+                    end: None,
+                });
             }
-            (Some(old), Some(new)) if new > old => {
-                record.event(Op::Renew, worker).ttl = Some(ttl(new));
-                record.workers[worker].has_renewed |= record.workers[worker].holds;
-            }
+            Some(old) if new > old => record.event(Op::Renew, worker).ttl = ttl,
             // An expiry that is set after the key, or a release that has reached only some servers.
-            (Some(old), Some(new)) if new < old => {
+            Some(old) if new < old => {
                 let own = record.events.iter_mut().filter(|it| it.client == name);
                 for event in own.filter(|it| it.ttl.is_some()) {
                     event.ttl = event.ttl.min(Some(nanos(new) - event.start));
                 }
             }
-            (Some(_), None) if end == End::Released => {
-                record.note(None, format!("{name} has released the lock"));
-                record.event(Op::Release, worker).owner = Some(name.into());
-                let conduct = &mut record.workers[worker];
-                (conduct.lapsed_since, conduct.released_before_drop) = (Some(now), conduct.holds);
-            }
-            (Some(old), None) => {
-                let has_expired = old <= now;
-                record.note(
-                    None,
-                    format!(
-                        "{name}'s lease {}",
-                        if has_expired { "expires" } else { "is gone" }
-                    ),
-                );
-                let conduct = &record.workers[worker];
-                let has_left = conduct.has_dropped || conduct.status.is_some();
-                if end == End::TakenOver || has_left && !has_expired {
-                    record.event(Op::Release, worker);
-                }
-                record.workers[worker].lapsed_since = Some(now);
-                if (has_expired || end == End::TakenOver) && !has_left {
-                    record.first_lapse.get_or_insert(record.steps.len());
-                }
-            }
-            _ => {}
+            Some(_) => {}
         }
     }
-}
 
-/// How a grant ends, if the latest change ends it.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum End {
-    Released,
-    TakenOver,
-    Lapsed,
+    fn end_grant(&mut self, worker: usize, end: End, record: &mut Record) {
+        let (Some(expiry), Some(grant)) = (
+            self.grants[worker].take(),
+            record.grants.iter().rposition(|it| it.worker == worker),
+        ) else {
+            return;
+        };
+        let name = worker_name(worker);
+        let text = match end {
+            End::Released => format!("{name} has released the lock"),
+            End::Expired => format!("{name}'s lease expires"),
+            End::Disconnected => format!("{name}'s lock ends with its session"),
+            End::Lost | End::Deleted | End::Replaced => format!("{name}'s lease is gone"),
+        };
+        record.note(None, text);
+        record.grants[grant].end = Some((record.moment(), end));
+        // In the history, a lease that was taken early runs on while its worker relies on it, and overlaps the next.
+        let has_left = record.workers[worker].exit.is_some()
+            || record
+                .holds
+                .iter()
+                .any(|it| it.grant == Some(grant) && it.until.is_some());
+        let is_taken_early = end.is_early() && (end != End::Replaced || expiry != NEVER);
+        if end == End::Released {
+            record.event(Op::Release, worker).owner = Some(name.into());
+        } else if expiry > record.now && (has_left || !is_taken_early) {
+            record.event(Op::Release, worker);
+        }
+    }
 }

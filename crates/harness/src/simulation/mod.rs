@@ -3,10 +3,12 @@
 //! A [`lane`] has its own servers and workers, all on one virtual [`clock`]. A [`run`] takes one step at a time: it
 //! delivers one message through the [`proxy`] or ends one timer, and then waits for [`quiescence`]. The [`ledger`]
 //! turns what changed into a history, which the [`judge`] audits. [`calibration`] learns what the workers do alone,
-//! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes.
+//! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes. Each kind of server is a [`service`] with a [`codec`].
 
 mod calibration;
 mod clock;
+mod codec;
+mod contract;
 mod faults;
 mod judge;
 mod lane;
@@ -16,11 +18,10 @@ mod pool;
 mod proxy;
 mod quiescence;
 mod record;
-mod resp;
 mod run;
 mod search;
+mod service;
 mod trial;
 mod worker;
-mod znodes;
 
 pub(crate) use search::search;

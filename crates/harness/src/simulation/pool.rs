@@ -20,8 +20,6 @@ pub(super) struct Pool<'a> {
     deadline: Option<Instant>,
     show_progress: &'a mut dyn FnMut(Progress),
     pub(super) progress: Progress,
-    /// Whether each finished job counts as a schedule.
-    is_counting: bool,
 }
 
 /// Calls `work` with a pool. All servers and workers have ended when this returns.
@@ -57,28 +55,33 @@ pub(super) fn with_pool<T>(
                 .and_then(|it| Instant::now().checked_add(it)),
             show_progress,
             progress: Progress::default(),
-            is_counting: false,
         })
     })
 }
 
 impl Pool<'_> {
-    /// Like [`Pool::map`], and each item advances the progress.
-    pub(super) fn map_counted<I: Send + 'static, T: Send + 'static>(
-        &mut self,
-        items: Vec<I>,
-        job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
-    ) -> Result<Vec<T>> {
-        self.is_counting = true;
-        let results = self.map(items, job);
-        self.is_counting = false;
-        results
+    pub(super) fn check_stop(&self) -> Result<()> {
+        match self.stop.load(Ordering::Relaxed) {
+            true => Err(Error::Interrupted),
+            false => Ok(()),
+        }
     }
 
     /// Runs `job` for each item. After an error no further job starts, and the error of the first item is returned.
     pub(super) fn map<I: Send + 'static, T: Send + 'static>(
         &mut self,
         items: Vec<I>,
+        job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
+    ) -> Result<Vec<T>> {
+        let results = self.map_until_stopped(items, 0, job)?;
+        self.check_stop().map(|()| results)
+    }
+
+    /// Like [`Pool::map`], but a stop returns the results so far. Each adds `weight` to the progress.
+    pub(super) fn map_until_stopped<I: Send + 'static, T: Send + 'static>(
+        &mut self,
+        items: Vec<I>,
+        weight: usize,
         job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
     ) -> Result<Vec<T>> {
         let (sender, receiver) = mpsc::channel();
@@ -99,9 +102,9 @@ impl Pool<'_> {
         let mut results = Vec::new();
         loop {
             match receiver.recv_timeout(PROGRESS_INTERVAL) {
-                Ok(result) => {
-                    self.progress.done += usize::from(self.is_counting);
-                    results.push(result);
+                Ok((index, result)) => {
+                    self.progress.done += weight * usize::from(result.is_ok());
+                    results.push((index, result));
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => break,
@@ -111,10 +114,10 @@ impl Pool<'_> {
             }
             (self.show_progress)(self.progress);
         }
-        if self.stop.load(Ordering::Relaxed) {
-            return Err(Error::Interrupted);
-        }
         results.sort_by_key(|it| it.0);
+        if self.check_stop().is_err() {
+            return Ok(results.into_iter().filter_map(|it| it.1.ok()).collect());
+        }
         let results = results
             .into_iter()
             .map(|it| it.1)

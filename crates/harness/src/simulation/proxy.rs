@@ -4,79 +4,45 @@ use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpStream};
 
-use super::ledger::DATA_KEY;
-use super::resp::{self, Command};
+use super::codec::text::list;
+use super::codec::{Codec, Message, Reply};
 use crate::error::{Error, Result};
+use crate::schedule::Millis;
 
-const LONGEST_EXCERPT: usize = 60;
-const SHORTEST_EXCERPT: usize = 4;
-
-/// What a worker has sent on one connection in one step: a command, a pipeline, or bytes of an unknown protocol.
+/// What a worker has sent on one connection in one step: a message, or a pipeline of them.
 pub(super) struct Request {
     /// Its position among all requests of the run.
     pub(super) order: usize,
+    pub(super) sent: Millis,
+    /// The worker's latest hold when it was sent, as an index into the record.
+    pub(super) hold: Option<usize>,
     /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
     pub(super) number: Option<u32>,
     bytes: Vec<u8>,
-    commands: Vec<Command>,
+    messages: Vec<Message>,
 }
 
 impl Request {
     pub(super) fn is_setup(&self) -> bool {
-        !self.commands.is_empty() && self.commands.iter().all(Command::is_setup)
-    }
-
-    pub(super) fn selected_databases(&self) -> impl Iterator<Item = u8> {
-        self.commands.iter().filter_map(Command::selected_database)
+        self.messages.iter().all(|it| it.is_setup)
     }
 
     pub(super) fn reads_data(&self) -> bool {
-        self.commands.iter().any(|it| it.reads(DATA_KEY))
+        self.messages.iter().any(|it| it.reads_data)
     }
 
     /// The part that no token or time changes.
     pub(super) fn shape(&self) -> String {
-        match self.commands.is_empty() {
-            true => self.bytes.len().to_string(),
-            false => self.commands.iter().map(Command::name).collect(),
-        }
+        self.messages.iter().map(|it| it.name.as_str()).collect()
     }
 
     /// What it shares with its repetitions.
     pub(super) fn pattern(&self) -> String {
-        match self.commands.is_empty() {
-            true => self.text(),
-            false => self.commands.iter().map(Command::subject).collect(),
-        }
+        self.messages.iter().map(|it| it.pattern.as_str()).collect()
     }
 
     pub(super) fn text(&self) -> String {
-        match self.commands.is_empty() {
-            true => opaque_text(&self.bytes),
-            false => resp::list(self.commands.iter().map(Command::text), "; "),
-        }
-    }
-}
-
-pub(super) fn reply_text(bytes: &[u8], is_resp: bool) -> Option<String> {
-    (!bytes.is_empty()).then(|| {
-        if is_resp {
-            resp::replies_text(bytes)
-        } else {
-            opaque_text(bytes)
-        }
-    })
-}
-
-/// The size of a message, and its longest run of text, which is often a path or a statement.
-fn opaque_text(bytes: &[u8]) -> String {
-    let runs = bytes.split(|it| !it.is_ascii_graphic() && *it != b' ');
-    let longest = runs.rev().max_by_key(|it| it.len()).unwrap_or_default();
-    let excerpt = String::from_utf8_lossy(&longest[..longest.len().min(LONGEST_EXCERPT)]);
-    match longest.len() {
-        ..SHORTEST_EXCERPT => format!("{} bytes", bytes.len()),
-        SHORTEST_EXCERPT..=LONGEST_EXCERPT => format!("{} bytes \"{excerpt}\"", bytes.len()),
-        _ => format!("{} bytes \"{excerpt}…\"", bytes.len()),
+        list(self.messages.iter().map(|it| it.text.clone()), "; ")
     }
 }
 
@@ -131,6 +97,7 @@ pub(super) struct Connection {
     pub(super) worker: usize,
     /// 0 is the data store.
     pub(super) node: usize,
+    pub(super) codec: Box<dyn Codec>,
     client: Peer,
     /// Opened for the first request.
     server: Option<Peer>,
@@ -148,12 +115,14 @@ impl Connection {
         id: usize,
         worker: usize,
         node: usize,
+        codec: Box<dyn Codec>,
         stream: TcpStream,
     ) -> Result<Connection> {
         Ok(Connection {
             id,
             worker,
             node,
+            codec,
             client: Peer::new(stream)?,
             server: None,
             incomplete: Vec::new(),
@@ -164,35 +133,37 @@ impl Connection {
         })
     }
 
-    /// Queues what the worker has sent as one request. Returns false if it should be RESP and is not.
-    pub(super) fn receive_request(&mut self, is_resp: bool, order: usize) -> bool {
+    /// Queues what the worker has sent as one request. Returns false if it is not in the server's protocol.
+    pub(super) fn receive_request(
+        &mut self,
+        order: usize,
+        sent: Millis,
+        hold: Option<usize>,
+    ) -> bool {
         self.incomplete.extend(self.client.receive());
-        let parsed = match is_resp {
-            true => resp::commands(&self.incomplete),
-            false => Some((Vec::new(), self.incomplete.len())),
-        };
-        let Some((commands, length)) = parsed else {
+        let Some((messages, length)) = self.codec.requests(&self.incomplete) else {
             return false;
         };
         if length > 0 {
             let bytes = self.incomplete.drain(..length).collect();
             self.requests.push_back(Request {
                 order,
+                sent,
+                hold,
                 number: None,
                 bytes,
-                commands,
+                messages,
             });
         }
         true
     }
 
-    /// Returns the bytes that are new.
-    pub(super) fn receive_reply(&mut self) -> &[u8] {
-        let start = self.reply.len();
-        self.reply
-            .extend(self.server.as_mut().map(Peer::receive).unwrap_or_default());
-        self.is_unanswered &= self.reply.len() == start;
-        &self.reply[start..]
+    /// Returns what the server has sent since the last call.
+    pub(super) fn receive_reply(&mut self) -> Option<Reply> {
+        let bytes = Some(self.server.as_mut()?.receive()).filter(|it| !it.is_empty())?;
+        self.reply.extend(&bytes);
+        self.is_unanswered = false;
+        Some(self.codec.replies(&bytes))
     }
 
     /// Returns whether the connection to the server is new.
@@ -229,6 +200,7 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::simulation::codec::resp::Resp;
 
     #[test]
     fn a_dropped_connection_ends_while_a_copy_of_its_descriptor_is_open() {
@@ -236,7 +208,7 @@ mod tests {
         let mut worker = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
         let (accepted, _) = listener.accept().unwrap();
         let _inherited = accepted.try_clone().unwrap();
-        drop(Connection::new(0, 0, 0, accepted).unwrap());
+        drop(Connection::new(0, 0, 0, Box::new(Resp), accepted).unwrap());
         worker
             .set_read_timeout(Some(Duration::from_secs(10)))
             .unwrap();

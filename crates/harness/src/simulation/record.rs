@@ -1,4 +1,4 @@
-//! Everything that one run shows.
+//! Everything that one run shows. The judge sees nothing else.
 
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -7,36 +7,113 @@ use std::process::ExitStatus;
 use fencepost_audit::{Event, Nanos, Op};
 
 use crate::findings::Step;
-use crate::schedule::{Millis, Trigger, worker_name};
+use crate::property::Property;
+use crate::schedule::{Fault, MOST_WORKERS, Millis, Trigger, worker_name};
 
-/// A request at which a further fault can be tried.
+/// A position in a run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Moment {
+    pub(super) time: Millis,
+    /// The number of steps up to it.
+    pub(super) step: usize,
+}
+
+/// A request at which a further fault, or another order, can be tried.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FaultPoint {
     pub(super) worker: usize,
     pub(super) request: u32,
-    pub(super) is_data: bool,
+    pub(super) node: usize,
     /// The digest of the steps before it.
     pub(super) prefix: u64,
 }
 
-/// What a worker has done so far.
+/// A fault that has happened.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Applied {
+    pub(super) fault: Fault,
+    /// Where its request was going.
+    pub(super) node: usize,
+    /// The digest of the steps before it.
+    pub(super) prefix: u64,
+    pub(super) from: Moment,
+    pub(super) until: Millis,
+}
+
+/// How a grant has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum End {
+    /// By its own worker.
+    Released,
+    /// Its key or session timed out, or a rival took it after a whole lease without a sign of life.
+    Expired,
+    /// The server ended its session at once, because a fault broke the connection.
+    Disconnected,
+    /// The server lost its data, or its clock jumped.
+    Lost,
+    /// By a rival, before its time.
+    Deleted,
+    /// Likewise, by overwriting.
+    Replaced,
+}
+
+impl End {
+    /// Whether the grant was taken from a worker that could still rely on it.
+    pub(super) fn is_early(self) -> bool {
+        matches!(self, End::Lost | End::Deleted | End::Replaced)
+    }
+}
+
+/// A time in which a worker owns the lock's key on a majority of the servers.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Grant {
+    pub(super) worker: usize,
+    pub(super) from: Moment,
+    pub(super) end: Option<(Moment, End)>,
+}
+
+/// The time from a worker's `hold` to its `drop` or its end.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Hold {
+    pub(super) worker: usize,
+    pub(super) from: Moment,
+    pub(super) until: Option<Moment>,
+    pub(super) is_shared: bool,
+    pub(super) token: Option<u64>,
+    /// The grant that it relies on, which may have ended.
+    pub(super) grant: Option<usize>,
+    /// The keys that a majority of the lock servers had at its start.
+    pub(super) keys: Vec<Vec<u8>>,
+}
+
+impl Hold {
+    pub(super) fn includes(&self, moment: Moment) -> bool {
+        self.from <= moment && self.until.is_none_or(|it| moment < it)
+    }
+}
+
+/// A change of the data.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Write {
+    pub(super) worker: usize,
+    /// The worker's latest hold when it sent the request.
+    pub(super) hold: Option<usize>,
+    pub(super) event: usize,
+}
+
+/// What else is known of a worker.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Conduct {
-    pub(super) holds: bool,
-    pub(super) has_held: bool,
+    /// Whether it has stopped asking for the lock before its last round.
+    pub(super) has_given_up: bool,
     pub(super) has_dropped: bool,
-    pub(super) is_shared: bool,
-    pub(super) has_token: bool,
-    pub(super) has_written: bool,
-    pub(super) has_renewed: bool,
-    pub(super) released_before_drop: bool,
-    /// The keys that a majority of the lock servers had when it first held.
-    pub(super) keys_at_hold: Vec<Vec<u8>>,
-    /// Since when it has held without a grant.
-    pub(super) lapsed_since: Option<Millis>,
-    /// The step at which it last stopped acting as holder.
-    pub(super) drop_step: usize,
-    pub(super) status: Option<ExitStatus>,
+    /// When a lock server executed a request of it, or sent it something.
+    pub(super) contacts: Vec<Moment>,
+    /// Whether one of its sessions owns any key.
+    pub(super) has_session_key: bool,
+    /// When a broken connection took such keys from it.
+    pub(super) disconnections: Vec<Moment>,
+    pub(super) exit: Option<(Moment, ExitStatus)>,
 }
 
 #[derive(Debug, Default)]
@@ -45,24 +122,21 @@ pub(super) struct Record {
     pub(super) now: Millis,
     pub(super) steps: Vec<Step>,
     pub(super) events: Vec<Event<'static>>,
-    /// For each event, the number of steps up to it.
-    pub(super) event_steps: Vec<usize>,
-    pub(super) workers: [Conduct; 3],
-    /// The step at which a lease first ended while its worker was running and had not dropped.
-    pub(super) first_lapse: Option<usize>,
-    /// The first renewal of another worker's key, and the number of steps up to it.
-    pub(super) foreign_renewal: Option<(String, usize)>,
-    /// For each read of the data, its worker and the number of steps up to it.
-    pub(super) reads: Vec<(usize, usize)>,
+    pub(super) event_moments: Vec<Moment>,
+    pub(super) workers: [Conduct; MOST_WORKERS],
+    pub(super) grants: Vec<Grant>,
+    pub(super) holds: Vec<Hold>,
+    pub(super) writes: Vec<Write>,
+    /// The violations that show in the lock's key, and in no event.
+    pub(super) key_violations: Vec<(Property, String, Moment)>,
+    /// When a key last vanished from a lock server.
+    pub(super) last_deletion: Option<Moment>,
     pub(super) points: Vec<FaultPoint>,
-    /// The faults that were applied, as the points where that happened.
-    pub(super) applied: Vec<FaultPoint>,
+    /// The requests that another worker could have overtaken.
+    pub(super) races: Vec<FaultPoint>,
+    pub(super) applied: Vec<Applied>,
     /// The events that could have ended the last fault early.
     pub(super) triggers: BTreeSet<Trigger>,
-    /// Whether a worker began to hold while another did.
-    pub(super) has_overlap: bool,
-    /// Whether a worker held without ever having had a grant, or another replaced the value of its key.
-    pub(super) has_holder_without_key: bool,
     pub(super) is_cut_short: bool,
     hasher: DefaultHasher,
 }
@@ -72,6 +146,13 @@ pub(super) fn nanos(time: Millis) -> Nanos {
 }
 
 impl Record {
+    pub(super) fn moment(&self) -> Moment {
+        Moment {
+            time: self.now,
+            step: self.steps.len(),
+        }
+    }
+
     /// Adds a step that is not a request.
     pub(super) fn note(&mut self, worker: Option<usize>, text: impl Into<String>) {
         self.steps.push(Step {
@@ -80,6 +161,24 @@ impl Record {
             text: text.into(),
             pattern: None,
         });
+    }
+
+    /// Adds a step in which a server executes a request or sends a message.
+    pub(super) fn message(
+        &mut self,
+        worker: usize,
+        is_lock_server: bool,
+        text: String,
+        pattern: String,
+    ) {
+        self.steps.push(Step {
+            time: self.now,
+            worker: Some(worker),
+            text,
+            pattern: Some(pattern),
+        });
+        let contact = is_lock_server.then(|| self.moment());
+        self.workers[worker].contacts.extend(contact);
     }
 
     /// Adds a fact to the digest. It must not depend on tokens, ports or anything else that may be random.
@@ -95,11 +194,55 @@ impl Record {
     pub(super) fn event(&mut self, op: Op, worker: usize) -> &mut Event<'static> {
         self.digest_fact((op.name(), worker));
         let index = self.events.len();
-        self.event_steps.push(self.steps.len());
+        self.event_moments.push(self.moment());
         self.events.push(Event {
             seq: Some(index as u64),
             ..Event::new(op, worker_name(worker), nanos(self.now))
         });
         &mut self.events[index]
+    }
+
+    /// Records that a fault begins.
+    pub(super) fn apply(&mut self, fault: Fault, node: usize, duration: Millis) {
+        self.applied.push(Applied {
+            fault,
+            node,
+            prefix: self.digest(),
+            from: self.moment(),
+            until: self.now.saturating_add(duration),
+        });
+    }
+
+    pub(super) fn holds_of(&self, worker: usize) -> impl DoubleEndedIterator<Item = &Hold> {
+        self.holds.iter().filter(move |it| it.worker == worker)
+    }
+
+    pub(super) fn last_hold(&self, worker: usize) -> Option<usize> {
+        self.holds.iter().rposition(|it| it.worker == worker)
+    }
+
+    pub(super) fn is_holding(&self, worker: usize) -> bool {
+        self.holds_of(worker).any(|it| it.until.is_none())
+    }
+
+    /// The latest grant that a worker had got by then.
+    pub(super) fn last_grant(&self, worker: usize, by: Moment) -> Option<&Grant> {
+        self.grants
+            .iter()
+            .rfind(|it| it.worker == worker && it.from <= by)
+    }
+
+    /// When and how the grant of a hold has ended.
+    pub(super) fn end_of_grant(&self, hold: &Hold) -> Option<(Moment, End)> {
+        self.grants[hold.grant?].end
+    }
+
+    /// Whether a worker is alive, does not hold, and has a round left.
+    pub(super) fn is_waiting(&self, worker: usize, rounds: usize) -> bool {
+        let conduct = &self.workers[worker];
+        conduct.exit.is_none()
+            && !conduct.has_given_up
+            && !self.is_holding(worker)
+            && self.holds_of(worker).count() < rounds
     }
 }

@@ -1,26 +1,26 @@
 //! Enumerates schedules breadth first, and keeps the shortest confirmed example of each finding.
 //!
-//! A run shows its requests, which are the places for one more fault. A run with a fault of fixed length also shows
-//! the events that could end that fault early; the schedules for other events would be the same run.
+//! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
+//! length also shows the events that could end that fault early; the schedules for other events would be the same run.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use clap::ValueEnum;
-
 use super::calibration::calibrate;
 use super::judge::Violation;
+use super::node::STORE;
 use super::pool::{Pool, with_pool};
-use super::trial::{Outcome, Trial, attempt, confirm};
+use super::record::{FaultPoint, Record};
+use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
 use crate::findings::{Example, Findings, SingleRun};
 use crate::options::Options;
 use crate::schedule::{Fault, Kind, Schedule, Work, worker_name};
 
-/// Findings are confirmed after each batch, so that a search that is stopped has something to report.
+/// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;
 
 pub(crate) fn search(
@@ -30,7 +30,7 @@ pub(crate) fn search(
 ) -> Result<Findings> {
     let mut findings = Findings::default();
     let result = with_pool(options, stop, progress, |pool| {
-        (findings.traits, findings.server) = calibrate(pool, options.most_workers())?;
+        (findings.traits, findings.server) = calibrate(pool, options)?;
         let mut search = Search {
             options,
             pool,
@@ -74,11 +74,17 @@ impl Search<'_, '_> {
         let traits = self.findings.traits.clone();
         let outcomes = self
             .pool
-            .map_counted(trials, move |lane, trial| attempt(lane, &traits, trial))?;
-        self.confirm_new_violations(&outcomes)?;
+            .map_until_stopped(trials, 1, move |lane, trial| attempt(lane, &traits, trial))?;
         for outcome in &outcomes {
             self.count(outcome);
         }
+        let confirmed = self.confirm_new_violations(&outcomes);
+        if confirmed == Err(Error::Interrupted) {
+            for outcome in &outcomes {
+                self.keep_shortest(outcome.examples());
+            }
+        }
+        confirmed?;
         let violated: BTreeSet<_> = self.findings.examples.keys().map(|it| it.0).collect();
         self.pool.progress.violated = violated.len();
         Ok(outcomes)
@@ -90,7 +96,7 @@ impl Search<'_, '_> {
             &outcome.record,
             &outcome.trial.schedule,
         );
-        findings.schedules[schedule.faults.len().min(2)] += 1;
+        findings.schedules[schedule.fault_count().min(2)] += 1;
         findings.digest = digest((findings.digest, schedule, record.digest()));
         findings
             .diverged
@@ -99,30 +105,22 @@ impl Search<'_, '_> {
             .cut_short
             .extend(record.is_cut_short.then(|| schedule.clone()));
         if schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short) {
-            let workers = record.workers.iter().enumerate();
-            let ended =
-                workers.filter(|(_, it)| !it.has_held && (it.status.is_some() || it.has_dropped));
-            findings.gave_up.extend(ended.map(|it| it.0));
+            let has_given_up =
+                |it: &usize| record.last_hold(*it).is_none() && !record.is_waiting(*it, 1);
+            findings
+                .gave_up
+                .extend((0..schedule.workload.0.len()).filter(has_given_up));
         }
     }
 
     fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
-        let trial = Trial {
-            schedule: schedule.clone(),
-            prefix: None,
-            inherited: Arc::default(),
-        };
+        let trial = Trial::of(schedule.clone());
         let traits = self.findings.traits.clone();
         for outcome in self.pool.map(vec![trial], move |lane, trial| {
             attempt(lane, &traits, trial)
         })? {
             let record = &outcome.record;
-            let is_applied = |fault: &&Fault| {
-                record
-                    .applied
-                    .iter()
-                    .any(|it| (it.worker, it.request) == (fault.worker, fault.request))
-            };
+            let is_applied = |fault: &&Fault| record.applied.iter().any(|it| it.fault == **fault);
             if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
                 let worker = worker_name(fault.worker);
                 return Err(Error::new(format!(
@@ -131,22 +129,7 @@ impl Search<'_, '_> {
                 )));
             }
             self.count(&outcome);
-            for Violation {
-                property,
-                cause,
-                message,
-                steps,
-            } in outcome.violations
-            {
-                let example = Example {
-                    schedule: schedule.clone(),
-                    message,
-                    timeline: outcome.record.steps[..steps].to_vec(),
-                };
-                self.findings
-                    .examples
-                    .insert((property, cause), [(schedule.kinds(), example)].into());
-            }
+            self.keep_shortest(outcome.examples());
             self.findings.single_run = Some(SingleRun {
                 timeline: outcome.record.steps,
                 history: outcome.record.events,
@@ -157,11 +140,7 @@ impl Search<'_, '_> {
 
     fn explore(&mut self) -> Result<()> {
         let workloads = self.options.workloads().into_iter();
-        let trial = |workload| Trial {
-            schedule: Schedule::without_faults(workload),
-            prefix: None,
-            inherited: Arc::default(),
-        };
+        let trial = |workload| Trial::of(Schedule::without_faults(workload));
         let mut level: VecDeque<_> = workloads.map(trial).collect();
         for faults in 0..=self.options.faults {
             let mut budget = usize::MAX;
@@ -180,7 +159,14 @@ impl Search<'_, '_> {
                     ending_early(outcome)
                         .rev()
                         .for_each(|it| level.push_front(it));
-                    if faults < self.options.faults {
+                    let schedule = &outcome.trial.schedule;
+                    if faults == 0 && schedule.faults.len() < self.options.yields().into() {
+                        level.extend(extensions(
+                            outcome,
+                            outcome.record.races.iter().map(|it| (*it, Kind::Yield)),
+                        ));
+                    }
+                    if faults < self.options.faults && !schedule.has(|it| it == Kind::Yield) {
                         next_level.extend(self.with_another_fault(outcome));
                     }
                 }
@@ -195,33 +181,26 @@ impl Search<'_, '_> {
     }
 
     fn with_another_fault(&self, outcome: &Outcome) -> Vec<Trial> {
-        let violated = outcome.violations.iter().map(|it| (it.property, it.cause));
-        let inherited: Arc<BTreeSet<_>> = Arc::new(
-            violated
-                .chain(outcome.trial.inherited.iter().copied())
-                .collect(),
-        );
-        let mut trials = Vec::new();
-        for point in &outcome.record.points {
-            let kinds = Kind::value_variants().iter().copied();
-            for kind in kinds
-                .filter(|it| self.options.tries(*it) && (it.applies_to_data() || !point.is_data))
-            {
-                let mut schedule = outcome.trial.schedule.clone();
-                schedule.faults.push(Fault {
-                    worker: point.worker,
-                    request: point.request,
-                    kind,
-                    until: None,
-                });
-                trials.push(Trial {
-                    schedule,
-                    prefix: Some(point.prefix),
-                    inherited: Arc::clone(&inherited),
-                });
-            }
-        }
-        trials
+        let schedule = &outcome.trial.schedule;
+        let start = |worker| FaultPoint {
+            worker,
+            request: 0,
+            node: STORE,
+            prefix: Record::default().digest(),
+        };
+        let starts = (0..schedule.workload.0.len())
+            .filter(|_| schedule.faults.is_empty())
+            .map(start);
+        let points = starts.chain(outcome.record.points.iter().copied());
+        let applies = |(point, kind): &(FaultPoint, Kind)| match point.request {
+            0 => kind.is_from_start() && (point.worker == 0 || !kind.strikes_server()),
+            _ => !kind.is_from_start() && (point.node != STORE || kind.applies_to_data()),
+        };
+        let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
+        extensions(
+            outcome,
+            faults.filter(|it| self.options.tries(it.1) && applies(it)),
+        )
     }
 
     /// Whether the violation would add a kind of fault to the report, or shorten an example.
@@ -234,7 +213,7 @@ impl Search<'_, '_> {
             return true;
         };
         let is_explained = |example: &Example| match example.schedule.faults[..] {
-            [only] => schedule.faults.len() > 1 && schedule.has(|it| it == only.kind),
+            [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
             _ => false,
         };
         let same_kinds = known.get(&schedule.kinds());
@@ -246,13 +225,11 @@ impl Search<'_, '_> {
 
     fn confirm_new_violations(&mut self, outcomes: &[Outcome]) -> Result<()> {
         let mut shortest = BTreeMap::new();
-        for Outcome {
-            trial, violations, ..
-        } in outcomes
-        {
-            for violation in violations {
+        for outcome in outcomes {
+            let trial = &outcome.trial;
+            for violation in outcome.new_violations() {
                 let group = (violation.property, violation.cause);
-                if !trial.inherited.contains(&group) && self.is_news(&trial.schedule, violation) {
+                if self.is_news(&trial.schedule, violation) {
                     let candidate = (length(&trial.schedule, violation.steps), &trial.schedule);
                     let best = shortest
                         .entry((group, trial.schedule.kinds()))
@@ -273,26 +250,55 @@ impl Search<'_, '_> {
                 confirm(lane, &traits, schedule, groups)
             })?;
         for ((schedule, groups), examples) in wanted.into_iter().zip(confirmed) {
-            for (property, _) in groups.into_iter().filter(|it| !examples.contains_key(it)) {
+            for group in groups.into_iter().filter(|it| !examples.contains_key(it)) {
                 self.findings
                     .unconfirmed
-                    .entry(property)
+                    .entry(group)
                     .or_insert_with(|| schedule.clone());
             }
-            for (group, example) in examples {
-                let known = self.findings.examples.entry(group).or_default();
-                let length = |it: &Example| length(&it.schedule, it.timeline.len());
-                let kinds = example.schedule.kinds();
-                if known
-                    .get(&kinds)
-                    .is_none_or(|it| length(&example) < length(it))
-                {
-                    known.insert(kinds, example);
-                }
-            }
+            self.keep_shortest(examples);
         }
         Ok(())
     }
+
+    fn keep_shortest(&mut self, examples: Examples) {
+        for (group, example) in examples {
+            let known = self.findings.examples.entry(group).or_default();
+            let length = |it: &Example| length(&it.schedule, it.timeline.len());
+            let kinds = example.schedule.kinds();
+            if known
+                .get(&kinds)
+                .is_none_or(|it| length(&example) < length(it))
+            {
+                known.insert(kinds, example);
+            }
+        }
+    }
+}
+
+/// The same schedule, with each of these faults added.
+fn extensions(outcome: &Outcome, faults: impl Iterator<Item = (FaultPoint, Kind)>) -> Vec<Trial> {
+    let violated = outcome.violations.iter().map(|it| (it.property, it.cause));
+    let inherited: Arc<BTreeSet<_>> = Arc::new(
+        violated
+            .chain(outcome.trial.inherited.iter().copied())
+            .collect(),
+    );
+    let trial = |(point, kind): (FaultPoint, Kind)| {
+        let mut schedule = outcome.trial.schedule.clone();
+        schedule.faults.push(Fault {
+            worker: point.worker,
+            request: point.request,
+            kind,
+            until: None,
+        });
+        Trial {
+            schedule,
+            prefix: Some(point.prefix),
+            inherited: Arc::clone(&inherited),
+        }
+    };
+    faults.map(trial).collect()
 }
 
 /// The same schedule, with its last fault ending at each event that happened during it.

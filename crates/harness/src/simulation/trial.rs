@@ -31,7 +31,37 @@ pub(super) struct Outcome {
     pub(super) violations: Vec<Violation>,
 }
 
+impl Trial {
+    pub(super) fn of(schedule: Schedule) -> Trial {
+        Trial {
+            schedule,
+            prefix: None,
+            inherited: Arc::default(),
+        }
+    }
+}
+
 impl Outcome {
+    /// The violations that need its last fault.
+    pub(super) fn new_violations(&self) -> impl Iterator<Item = &Violation> {
+        let is_inherited = |property, cause| self.trial.inherited.contains(&(property, cause));
+        self.violations.iter().filter(move |it| {
+            !(is_inherited(it.property, it.cause)
+                || it.cause == Cause::Server && is_inherited(it.property, Cause::Library))
+        })
+    }
+
+    pub(super) fn examples(&self) -> Examples {
+        let example = |it: &Violation| Example {
+            schedule: self.trial.schedule.clone(),
+            message: it.message.clone(),
+            timeline: self.record.steps[..it.steps].to_vec(),
+        };
+        self.new_violations()
+            .map(|it| ((it.property, it.cause), example(it)))
+            .collect()
+    }
+
     pub(super) fn has_diverged(&self) -> bool {
         self.record.applied.len() != self.trial.schedule.faults.len()
             || self
@@ -41,18 +71,15 @@ impl Outcome {
     }
 }
 
-fn run_and_judge(
-    lane: &mut Lane<'_>,
-    traits: &Traits,
-    schedule: &Schedule,
-) -> Result<(Record, Vec<Violation>)> {
-    let options = lane.options;
+fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<Outcome> {
+    let (options, schedule) = (lane.options, &trial.schedule);
     let setup = Setup {
-        schedule,
+        rounds: options.rounds(),
+        lingers: traits.lingers,
         lock_key: traits.lock_key.as_deref(),
         alone: None,
     };
-    let record = run(lane, setup).map_err(|error| match error {
+    let record = run(lane, schedule, setup).map_err(|error| match error {
         Error::Failed(message) => Error::new(format!(
             "{message}\n  Repeat it:  {}",
             options.repeat_command(schedule)
@@ -66,18 +93,17 @@ fn run_and_judge(
         record: &record,
     }
     .violations()?;
-    Ok((record, violations))
+    Ok(Outcome {
+        trial,
+        record,
+        violations,
+    })
 }
 
 pub(super) fn attempt(lane: &mut Lane<'_>, traits: &Traits, trial: &Trial) -> Result<Outcome> {
     let mut attempts = 0;
     loop {
-        let (record, violations) = run_and_judge(lane, traits, &trial.schedule)?;
-        let outcome = Outcome {
-            trial: trial.clone(),
-            record,
-            violations,
-        };
+        let outcome = run_and_judge(lane, traits, trial.clone())?;
         attempts += 1;
         if !outcome.has_diverged() || attempts == ATTEMPTS {
             return Ok(outcome);
@@ -92,36 +118,16 @@ fn replay(
     schedule: &Schedule,
     wanted: &[(Property, Cause)],
 ) -> Result<Examples> {
-    let (record, violations) = run_and_judge(lane, traits, schedule)?;
-    let has_all_faults = record.applied.len() == schedule.faults.len();
-    let recurring = violations
-        .into_iter()
-        .filter(|it| has_all_faults && wanted.contains(&(it.property, it.cause)));
-    let examples = recurring.map(
-        |Violation {
-             property,
-             cause,
-             message,
-             steps,
-         }| {
-            let timeline = record.steps[..steps].to_vec();
-            (
-                (property, cause),
-                Example {
-                    schedule: schedule.clone(),
-                    message,
-                    timeline,
-                },
-            )
-        },
-    );
-    Ok(examples.collect())
+    let outcome = run_and_judge(lane, traits, Trial::of(schedule.clone()))?;
+    let mut examples = outcome.examples();
+    examples.retain(|group, _| !outcome.has_diverged() && wanted.contains(group));
+    Ok(examples)
 }
 
 pub(super) type Examples = BTreeMap<(Property, Cause), Example>;
 
-/// The schedules that lack one fault, or the last of three workers.
-fn smaller(schedule: &Schedule) -> Vec<Schedule> {
+/// The schedules that lack one fault, or a worker beyond the first rival.
+fn smaller(schedule: &Schedule, permits: usize) -> Vec<Schedule> {
     // The schedule without its last fault has run already.
     let mut smaller: Vec<_> = (1..schedule.faults.len())
         .map(|index| {
@@ -130,10 +136,11 @@ fn smaller(schedule: &Schedule) -> Vec<Schedule> {
             smaller
         })
         .collect();
-    if schedule.workload.0.len() == 3 && schedule.faults.iter().all(|it| it.worker < 2) {
-        let mut without_c = schedule.clone();
-        without_c.workload.0.pop();
-        smaller.push(without_c);
+    let last = schedule.workload.0.len() - 1;
+    if last > permits && schedule.faults.iter().all(|it| it.worker < last) {
+        let mut without_last = schedule.clone();
+        without_last.workload.0.pop();
+        smaller.push(without_last);
     }
     smaller
 }
@@ -153,7 +160,7 @@ pub(super) fn confirm(
             .filter(|it| !examples.contains_key(it))
             .collect::<Vec<_>>()
     };
-    for smaller in smaller(schedule) {
+    for smaller in smaller(schedule, lane.options.permits()) {
         let seen: Vec<_> = replay(lane, traits, &smaller, &missing(&examples))?
             .into_keys()
             .collect();

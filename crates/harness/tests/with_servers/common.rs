@@ -17,10 +17,14 @@ pub(crate) fn worker(name: &str) -> String {
 }
 
 /// `options` are separated by spaces.
-pub(crate) fn run(options: &str, command: &[&str]) -> Result<Report> {
+pub(crate) fn parse(options: &str, command: &[&str]) -> Options {
     let words = ["test"].into_iter().chain(options.split_whitespace());
     let arguments = Arguments::parse_from(words.chain(["--"]).chain(command.iter().copied()));
-    fencepost_harness::run(&arguments.options, &Arc::default(), &mut |_| {})
+    arguments.options
+}
+
+pub(crate) fn run(options: &str, command: &[&str]) -> Result<Report> {
+    fencepost_harness::run(&parse(options, command), &Arc::default(), &mut |_| {})
 }
 
 /// Tests `seeded.py` with these defects.
@@ -63,4 +67,38 @@ pub(crate) fn verdict(report: &Report, name: &str) -> &'static str {
         .find(|it| it.name == name)
         .unwrap()
         .verdict
+}
+
+/// `FENCEPOST_LIBRARIES` has a directory for each pinned release.
+pub(crate) fn library_directory(release: &str) -> String {
+    let libraries =
+        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/clients` sets FENCEPOST_LIBRARIES");
+    format!("{libraries}/{release}")
+}
+
+pub(crate) fn python(options: &str, releases: &[&str], script: &str, arguments: &[&str]) -> Report {
+    let directories: Vec<_> = releases.iter().map(|it| library_directory(it)).collect();
+    let (path, script) = (
+        format!("PYTHONPATH={}", directories.join(":")),
+        worker(script),
+    );
+    let command = [&["env", &path, "python3", &script], arguments].concat();
+    let report = run(&format!("--fork {options}"), &command).unwrap();
+    assert_eq!(
+        json(&report)["schedules"]["diverged"],
+        0,
+        "{}",
+        report.text()
+    );
+    report
+}
+
+/// Tests `habits.py` with these habits.
+pub(crate) fn with_habits(options: &str, habits: &str) -> Result<Report> {
+    let script = worker("habits.py");
+    let command: Vec<_> = ["python3", &script]
+        .into_iter()
+        .chain(habits.split(' '))
+        .collect();
+    run(options, &command)
 }

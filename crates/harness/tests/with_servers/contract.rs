@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::process::Command;
 
-use crate::common::run;
+use crate::common::{failures, run, with_habits};
 
 fn assert_refused(command: &[&str], parts: &[&str]) {
     let error = run("--threads 1", command).unwrap_err().to_string();
@@ -109,5 +109,37 @@ fn a_child_in_a_new_session_ends_with_its_worker() {
         let mut wait = Command::new("flock");
         wait.args(["--wait", "20"]).arg(&lock).arg("true");
         assert!(wait.status().unwrap().success(), "{fork}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_run_that_tests_nothing_names_the_cause() {
+    for (options, habits, cause) in [
+        ("", "unflushed no-write", "is buffered"),
+        ("", "unflushed no-sleep", "is buffered"),
+        ("", "unflushed no-sleep no-write", "is buffered"),
+        ("", "stderr", "not of standard error"),
+        ("", "prefix", "without a prefix"),
+        ("", "key-prefix", "wrote `app:data` on the store"),
+        ("", "data-db1", "wrote `db1:data` on the store"),
+        ("", "one-port", "wrote `data` on a lock server"),
+        ("--rounds 2", "", "FENCEPOST_ROUNDS"),
+        ("--lock-key jab", "", "the servers have `job`"),
+    ] {
+        let error = with_habits(&format!("--threads 1 {options}"), habits)
+            .unwrap_err()
+            .to_string();
+        assert!(error.contains(cause), "{habits}: {error}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_need_not_write_work_or_linger() {
+    for habits in ["no-write", "no-sleep", "no-write no-sleep"] {
+        let report = with_habits("--schedule short,short", habits).unwrap();
+        assert_eq!(failures(&report), "", "{habits}");
+        assert!(report.text().contains("leaks were not tested"));
     }
 }

@@ -1,32 +1,8 @@
 //! Published libraries: releases with a known defect, their fixes, and the study guide on real code.
 
-use fencepost_harness::{Report, Status};
+use fencepost_harness::Status;
 
-use crate::common::{failures, findings, json, run, verdict, worker};
-
-/// `FENCEPOST_LIBRARIES` has a directory for each pinned release.
-fn library_directory(release: &str) -> String {
-    let libraries =
-        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/clients` sets FENCEPOST_LIBRARIES");
-    format!("{libraries}/{release}")
-}
-
-fn python(options: &str, releases: &[&str], script: &str, arguments: &[&str]) -> Report {
-    let directories: Vec<_> = releases.iter().map(|it| library_directory(it)).collect();
-    let (path, script) = (
-        format!("PYTHONPATH={}", directories.join(":")),
-        worker(script),
-    );
-    let command = [&["env", &path, "python3", &script], arguments].concat();
-    let report = run(&format!("--fork {options}"), &command).unwrap();
-    assert_eq!(
-        json(&report)["schedules"]["diverged"],
-        0,
-        "{}",
-        report.text()
-    );
-    report
-}
+use crate::common::{failures, findings, library_directory, python, run, verdict};
 
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
@@ -42,7 +18,8 @@ fn redis_py_3_fixes_a_stuck_lock_and_a_foreign_release() {
 #[test]
 #[ignore = "needs ZooKeeper, Python and pinned libraries"]
 fn kazoo_2_9_fixes_a_deadlock_of_the_read_write_lock() {
-    let options = "--server zookeeper --workload short,short,short --faults 0 --threads 1";
+    let options =
+        "--server zookeeper --workload short,short,short --faults 0 --yields 0 --threads 1";
     for (release, expected) in [("kazoo-2.8.0", "stuck-lock"), ("kazoo-2.9.0", "")] {
         let report = python(
             options,
@@ -59,7 +36,11 @@ fn kazoo_2_9_fixes_a_deadlock_of_the_read_write_lock() {
 fn the_study_guide_holds_on_real_code() {
     let test = |script, arguments| python("--workload short", &["redis-8.2.1"], script, arguments);
     let unfenced = test("plain_lock.py", &[]);
-    assert_eq!(findings(&unfenced, "stale-overwrite")[0]["faults"], "pause");
+    let overwrites = findings(&unfenced, "stale-overwrite");
+    assert_eq!(
+        overwrites.iter().find(|it| it["cause"] == "lease").unwrap()["faults"],
+        "pause"
+    );
     assert_eq!(failures(&test("fenced.py", &["writes"])), "lost-update");
     let fenced = test("fenced.py", &["reads"]);
     assert_eq!(fenced.status(), Status::Passed, "{}", fenced.text());

@@ -11,6 +11,8 @@ mod with_servers {
     mod contract;
     mod libraries;
     mod ownership;
+    mod released;
     mod search;
     mod seeded_faults;
+    mod services;
 }

@@ -2,7 +2,7 @@
 
 use fencepost_harness::Report;
 
-use crate::common::{findings, seeded, verdict};
+use crate::common::{findings, json, seeded, verdict, with_habits};
 
 const LAYOUTS: [&str; 4] = ["hash", "set", "zset", "list"];
 
@@ -63,4 +63,19 @@ fn a_foreign_release_after_both_reads_does_not_cause_the_lost_update() {
     );
     assert_cause(&report, "foreign-release", "library");
     assert_cause(&report, "lost-update", "lease");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn other_keys_are_not_taken_for_the_lock_unless_named() {
+    for (options, key) in [("", "job"), ("--lock-key current-worker", "current-worker")] {
+        let report =
+            with_habits(&format!("--schedule short,short {options}"), "probe label").unwrap();
+        assert_eq!(json(&report)["lock_key"], key);
+        assert!(
+            report
+                .text()
+                .contains(&format!("The lock's key is `{key}`"))
+        );
+    }
 }

@@ -1,8 +1,11 @@
 //! The search: its schedules, their shrinking and replay, and expectations.
 
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use fencepost_harness::Status;
 
-use crate::common::{failures, findings, json, run, seeded, verdict, worker};
+use crate::common::{failures, findings, json, parse, run, seeded, verdict, worker};
 
 #[test]
 #[ignore = "needs Redis and Python"]
@@ -68,9 +71,9 @@ fn waiters_may_block_or_poll_without_sleeping() {
 #[test]
 #[ignore = "needs Redis and Python"]
 fn a_violation_that_does_not_recur_is_unknown() {
-    // B's third start is the first after the calibration. Only then does it ignore the lock.
+    // B's fourth start is the first after the calibration. Only then does it ignore the lock.
     let starts = tempfile::NamedTempFile::new().unwrap();
-    let script = r#"[ $FENCEPOST_NAME = B ] && echo >>"$0" && [ $(wc -l <"$0") = 3 ] && defect=no-nx; exec python3 "$1" $defect"#;
+    let script = r#"[ $FENCEPOST_NAME = B ] && echo >>"$0" && [ $(wc -l <"$0") = 4 ] && defect=no-nx; exec python3 "$1" $defect"#;
     let command = [
         "sh",
         "-c",
@@ -78,7 +81,11 @@ fn a_violation_that_does_not_recur_is_unknown() {
         starts.path().to_str().unwrap(),
         &worker("seeded.py"),
     ];
-    let report = run("--workload short --faults 0 --threads 1", &command).unwrap();
+    let report = run(
+        "--workload short --faults 0 --yields 0 --threads 1",
+        &command,
+    )
+    .unwrap();
     assert_eq!(
         verdict(&report, "grant-overlap"),
         "unknown",
@@ -172,4 +179,22 @@ fn a_write_that_is_delayed_past_the_drop_is_not_blamed_on_the_library() {
     let properties = report["properties"].as_array().unwrap();
     let stale = properties.iter().find(|it| it["name"] == "stale-overwrite");
     assert_eq!(stale.unwrap()["findings"][0]["cause"], "lease");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_stopped_search_keeps_all_finished_schedules() {
+    let options = parse(
+        "--workload short --kinds crash --yields 0 --threads 1",
+        &["python3", &worker("seeded.py"), "no-expiry"],
+    );
+    let (stop, mut done) = (Arc::new(AtomicBool::new(false)), 0);
+    let report = fencepost_harness::run(&options, &stop, &mut |progress| {
+        done = progress.done;
+        stop.store(done >= 4, Ordering::Relaxed);
+    })
+    .unwrap();
+    assert_eq!(json(&report)["schedules"]["stopped"], true);
+    assert_eq!(json(&report)["schedules"]["run"], done);
+    assert_eq!(verdict(&report, "stuck-lock"), "violated");
 }

@@ -110,3 +110,17 @@ fn a_server_that_forgets_grants_twice() {
     assert_eq!(overlap("restart-empty"), "violated");
     assert_eq!(overlap("restart"), "not found");
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_server_whose_clock_jumps_grants_twice() {
+    let report = seeded(
+        "--accept lease --schedule short,short/B:1:server-clock-jump",
+        "",
+    );
+    let overlap = &findings(&report, "grant-overlap")[0];
+    assert!(
+        overlap["cause"] == "server" && overlap["decides"] == true,
+        "{overlap}"
+    );
+}

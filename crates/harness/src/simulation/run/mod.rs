@@ -1,9 +1,11 @@
 //! Runs one schedule.
 //!
 //! Apart from its faults, every run follows one policy: replies first, then closed connections, then the oldest
-//! request, then a timer that is due. Only when nothing is left does the clock jump to the next deadline.
+//! request, then a timer that is due, then the requests of workers that have yielded. Only when nothing is left does the
+//! clock jump to the next deadline.
 
 mod deliver;
+mod inject;
 mod observe;
 mod time;
 
@@ -14,23 +16,38 @@ use fencepost_audit::Op;
 use super::faults::Faults;
 use super::lane::Lane;
 use super::ledger::Ledger;
+use super::node::STORE;
 use super::proxy::Connection;
 use super::record::Record;
 use super::worker::Worker;
 use crate::error::Result;
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::{MOST_WORKERS, Millis, Schedule};
 
 const MOST_STEPS: usize = 100_000;
 /// A worker that sends this many requests in no time polls without sleeping. It would keep the clock from moving.
 const BURST: usize = 100;
 
-/// What to run.
+/// How long a worker lives on after its last round: longer than any run, and within the limit of Node's timeouts.
+const LINGER: Millis = 1_000_000_000;
+
+/// How to run a schedule.
 #[derive(Clone, Copy)]
 pub(super) struct Setup<'a> {
-    pub(super) schedule: &'a Schedule,
     pub(super) lock_key: Option<&'a [u8]>,
     /// Runs only this worker, and checks that it obeys the clock.
     pub(super) alone: Option<usize>,
+    pub(super) rounds: usize,
+    /// Whether the workers are known to linger.
+    pub(super) lingers: bool,
+}
+
+impl Setup<'_> {
+    pub(super) const ONE_ROUND: Self = Setup {
+        lock_key: None,
+        alone: None,
+        rounds: 1,
+        lingers: false,
+    };
 }
 
 /// The requests of one worker.
@@ -52,13 +69,14 @@ struct Run<'a, 'b> {
     lane: &'a mut Lane<'b>,
     schedule: &'a Schedule,
     workers: Vec<usize>,
-    /// The time of the clocks at the start. All other times here count from then.
-    start: Millis,
+    setup: Setup<'a>,
     horizon: Millis,
     connections: Vec<Connection>,
     /// Numbers connections and requests.
     counter: usize,
-    traffic: [Traffic; 3],
+    traffic: [Traffic; MOST_WORKERS],
+    /// The workers that let others go first in this instant. The last one goes last.
+    yielded: Vec<usize>,
     situations: HashMap<String, usize>,
     faults: Faults,
     ledger: Ledger,
@@ -66,54 +84,72 @@ struct Run<'a, 'b> {
 }
 
 /// The workers' output stays in the lane until the next run.
-pub(super) fn run(lane: &mut Lane<'_>, setup: Setup<'_>) -> Result<Record> {
-    let start = lane.reset()?;
-    let all = 0..setup.schedule.workload.0.len();
+pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) -> Result<Record> {
+    lane.reset()?;
+    let all = 0..schedule.workload.0.len();
     let mut run = Run {
-        schedule: setup.schedule,
+        schedule,
         workers: all
             .filter(|it| setup.alone.is_none_or(|alone| alone == *it))
             .collect(),
-        start,
+        setup,
         horizon: 0,
         connections: Vec::new(),
         counter: 0,
         traffic: Default::default(),
+        yielded: Vec::new(),
         situations: HashMap::new(),
         faults: Faults::default(),
         ledger: Ledger::new(
             setup.lock_key.map(Vec::from),
-            lane.nodes.len() - 1,
-            start,
+            lane.options.nodes.into(),
             lane.options.lease,
         ),
         record: Record::default(),
         lane,
     };
-    for &worker in &run.workers {
-        let work = setup.schedule.workload.0[worker].duration(run.lane.options.lease);
-        run.lane.workers[worker].start(vec![("FENCEPOST_WORK_MS", work.to_string())])?;
-        run.lane.workers[worker].is_examined = setup.alone.is_some();
-    }
+    run.inject_at_start()?;
+    run.start_workers()?;
     run.take_steps()?;
+    run.find_lingering_workers()?;
     run.lane.workers.iter_mut().try_for_each(Worker::kill)?;
     Ok(run.record)
 }
 
 impl Run<'_, '_> {
-    fn take_steps(&mut self) -> Result<()> {
-        self.extend_horizon(0);
+    fn start_workers(&mut self) -> Result<()> {
+        let lease = self.lane.options.lease;
+        for &worker in &self.workers {
+            let work = self.schedule.workload.0[worker].duration(lease);
+            // Some defects need a second round at once, and others one after the first lease has ended.
+            let rest = if worker == 0 { 0 } else { lease * 3 / 2 };
+            self.lane.workers[worker].start(vec![
+                ("FENCEPOST_WORK_MS", work.to_string()),
+                ("FENCEPOST_ROUNDS", self.setup.rounds.to_string()),
+                ("FENCEPOST_REST_MS", rest.to_string()),
+                ("FENCEPOST_LINGER_MS", LINGER.to_string()),
+                ("FENCEPOST_PERMITS", self.lane.options.permits().to_string()),
+            ])?;
+            self.lane.workers[worker].is_examined = self.setup.alone.is_some();
+        }
         self.workers
             .clone()
             .into_iter()
-            .try_for_each(|it| self.observe_worker(it))?;
-        let mut steps = 0;
-        loop {
-            self.faults.expire(&mut self.record);
-            steps += 1;
-            self.record.is_cut_short = steps > MOST_STEPS;
+            .try_for_each(|it| self.observe_worker(it))
+    }
+
+    fn take_steps(&mut self) -> Result<()> {
+        self.extend_horizon(0);
+        for steps in 0.. {
+            if self.faults.expire(&mut self.record) {
+                self.update_refusals()?;
+            }
+            self.record.is_cut_short = steps == MOST_STEPS;
             if self.record.is_cut_short
-                || !(self.deliver()? || self.expire_timer()? || self.advance()?)
+                || !(self.deliver()?
+                    || self.expire_timer()?
+                    || self.deliver_overtaken()?
+                    || self.advance()?)
             {
                 break;
             }
@@ -122,7 +158,7 @@ impl Run<'_, '_> {
             self.record.note(None, "the run ends");
         }
         for &worker in &self.workers {
-            if self.record.workers[worker].holds {
+            if self.record.is_holding(worker) {
                 self.record.event(Op::Drop, worker);
             }
         }
@@ -132,7 +168,12 @@ impl Run<'_, '_> {
     fn is_anyone_running(&self) -> bool {
         self.workers
             .iter()
-            .any(|it| self.record.workers[*it].status.is_none())
+            .any(|it| self.record.workers[*it].exit.is_none())
+    }
+
+    /// Whether a worker holds, or will ask for the lock.
+    fn is_contending(&self, worker: usize) -> bool {
+        self.record.is_holding(worker) || self.record.is_waiting(worker, self.setup.rounds)
     }
 
     /// Lets the run go on for a whole horizon after `duration`.
@@ -145,7 +186,7 @@ impl Run<'_, '_> {
 
     fn server_name(&self, node: usize) -> String {
         match (node, self.lane.nodes.len()) {
-            (0, _) => "store".to_owned(),
+            (STORE, _) => "store".to_owned(),
             (_, 2) => "lock".to_owned(),
             _ => format!("lock{node}"),
         }

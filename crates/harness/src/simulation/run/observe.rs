@@ -1,13 +1,12 @@
 //! Waits for a worker or a server after a step, and records what it has done.
 
-use fencepost_audit::Op;
-
 use super::Run;
 use crate::error::Result;
-use crate::findings::Step;
 use crate::schedule::{Trigger, Work};
 use crate::simulation::ledger::Origin;
-use crate::simulation::proxy::{Connection, reply_text};
+use crate::simulation::node::STORE;
+use crate::simulation::proxy::Connection;
+use crate::simulation::record::Hold;
 use crate::simulation::worker;
 
 impl Run<'_, '_> {
@@ -18,7 +17,7 @@ impl Run<'_, '_> {
             self.read_line(worker, &line)?;
         }
         let process = &self.lane.workers[worker];
-        if let (Some(status), None) = (process.status, self.record.workers[worker].status) {
+        if let (Some(status), None) = (process.status, self.record.workers[worker].exit) {
             let cause = process
                 .last_error()
                 .filter(|_| status.code().is_some_and(|it| it != 0));
@@ -26,14 +25,19 @@ impl Run<'_, '_> {
             self.record
                 .note(Some(worker), worker::ending(status) + &cause);
             self.record.digest_fact((worker, status.code()));
-            self.record.workers[worker].status = Some(status);
-            self.stop_holding(worker);
+            self.record.workers[worker].exit = Some((self.record.moment(), status));
+            self.ledger.observe_drop(worker, &mut self.record);
         }
         for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
             while let Ok((stream, _)) = listener.accept() {
                 self.counter += 1;
-                self.connections
-                    .push(Connection::new(self.counter, worker, node, stream)?);
+                self.connections.push(Connection::new(
+                    self.counter,
+                    worker,
+                    node,
+                    (self.lane.nodes[node].profile.codec)(),
+                    stream,
+                )?);
             }
         }
         // Threads may have connected in any order.
@@ -41,11 +45,13 @@ impl Run<'_, '_> {
             .sort_by_key(|it| (it.worker, it.node, it.id));
         for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
             self.counter += 1;
-            if !connection
-                .receive_request(self.lane.nodes[connection.node].speaks_resp(), self.counter)
-            {
-                return Err(self.lane.workers[worker].error(
-                    "sent something other than RESP to Redis. TLS is not supported, and other lock servers need --server",
+            if !connection.receive_request(
+                self.counter,
+                self.record.now,
+                self.record.last_hold(worker),
+            ) {
+                let server = self.lane.nodes[connection.node].profile.name;
+                return Err(self.lane.workers[worker].error(&format!("sent {server} something that is not in its protocol. TLS is not supported, and other lock servers need --server")
                 ));
             }
         }
@@ -64,17 +70,23 @@ impl Run<'_, '_> {
                 })?),
             ),
             ["drop"] => {
+                let was_holding = self.record.is_holding(worker);
                 self.record.note(Some(worker), "drop");
                 self.record.workers[worker].has_dropped = true;
-                self.stop_holding(worker);
+                self.record.workers[worker].has_given_up =
+                    self.record.last_hold(worker).is_none() && self.setup.rounds == 1;
+                self.ledger.observe_drop(worker, &mut self.record);
+                if self.record.is_waiting(worker, self.setup.rounds) && was_holding {
+                    self.extend_horizon(0);
+                }
                 return Ok(());
             }
             _ => return Ok(()),
         };
         self.record.note(Some(worker), line.trim());
-        self.record.event(Op::Hold, worker).token = token;
-        if !self.record.workers[worker].has_held {
-            self.record.workers[worker].keys_at_hold = self.lane.majority_keys();
+        if !self.record.is_holding(worker)
+            && self.record.holds_of(worker).count() < self.setup.rounds
+        {
             let work = self.schedule.workload.0[worker];
             self.extend_horizon(if work == Work::Endless {
                 0
@@ -82,21 +94,16 @@ impl Run<'_, '_> {
                 work.duration(self.lane.options.lease)
             });
         }
-        let conduct = &mut self.record.workers[worker];
-        (conduct.holds, conduct.has_held, conduct.has_dropped) = (true, true, false);
-        (conduct.is_shared, conduct.has_token) = (is_shared, token.is_some());
-        self.record.has_holder_without_key |= !self.ledger.has_had_grant(worker);
-        self.record.has_overlap |= self.record.workers.iter().filter(|it| it.holds).count() > 1;
+        let hold = Hold {
+            worker,
+            is_shared,
+            token,
+            keys: self.lane.majority_keys(),
+            ..Hold::default()
+        };
+        self.ledger.observe_hold(hold, &mut self.record);
         self.trigger(Trigger::Hold, worker);
         Ok(())
-    }
-
-    fn stop_holding(&mut self, worker: usize) {
-        if std::mem::take(&mut self.record.workers[worker].holds) {
-            self.record.workers[worker].drop_step = self.record.steps.len();
-            self.record.event(Op::Drop, worker);
-            self.ledger.observe_drop(worker, &mut self.record);
-        }
     }
 
     pub(super) fn trigger(&mut self, trigger: Trigger, worker: usize) {
@@ -109,30 +116,31 @@ impl Run<'_, '_> {
     }
 
     /// Waits for a server that has no new request, and takes in what it has done.
-    pub(super) fn observe_node(&mut self, node: usize) -> Result<()> {
+    pub(super) fn observe_node(&mut self, node: usize, origin: Origin) -> Result<()> {
         self.lane.nodes[node].settle()?;
-        self.observe_effects(node, Origin::Server);
+        self.observe_effects(node, origin);
         Ok(())
     }
 
     /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
     pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) {
         let (server, name) = (&self.lane.nodes[node], self.server_name(node));
-        if node != 0 {
+        let mut replies = Vec::new();
+        for connection in self.connections.iter_mut().filter(|it| it.node == node) {
+            let worker = connection.worker;
+            replies.extend(connection.receive_reply().map(|it| (worker, it.text)));
+            self.ledger
+                .sessions
+                .extend(connection.codec.sessions().iter().map(|it| (*it, worker)));
+        }
+        if node != STORE {
             self.ledger
                 .observe_lock(node - 1, &server.keys, origin, &mut self.record);
         }
-        for connection in self.connections.iter_mut().filter(|it| it.node == node) {
-            let worker = Some(connection.worker);
-            if let Some(message) = reply_text(connection.receive_reply(), server.speaks_resp()) {
-                let text = format!("   {name} sends {message}");
-                self.record.steps.push(Step {
-                    time: self.record.now,
-                    worker,
-                    pattern: Some(text.clone()),
-                    text,
-                });
-            }
+        for (worker, reply) in replies {
+            let text = format!("   {name} sends {reply}");
+            self.record
+                .message(worker, node != STORE, text.clone(), text);
         }
     }
 }

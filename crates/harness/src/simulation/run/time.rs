@@ -1,10 +1,14 @@
 //! Ends the waits that are due, and moves the clock.
 
-use super::Run;
+use super::{LINGER, Run};
 use crate::error::Result;
 use crate::schedule::Millis;
+use crate::simulation::ledger::Origin;
 use crate::simulation::node::Node;
 use crate::simulation::proxy::Connection;
+
+/// A lingering worker's background threads can have this many waits end before its own.
+const MOST_LATE_TIMERS: usize = 50;
 
 impl Run<'_, '_> {
     fn running_workers(&self) -> impl Iterator<Item = usize> {
@@ -17,15 +21,17 @@ impl Run<'_, '_> {
     /// Ends one wait that is due. Returns false if there is none.
     pub(super) fn expire_timer(&mut self) -> Result<bool> {
         for node in 0..self.lane.nodes.len() {
-            if self.lane.nodes[node].expire_due_timer()? {
-                return self.observe_node(node).map(|()| true);
+            if self.lane.nodes[node].expire_due_timers()? {
+                self.lane.nodes[node].read_keys()?;
+                self.observe_effects(node, Origin::Time);
+                return Ok(true);
             }
         }
         for worker in self.running_workers().collect::<Vec<_>>() {
             let process = &self.lane.workers[worker];
             if process
                 .clock
-                .expire_if_due(process.next_timer, self.start + self.record.now)?
+                .expire_if_due(process.next_timer, self.record.now)?
             {
                 return self.observe_worker(worker).map(|()| true);
             }
@@ -37,6 +43,16 @@ impl Run<'_, '_> {
     pub(super) fn advance(&mut self) -> Result<bool> {
         let is_in_flight = |it: &Connection| !it.requests.is_empty() && !self.faults.blocks(it);
         let now = self.record.now;
+        // Once all have had their turn, only a late write can matter.
+        let is_served = |it: &usize| {
+            !self.record.is_holding(*it) && self.record.holds_of(*it).count() >= self.setup.rounds
+        };
+        if self.setup.lingers
+            && self.workers.iter().all(is_served)
+            && self.faults.next_end().is_none()
+        {
+            self.horizon = self.horizon.min(now + self.lane.options.lease);
+        }
         if now >= self.horizon
             || !self.is_anyone_running() && !self.connections.iter().any(is_in_flight)
         {
@@ -45,7 +61,7 @@ impl Run<'_, '_> {
         // Redis does not publish when a blocking command times out, so it is asked at short intervals.
         let nodes = &self.lane.nodes;
         let is_blocked = |node: usize| {
-            nodes[node].speaks_resp()
+            !nodes[node].profile.has_timers
                 && self
                     .connections
                     .iter()
@@ -55,34 +71,49 @@ impl Run<'_, '_> {
             (0..nodes.len()).any(is_blocked) || self.traffic.iter().any(|it| it.must_wait());
         let timers = self
             .running_workers()
-            .map(|it| self.lane.workers[it].next_timer);
-        let timers = timers
-            .chain(nodes.iter().map(|it| it.next_timer))
-            .flatten()
-            .map(|it| it.deadline);
-        let deadlines = timers.chain(nodes.iter().filter_map(Node::next_expiry));
-        let next = (deadlines.map(|it| it.saturating_sub(self.start)))
+            .filter_map(|it| self.lane.workers[it].next_timer);
+        let next = timers
+            .map(|it| it.deadline)
+            .chain(nodes.iter().filter_map(Node::next_timer))
+            .chain(nodes.iter().filter_map(Node::next_expiry))
             .chain(self.faults.next_end())
             .chain(must_poll.then_some(now + self.lane.options.lease / 20))
             .fold(self.horizon, Millis::min)
             .max(now + 1);
-        let has_expiry = |node: usize| {
-            nodes[node]
-                .next_expiry()
-                .is_some_and(|it| it <= self.start + next)
-        };
+        let has_expiry = |node: usize| nodes[node].next_expiry().is_some_and(|it| it <= next);
         let affected: Vec<_> = (0..nodes.len())
             .filter(|it| is_blocked(*it) || has_expiry(*it))
             .collect();
 
         self.record.now = next;
-        self.lane.set_time(self.start + next)?;
+        self.yielded.clear();
+        self.lane.set_time(next)?;
         for traffic in &mut self.traffic {
             (traffic.has_spun, traffic.burst) = (traffic.must_wait(), 0);
         }
         affected
             .into_iter()
-            .try_for_each(|it| self.observe_node(it))?;
+            .try_for_each(|it| self.observe_node(it, Origin::Time))?;
         Ok(true)
+    }
+
+    /// A worker that has given up and lingers looks like one that waits. But it exits once its clock skips ahead.
+    pub(super) fn find_lingering_workers(&mut self) -> Result<()> {
+        let later = self.record.now + LINGER + 1;
+        for &worker in &self.workers {
+            if !self.setup.lingers || !self.record.is_waiting(worker, self.setup.rounds) {
+                continue;
+            }
+            let process = &mut self.lane.workers[worker];
+            process.clock.set(later)?;
+            for _ in 0..MOST_LATE_TIMERS {
+                if process.clock.expire_if_due(process.next_timer, later)? {
+                    process.settle()?;
+                }
+            }
+            self.record.workers[worker].has_given_up =
+                process.status.is_some_and(|it| it.success());
+        }
+        Ok(())
     }
 }

@@ -1,66 +1,53 @@
 //! Redis's protocol, RESP 2 and 3: splits requests, words them and their replies, and sends the harness's own.
 
 use std::io::{Read, Write};
-use std::net::{Ipv4Addr, TcpStream};
-use std::time::Duration;
+use std::net::TcpStream;
 
 use redis_protocol::resp2::types::{OwnedFrame as Frame, Resp2Frame};
 use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
+use super::text::{list, word};
+use super::{Codec, DATA_KEY, Message, Reply};
 use crate::error::{Error, Result};
 
-const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
 const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
-const DATABASES: u8 = 16;
-const LONGEST_WORD: usize = 36;
-const MOST_WORDS: usize = 10;
 
-/// A command's name and arguments.
-#[derive(Debug)]
-pub(super) struct Command(Vec<Vec<u8>>);
+pub(crate) struct Resp;
 
-impl Command {
-    pub(super) fn name(&self) -> String {
-        let name = self.0.first().map(|it| String::from_utf8_lossy(it));
-        name.unwrap_or_default().to_uppercase()
+impl Codec for Resp {
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        commands(bytes)
     }
 
-    /// The name and the first argument, which is usually a key or a script.
-    pub(super) fn subject(&self) -> String {
-        self.name() + &self.0.get(1).map(|it| word(it)).unwrap_or_default()
+    fn replies(&mut self, bytes: &[u8]) -> Reply {
+        Reply {
+            text: replies_text(bytes),
+            is_error: matches!(bytes.first(), Some(b'-' | b'!')),
+            asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),
+        }
     }
+}
 
-    pub(super) fn is_setup(&self) -> bool {
-        SETUP.contains(&self.name().as_str())
-    }
-
-    pub(super) fn selected_database(&self) -> Option<u8> {
-        let number = self.0.get(1).filter(|_| self.name() == "SELECT")?;
-        String::from_utf8_lossy(number)
-            .parse()
-            .ok()
-            .filter(|it| *it < DATABASES)
-    }
-
-    pub(super) fn reads(&self, key: &[u8]) -> bool {
-        self.name() != "WATCH" && self.0.iter().any(|it| it == key)
-    }
-
-    pub(super) fn text(&self) -> String {
-        let arguments = self.0.iter().skip(1).map(|it| word(it));
-        list(
-            std::iter::once(word(self.name().as_bytes())).chain(arguments),
-            " ",
-        )
+fn message(words: &[Vec<u8>]) -> Message {
+    let text = |index: usize| String::from_utf8_lossy(words.get(index).map_or(&[], |it| it));
+    let name = text(0).to_uppercase();
+    let arguments = words.iter().skip(1).map(|it| word(it));
+    Message {
+        // The first argument is usually a key or a script.
+        pattern: format!("{name} {}", text(1)),
+        text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
+        is_setup: SETUP.contains(&name.as_str()),
+        reads_data: name != "WATCH" && words.iter().any(|it| it == DATA_KEY),
+        name,
     }
 }
 
 /// The complete commands at the start of `bytes`, and their length. `None` if the bytes are not RESP.
-pub(super) fn commands(bytes: &[u8]) -> Option<(Vec<Command>, usize)> {
+fn commands(bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
     let (mut commands, mut length) = (Vec::new(), 0);
     while let Some(first) = bytes.get(length) {
         let rest = &bytes[length..];
@@ -72,7 +59,7 @@ pub(super) fn commands(bytes: &[u8]) -> Option<(Vec<Command>, usize)> {
             _ => return None,
         };
         let Some((words, size)) = command else { break };
-        commands.push(Command(words));
+        commands.push(message(&words));
         length += size;
     }
     Some((commands, length))
@@ -97,7 +84,7 @@ fn strings(frame: Frame) -> Vec<Vec<u8>> {
 }
 
 /// The replies in `bytes`, for a timeline.
-pub(super) fn replies_text(mut bytes: &[u8]) -> String {
+fn replies_text(mut bytes: &[u8]) -> String {
     let mut replies = Vec::new();
     while !bytes.is_empty() {
         let (text, size) = if let Ok(Some((frame, size))) = resp2::decode::decode(bytes) {
@@ -111,14 +98,6 @@ pub(super) fn replies_text(mut bytes: &[u8]) -> String {
         bytes = &bytes[size..];
     }
     list(replies.into_iter(), "; ")
-}
-
-pub(super) fn is_error(reply: &[u8]) -> bool {
-    matches!(reply.first(), Some(b'-' | b'!'))
-}
-
-pub(super) fn is_unknown_script(reply: &[u8]) -> bool {
-    reply.starts_with(b"-NOSCRIPT")
 }
 
 fn text(frame: &Frame) -> String {
@@ -165,48 +144,16 @@ fn error_text(message: &str) -> String {
     format!("error {}", sentence.as_bytes().escape_ascii())
 }
 
-/// Printable ASCII on one line. A long word is cut, and ends with an ellipsis.
-pub(super) fn word(bytes: &[u8]) -> String {
-    let parts: Vec<_> = bytes
-        .split(u8::is_ascii_whitespace)
-        .filter(|it| !it.is_empty())
-        .collect();
-    let mut text = parts
-        .join(&b' ')
-        .escape_ascii()
-        .to_string()
-        .replace("\\'", "'");
-    if text.len() > LONGEST_WORD {
-        let is_hash = bytes.iter().all(u8::is_ascii_hexdigit);
-        text.truncate(if is_hash { 8 } else { LONGEST_WORD });
-        text.push('…');
-    }
-    if parts.len() == 1 {
-        text
-    } else {
-        format!("\"{text}\"")
-    }
-}
-
-pub(super) fn list(mut items: impl Iterator<Item = String>, separator: &str) -> String {
-    let mut shown: Vec<_> = items.by_ref().take(MOST_WORDS).collect();
-    shown.extend(items.next().map(|_| "…".to_owned()));
-    shown.join(separator)
-}
-
 /// The harness's own connection to a server.
-pub(super) struct Client(TcpStream);
+pub(crate) struct Client(TcpStream);
 
 impl Client {
-    pub(super) fn connect(port: u16) -> Result<Client> {
-        let stream = TcpStream::connect((Ipv4Addr::LOCALHOST, port))?;
-        stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
-        Ok(Client(stream))
+    pub(crate) fn connect(port: u16) -> Result<Client> {
+        crate::server::connect(port).map(Client)
     }
 
     /// Returns the strings and numbers of the reply, in order.
-    pub(super) fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
+    pub(crate) fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
         let failure = |cause: &dyn std::fmt::Display| {
             Error::new(format!("Redis did not answer `{}`: {cause}", words[0]))
         };
@@ -242,11 +189,17 @@ mod tests {
     fn an_incomplete_command_stays_in_the_buffer() {
         let (commands, length) =
             commands(b"*2\r\n$3\r\nget\r\n$1\r\nk\r\nPING\r\n*1\r\n$4\r\nEX").unwrap();
-        let texts: Vec<_> = commands.iter().map(Command::text).collect();
+        let texts: Vec<_> = commands.into_iter().map(|it| it.text).collect();
         assert_eq!(
             (texts, length),
             (vec!["GET k".to_owned(), "PING".to_owned()], 26)
         );
+    }
+
+    #[test]
+    fn scripts_that_begin_alike_are_different_polls() {
+        let pattern = |end: &str| message(&["EVAL".into(), ("x".repeat(99) + end).into()]).pattern;
+        assert_ne!(pattern("set"), pattern("pexpire"));
     }
 
     #[test]

@@ -1,0 +1,124 @@
+//! What a test has covered, and what it has not.
+
+use super::Report;
+use super::text::{count, joined};
+use crate::schedule::{Kind, name_of, worker_name};
+
+impl Report {
+    /// What the runs without faults have shown about the lock.
+    pub(super) fn lock(&self) -> Option<String> {
+        let traits = Some(&self.findings.traits).filter(|_| self.schedules() > 0)?;
+        let quoted = |key: &Vec<u8>| format!("`{}`", key.escape_ascii());
+        let mut text = match &traits.lock_key {
+            Some(key) => format!("The lock's key is {}", quoted(key)),
+            None => "No key shows who has the lock".to_owned(),
+        };
+        if !traits.other_keys.is_empty() {
+            text += &format!(
+                " (--lock-key can choose {})",
+                joined(traits.other_keys.iter().map(quoted), " or ")
+            );
+        }
+        Some(
+            text + if traits.has_fixed_lease {
+                ". A holder never renews."
+            } else {
+                "."
+            },
+        )
+    }
+
+    pub(super) fn warnings(&self) -> Vec<String> {
+        let findings = &self.findings;
+        let diverged = findings.diverged.first().map(|first| {
+            format!(
+                "Warning: {} did not repeat the steps before the fault, first {first}. The worker has \
+                 a race or randomness that the seed does not control, so other runs may find more.",
+                count(findings.diverged.len(), "schedule")
+            )
+        });
+        let gave_up = findings.gave_up.iter().map(|worker| {
+            format!(
+                "Warning: worker {} ends without holding when it has a rival and nothing fails. Let it \
+                 wait or retry, or a takeover is never tested.",
+                worker_name(*worker)
+            )
+        });
+        let drops_late = findings.traits.drops_late.then(|| {
+            "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
+        });
+        let exits = (!findings.traits.lingers && self.schedules() > 0).then(|| {
+            "Warning: leaks were not tested, because the workers exit at once, which ends their sessions and \
+             watchdogs. Let them sleep for FENCEPOST_LINGER_MS first.".to_owned()
+        });
+        let old_file = self.options.expects_format_1.then(|| {
+            "Warning: the expectations file has no `format = 2`, so newer faults and orders were not tried, and \
+             newer properties are only notes. Add that line, or run with --save-expect instead.".to_owned()
+        });
+        let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
+            "Warning: the last findings before the stop were not run a second time.".to_owned()
+        });
+        [diverged, drops_late, exits, old_file, stopped]
+            .into_iter()
+            .flatten()
+            .chain(gave_up)
+            .collect()
+    }
+
+    pub(super) fn bounds(&self) -> String {
+        let (options, findings) = (&self.options, &self.findings);
+        let horizon = format!(
+            "A run ends {} leases after its last fault or progress.",
+            options.horizon
+        );
+        let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults().partition(|it| options.tries(*it));
+        let kinds = match (options.faults, untried.len()) {
+            (0, _) | (_, 0) => String::new(),
+            (_, untried) if tried.len() < untried => {
+                format!(", only {}", joined(tried.iter().map(name_of), ", "))
+            }
+            _ => format!(", but no {}", joined(untried.iter().map(name_of), ", ")),
+        };
+        let faults = match (options.faults, findings.over_budget) {
+            (0, _) => "no faults".to_owned(),
+            (1, _) => "one fault".to_owned(),
+            (_, 0) => "up to two faults".to_owned(),
+            (_, left) => format!(
+                "one fault, and {} of at least {} schedules with two (--budget)",
+                findings.schedules[2],
+                findings.schedules[2] + left
+            ),
+        };
+        let scope = match &options.schedule {
+            Some(schedule) => format!("only {schedule}"),
+            None => format!(
+                "{}; {faults}{kinds}; without faults, orders with up to {}",
+                self.workloads(),
+                count(options.yields().into(), "yield")
+            ),
+        };
+        let [rounds, permits] = [
+            count(options.rounds(), "round"),
+            count(options.permits(), "permit"),
+        ];
+        let keepalive = match options.server.relies_on_keepalives() {
+            true => {
+                " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
+            }
+            false => "",
+        };
+        format!(
+            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}"
+        )
+    }
+
+    fn workloads(&self) -> String {
+        let workloads = self.options.workloads();
+        let noun = if workloads.len() == 1 {
+            "workload"
+        } else {
+            "workloads"
+        };
+        format!("{noun} {}", joined(workloads, " and "))
+    }
+}

@@ -1,0 +1,81 @@
+//! The protocols of the servers, as far as the proxy needs them: to split requests, and to describe them and their replies.
+
+pub(super) mod jute;
+pub(super) mod postgres;
+pub(super) mod resp;
+pub(super) mod text;
+
+/// The key of the store that workers read and write.
+pub(super) const DATA_KEY: &[u8] = b"data";
+
+/// The server's name for a client's session.
+pub(super) type Session = i64;
+
+/// One command, statement or operation.
+#[derive(Debug, Default)]
+pub(super) struct Message {
+    /// The part that no token or time changes.
+    pub(super) name: String,
+    /// What it shares with its repetitions, such as further polls.
+    pub(super) pattern: String,
+    pub(super) text: String,
+    /// Whether it only prepares a connection, and so gets neither a number nor a fault.
+    pub(super) is_setup: bool,
+    pub(super) reads_data: bool,
+}
+
+/// What a server has sent on one connection in one step.
+#[derive(Debug, Default)]
+pub(super) struct Reply {
+    pub(super) text: String,
+    pub(super) is_error: bool,
+    /// Whether the client will send the request again in a longer form.
+    pub(super) asks_to_resend: bool,
+}
+
+/// Follows both directions of one connection.
+pub(super) trait Codec {
+    /// The complete messages at the start of `bytes`, and their length. `None` if the bytes are of another protocol.
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)>;
+
+    fn replies(&mut self, bytes: &[u8]) -> Reply;
+
+    /// The sessions that the server has given to this connection.
+    fn sessions(&self) -> &[Session] {
+        &[]
+    }
+}
+
+/// Reads big-endian fields from the start of a message. Each method returns `None` at its end.
+#[derive(Clone, Copy)]
+pub(super) struct Fields<'a>(pub(super) &'a [u8]);
+
+impl<'a> Fields<'a> {
+    pub(super) fn take(&mut self, length: usize) -> Option<&'a [u8]> {
+        self.0.split_off(..length)
+    }
+
+    pub(super) fn u16(&mut self) -> Option<u16> {
+        self.take(2)?.try_into().ok().map(u16::from_be_bytes)
+    }
+
+    pub(super) fn i32(&mut self) -> Option<i32> {
+        self.take(4)?.try_into().ok().map(i32::from_be_bytes)
+    }
+
+    pub(super) fn i64(&mut self) -> Option<i64> {
+        self.take(8)?.try_into().ok().map(i64::from_be_bytes)
+    }
+
+    /// Bytes after their length. A negative length stands for null, which is read as empty.
+    pub(super) fn sized(&mut self) -> Option<&'a [u8]> {
+        let length = usize::try_from(self.i32()?).unwrap_or(0);
+        self.take(length)
+    }
+
+    /// Bytes before a zero.
+    pub(super) fn terminated(&mut self) -> Option<&'a [u8]> {
+        let length = self.0.iter().position(|it| *it == 0)?;
+        self.take(length + 1).map(|it| &it[..length])
+    }
+}

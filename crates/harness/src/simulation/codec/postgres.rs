@@ -1,0 +1,198 @@
+//! PostgreSQL's protocol. `postgres-protocol` parses what the server sends; it has no parser for the other direction.
+
+use std::collections::HashMap;
+use std::io;
+
+use bytes::BytesMut;
+use fallible_iterator::FallibleIterator;
+use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
+
+use super::text::{excerpt, list, without_identifiers, word};
+use super::{Codec, Fields, Message, Reply, Session};
+
+const LONGEST_STATEMENT: usize = 120;
+const CANCEL_REQUEST: i32 = 80_877_102;
+const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
+
+#[derive(Default)]
+pub(crate) struct Postgres {
+    has_started: bool,
+    /// The process id of the backend.
+    session: Option<Session>,
+    /// Prepared statements, by name.
+    statements: HashMap<Vec<u8>, Vec<u8>>,
+    incomplete: BytesMut,
+}
+
+fn named(name: &str) -> Message {
+    Message {
+        name: name.to_owned(),
+        pattern: name.to_owned(),
+        text: name.to_owned(),
+        ..Message::default()
+    }
+}
+
+fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
+    // Some drivers put owners and times into the text of a statement.
+    let code: String = String::from_utf8_lossy(sql)
+        .split('\'')
+        .step_by(2)
+        .collect();
+    let pattern = format!("{verb}{}", without_identifiers(&code));
+    let mut text = format!("{verb}{}", excerpt(sql, LONGEST_STATEMENT));
+    if !parameters.is_empty() {
+        text += &format!(" with {}", list(parameters.iter().map(|it| word(it)), ", "));
+    }
+    Message {
+        text,
+        ..named(&pattern)
+    }
+}
+
+impl Postgres {
+    /// The next complete message, with its type. Those before the start of the session have none.
+    fn frame<'a>(&self, rest: &mut Fields<'a>) -> Option<(Option<u8>, Fields<'a>)> {
+        let tag = rest.take(self.has_started.into())?.first().copied();
+        let length = usize::try_from(rest.i32()?).ok()?.checked_sub(4)?;
+        Some((tag, Fields(rest.take(length)?)))
+    }
+
+    /// `None` for the messages that only accompany a statement.
+    fn request(&mut self, tag: Option<u8>, mut fields: Fields<'_>) -> Option<Message> {
+        Some(match tag {
+            None => match fields.i32()? {
+                CANCEL_REQUEST => named("cancel"),
+                code if ENCRYPTION_REQUESTS.contains(&code) => named("ask for encryption"),
+                _ => {
+                    self.has_started = true;
+                    named("connect")
+                }
+            },
+            Some(b'Q') => statement("", fields.terminated()?, &[]),
+            Some(b'P') => {
+                let (name, sql) = (fields.terminated()?, fields.terminated()?);
+                self.statements.insert(name.into(), sql.into());
+                statement("prepare ", sql, &[])
+            }
+            Some(b'B') => {
+                let (_portal, name, formats) =
+                    (fields.terminated()?, fields.terminated()?, fields.u16()?);
+                fields.take(usize::from(formats) * 2)?;
+                let parameters: Option<Vec<_>> =
+                    (0..fields.u16()?).map(|_| fields.sized()).collect();
+                statement("", self.statements.get(name)?, &parameters?)
+            }
+            Some(b'X') => named("disconnect"),
+            Some(_) => return None,
+        })
+    }
+
+    fn reply(&mut self, reply: &mut Reply) -> io::Result<Vec<String>> {
+        let (mut texts, mut rows) = (Vec::new(), Vec::new());
+        while let Some(message) = Backend::parse(&mut self.incomplete)? {
+            match message {
+                Backend::BackendKeyData(body) => self.session = Some(body.process_id().into()),
+                Backend::DataRow(body) => {
+                    let columns = columns(&body)?.into_iter();
+                    rows.push(list(
+                        columns.map(|it| it.map_or("NULL".to_owned(), word)),
+                        " | ",
+                    ));
+                }
+                Backend::CommandComplete(body) if rows.is_empty() => {
+                    texts.push(body.tag()?.to_owned())
+                }
+                Backend::CommandComplete(_) | Backend::PortalSuspended => {
+                    texts.push(list(rows.drain(..), ", "))
+                }
+                Backend::NotificationResponse(body) => {
+                    texts.push(format!("NOTIFY {}", word(body.channel()?.as_bytes())));
+                }
+                Backend::ErrorResponse(body) => {
+                    reply.is_error = true;
+                    texts.push(format!("error {}", error_text(&body)?));
+                }
+                _ => {}
+            }
+        }
+        Ok(texts)
+    }
+}
+
+pub(crate) fn columns(row: &DataRowBody) -> io::Result<Vec<Option<&[u8]>>> {
+    row.ranges()
+        .map(|range| Ok(range.map(|it| &row.buffer()[it])))
+        .collect()
+}
+
+pub(crate) fn error_text(error: &ErrorResponseBody) -> io::Result<String> {
+    let message = error.fields().find(|it| Ok(it.type_() == b'M'))?;
+    Ok(message
+        .map(|it| excerpt(it.value_bytes(), LONGEST_STATEMENT))
+        .unwrap_or_default())
+}
+
+impl Codec for Postgres {
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        // The first message is short, so its length starts with a zero.
+        if !self.has_started && bytes.first().is_some_and(|it| *it != 0) {
+            return None;
+        }
+        let (mut rest, mut messages, mut length) = (Fields(bytes), Vec::new(), 0);
+        while let Some((tag, fields)) = self.frame(&mut rest) {
+            messages.extend(self.request(tag, fields));
+            length = bytes.len() - rest.0.len();
+        }
+        if messages.is_empty() && length > 0 {
+            messages.push(named("continue"));
+        }
+        Some((messages, length))
+    }
+
+    fn replies(&mut self, bytes: &[u8]) -> Reply {
+        let mut reply = Reply::default();
+        if !self.has_started {
+            reply.text = "no".to_owned();
+            return reply;
+        }
+        self.incomplete.extend_from_slice(bytes);
+        reply.text = match self.reply(&mut reply) {
+            Ok(texts) if texts.is_empty() => "OK".to_owned(),
+            Ok(texts) => list(texts.into_iter(), "; "),
+            Err(_) => format!("{} bytes", bytes.len()),
+        };
+        reply
+    }
+
+    fn sessions(&self) -> &[Session] {
+        self.session.as_slice()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use postgres_protocol::message::frontend;
+
+    use super::*;
+
+    #[test]
+    fn statements_and_rows_are_described() {
+        let (mut codec, mut bytes) = (Postgres::default(), BytesMut::new());
+        frontend::startup_message([("user", "postgres")], &mut bytes).unwrap();
+        frontend::query("select take('x', 1)", &mut bytes).unwrap();
+        frontend::query("select take('y', 2)", &mut bytes).unwrap();
+        frontend::parse("s", "select free($1)", [], &mut bytes).unwrap();
+        bytes.extend_from_slice(b"B\0\0\0\x12\0s\0\0\0\0\x01\0\0\0\x017\0\0Q\0");
+        let (messages, length) = codec.requests(&bytes).unwrap();
+        assert_eq!(length, bytes.len() - 2);
+        assert_eq!(messages[1].pattern, messages[2].pattern);
+        assert_eq!(messages[4].text, "\"select free($1)\" with 7");
+
+        codec.replies(b"K\0\0\0\x0c\0\0\0\x2a\0\0\0\0");
+        assert_eq!(codec.sessions(), [42]);
+        let reply =
+            codec.replies(b"D\0\0\0\x0b\0\x01\0\0\0\x01tC\0\0\0\x0dSELECT 1\0C\0\0\0\x0bCOMMIT\0");
+        assert_eq!(reply.text, "t; COMMIT");
+    }
+}

@@ -1,0 +1,90 @@
+//! Checks that a worker that ran alone has kept its contract. One that has not would test nothing.
+
+use super::codec::DATA_KEY;
+use super::codec::text::word;
+use super::lane::Lane;
+use super::node::STORE;
+use super::record::Record;
+use super::worker::ending;
+use crate::schedule::worker_name;
+
+pub(super) const FLUSH: &str = "flush standard output after each line";
+
+/// What the worker did wrong in a run with short work.
+pub(super) fn breach(lane: &Lane<'_>, record: &Record, worker: usize) -> Option<String> {
+    let conduct = &record.workers[worker];
+    let missing = match conduct.exit {
+        Some((_, status)) if !status.success() => return Some(alone(&ending(status), "")),
+        _ if record.holds.is_empty() => "hold",
+        _ if !conduct.has_dropped => "drop",
+        _ => return misplaced_data(lane, worker),
+    };
+    let output = lane.workers[worker].output();
+    let is_mentioned = output
+        .split(|it: char| !it.is_alphabetic())
+        .any(|it| it.eq_ignore_ascii_case(missing));
+    let advice = if output
+        .lines()
+        .any(|it| it.split_whitespace().next() == Some(missing))
+    {
+        format!("`{missing}` must be alone on a line of standard output, not of standard error")
+    } else if is_mentioned {
+        format!("`{missing}` must be alone on a line of standard output, without a prefix")
+    } else if conduct.exit.is_none() {
+        format!("If its output is buffered, {FLUSH}")
+    } else {
+        String::new()
+    };
+    let what = match conduct.exit {
+        Some(_) => format!("exited without printing `{missing}`"),
+        None => format!(
+            "did not print `{missing}` within {} leases of virtual time",
+            lane.options.horizon
+        ),
+    };
+    Some(alone(&what, &advice))
+}
+
+pub(super) fn alone(what: &str, advice: &str) -> String {
+    let separator = if advice.is_empty() { "" } else { ". " };
+    format!("{what}, when it ran alone and without faults{separator}{advice}")
+}
+
+/// Whether `hold` came only together with `drop`, after the work. `endless` is the same run with endless work.
+pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
+    let hold = &short.holds[0];
+    let is_together = hold
+        .until
+        .is_some_and(|it| it.time == hold.from.time && it.step == hold.from.step + 1);
+    let follows_sleep = endless
+        .holds
+        .first()
+        .is_none_or(|it| it.from.time != hold.from.time);
+    let follows_write = short.writes.iter().any(|it| it.hold.is_none());
+    let last_contact = short.workers[hold.worker].contacts.last();
+    let follows_release =
+        last_contact.is_some_and(|it| *it < hold.from && short.last_deletion == Some(*it));
+    is_together && (follows_sleep || follows_write || follows_release)
+}
+
+fn misplaced_data(lane: &Lane<'_>, worker: usize) -> Option<String> {
+    let name = worker_name(worker);
+    let trimmed = |value: &[u8]| {
+        String::from_utf8_lossy(value)
+            .trim_matches([' ', ',', ';', '\n'])
+            .to_owned()
+    };
+    if let Some(data) = lane.nodes[STORE].keys.get(DATA_KEY) {
+        let what = format!("did not just append its name, {name}, to the string or list `data`");
+        return (trimmed(&data.value) != name).then(|| alone(&what, ""));
+    }
+    lane.nodes.iter().enumerate().find_map(|(node, server)| {
+        let (key, _) = server.keys.iter().find(|(key, it)| {
+            let signs = [key.ends_with(DATA_KEY), trimmed(&it.value).ends_with(name), node == STORE];
+            signs.into_iter().filter(|it| *it).count() >= 2
+        })?;
+        let place = if node == STORE { "the store" } else { "a lock server" };
+        let advice = "The data must be the key `data`, without a prefix, in database 0 at FENCEPOST_DATA_PORT";
+        Some(alone(&format!("wrote `{}` on {place}", word(key)), advice))
+    })
+}

@@ -1,0 +1,135 @@
+//! The evidence that excuses a holder. Without any, a violation is the library's or of unknown cause.
+
+use super::Judge;
+use crate::property::{Cause, Property};
+use crate::schedule::{Kind, Millis};
+use crate::simulation::ledger::shortest_lease;
+use crate::simulation::node::STORE;
+use crate::simulation::record::{Applied, End, Hold, Moment};
+
+fn delays_data(applied: &Applied) -> bool {
+    applied.node == STORE
+        && matches!(
+            applied.fault.kind,
+            Kind::Slow | Kind::Delay | Kind::DelayReply
+        )
+}
+
+impl Judge<'_> {
+    /// The cause of a violation by these holds.
+    pub(super) fn cause(&self, is_excused: bool, holds: &[&Hold], at: Moment) -> Cause {
+        let mut faults = self.record.applied.iter();
+        if is_excused {
+            Cause::Lease
+        } else if faults.any(|it| it.fault.kind.breaks_server() && it.from <= at) {
+            Cause::Server
+        } else if !self.sees_grants() && holds.iter().any(|it| self.expiry(it, at).is_some()) {
+            Cause::Unknown
+        } else {
+            Cause::Library
+        }
+    }
+
+    /// Whether the holder had lost the lock by then, and could not know.
+    pub(super) fn is_excused(&self, hold: &Hold, by: Moment) -> bool {
+        self.was_stalled(hold, by)
+            || self.outlasts_fixed_lease(hold, by)
+            || self.stopped_after_disconnection(hold, by)
+    }
+
+    /// The worker's faults from the end of its previous hold until then.
+    fn faults_in_round(&self, hold: &Hold, by: Moment) -> impl Iterator<Item = &Applied> {
+        let ends = self.record.holds_of(hold.worker).filter_map(|it| it.until);
+        let start = ends.filter(|it| *it < hold.from).max().unwrap_or_default();
+        self.faults_of(hold.worker)
+            .filter(move |it| (start..=by).contains(&it.from))
+    }
+
+    /// The faults that kept the holder from running: its pauses, and delays of its requests to the store.
+    fn stalls(&self, hold: &Hold, by: Moment) -> impl Iterator<Item = &Applied> {
+        self.faults_in_round(hold, by)
+            .filter(|it| it.fault.kind.is_pause() || delays_data(it))
+    }
+
+    /// When a lease of the full length ran out, if it had by then. Without grants, the earliest time at which it can have.
+    pub(super) fn expiry(&self, hold: &Hold, by: Moment) -> Option<Millis> {
+        if self.sees_grants() {
+            let mut violations = self.record.key_violations.iter();
+            let is_short = violations.any(|it| it.0 == Property::ShortLease && it.2 <= by);
+            let (at, end) = self.record.end_of_grant(hold)?;
+            return (end == End::Expired && at <= by && !is_short).then_some(at.time);
+        }
+        // Acquiring can take several requests, with a fault between them.
+        let faults = self
+            .faults_in_round(hold, hold.from)
+            .filter(|it| it.until > it.from.time);
+        let acquired = faults.map(|it| it.from).min().unwrap_or(hold.from);
+        let mut contacts = self.record.workers[hold.worker].contacts.iter();
+        let start = contacts.rfind(|it| **it <= acquired).unwrap_or(&acquired);
+        Some(start.time + shortest_lease(self.options.lease)).filter(|it| *it <= by.time)
+    }
+
+    /// Whether it was stalled across the end of its lease.
+    pub(super) fn was_stalled(&self, hold: &Hold, by: Moment) -> bool {
+        self.expiry(hold, by).is_some_and(|expiry| {
+            // Without grants, renewals can have put the end anywhere in the stall.
+            let latest = if self.sees_grants() { expiry } else { by.time };
+            self.stalls(hold, by)
+                .any(|it| it.from.time < latest && expiry <= it.until)
+        })
+    }
+
+    /// Whether its library leaves the lease alone, and its work is longer. With a token, a late start counts as work.
+    pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
+        // An expectations file of format 1 lists a late start only as `hold-after-expiry`.
+        let began_in_time = self.sees_grants()
+            && (self.expiry(hold, hold.from).is_none() || self.options.expects_format_1);
+        let is_long = self.end(hold).time - hold.from.time >= self.options.lease;
+        self.traits.has_fixed_lease
+            && self.expiry(hold, by).is_some()
+            && self.disconnection(hold, by).is_none()
+            && (began_in_time || is_long || hold.token.is_some())
+    }
+
+    /// When the server ended its session without warning, if it had by then.
+    fn disconnection(&self, hold: &Hold, by: Moment) -> Option<Moment> {
+        let mut all = self.record.workers[hold.worker]
+            .disconnections
+            .iter()
+            .copied();
+        let at = match self.sees_grants() {
+            true => {
+                self.record
+                    .end_of_grant(hold)
+                    .filter(|it| it.1 == End::Disconnected)?
+                    .0
+            }
+            false => all.find(|it| *it >= hold.from)?,
+        };
+        (at <= by).then_some(at)
+    }
+
+    /// Whether it stopped within a lease of that, not counting a stall.
+    pub(super) fn stopped_after_disconnection(&self, hold: &Hold, by: Moment) -> bool {
+        self.disconnection(hold, by).is_some_and(|at| {
+            let end = self.end(hold);
+            let resumed = self
+                .stalls(hold, end)
+                .map(|it| it.until)
+                .fold(at.time, Millis::max);
+            end.time <= resumed + self.options.lease
+        })
+    }
+
+    /// Whether a write of this hold is excused. A holder that has waited for one, and has stopped, cannot recall it.
+    pub(super) fn is_write_excused(&self, hold: &Hold, by: Moment) -> bool {
+        let end = self.end(hold);
+        let is_in_flight =
+            |it: &Applied| delays_data(it) && it.from.time < end.time && end.time <= it.until;
+        self.is_excused(hold, by) || end <= by && self.stalls(hold, by).any(is_in_flight)
+    }
+
+    pub(super) fn end(&self, hold: &Hold) -> Moment {
+        hold.until.unwrap_or(self.record.moment())
+    }
+}

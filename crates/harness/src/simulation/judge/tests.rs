@@ -1,0 +1,281 @@
+//! Feeds the ledger and the judge with written runs, without servers. The lease is 2 s.
+
+use std::os::unix::process::ExitStatusExt;
+use std::process::ExitStatus;
+
+use clap::Parser;
+
+use super::*;
+use crate::schedule::{Fault, Millis};
+use crate::simulation::ledger::{Ledger, Origin};
+use crate::simulation::node::STORE;
+use crate::simulation::record::Hold;
+use crate::simulation::service::{Key, Keys};
+
+#[derive(Parser)]
+struct Arguments {
+    #[command(flatten)]
+    options: Options,
+}
+
+fn keys(name: &str, value: &str, key: Key) -> Keys {
+    let key = Key {
+        value: value.into(),
+        entries: [value.into()].into(),
+        ..key
+    };
+    [(name.into(), key)].into()
+}
+
+/// Plays one step: `TIME WORKER VERB [ARGUMENT]`, with `@NODE` after a verb that is not for the first lock server.
+fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
+    let words: Vec<_> = step.split_whitespace().collect();
+    let (now, name): (Millis, _) = (words[0].parse().unwrap(), words[1]);
+    let (verb, node) = words[2]
+        .split_once('@')
+        .map_or((words[2], 1), |it| (it.0, it.1.parse().unwrap()));
+    let number: Option<Millis> = words.get(3).and_then(|it| it.parse().ok());
+    let session = name.as_bytes()[0] - b'A';
+    let worker = usize::from(session);
+    ledger.sessions.insert(session.into(), worker);
+    record.now = now;
+    record.message(
+        worker,
+        matches!(verb, "sets" | "locks" | "deletes" | "asks"),
+        step.to_owned(),
+        String::new(),
+    );
+    let request = Origin::Worker { worker, sent: now };
+    let mut observe = |key: Option<Key>, origin| {
+        let keys = key.map(|it| keys("job", name, it)).unwrap_or_default();
+        ledger.observe_lock(node - 1, &keys, origin, record);
+    };
+    match verb {
+        "sets" => observe(
+            Some(Key {
+                expires: number.map(|it| now + it + 1),
+                ..Key::default()
+            }),
+            request,
+        ),
+        "locks" => observe(
+            Some(Key {
+                session: Some(session.into()),
+                ..Key::default()
+            }),
+            request,
+        ),
+        "deletes" => observe(None, request),
+        "expires" => observe(None, Origin::Time),
+        "is-disconnected" => observe(None, Origin::Disconnection),
+        "is-forgotten" => observe(None, Origin::ServerFault),
+        "holds" => ledger.observe_hold(
+            Hold {
+                worker,
+                ..Hold::default()
+            },
+            record,
+        ),
+        "drops" => ledger.observe_drop(worker, record),
+        "writes" => {
+            let keys = keys("data", words[3], Key::default());
+            assert!(ledger.observe_data(&keys, worker, record.last_hold(worker), record));
+        }
+        "fails" => {
+            record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)))
+        }
+        "asks" | "waits" => {}
+        kind => {
+            let fault: Fault = format!("{name}:1:{kind}").parse().unwrap();
+            record.apply(fault, node, number.unwrap_or(0));
+        }
+    }
+}
+
+/// `setup` has options, `unobserved` for a lock without a key, and `fixed` for one that never renews.
+#[track_caller]
+fn assert_finds(setup: &str, steps: &str, expected: &str) {
+    let flags = setup.split(' ').filter(|it| it.starts_with("--"));
+    let Arguments { options } = Arguments::parse_from(
+        ["test", "--workload=long"]
+            .into_iter()
+            .chain(flags)
+            .chain(["--", "worker"]),
+    );
+    let traits = Traits {
+        lock_key: (!setup.contains("unobserved")).then(|| "job".into()),
+        has_fixed_lease: setup.contains("fixed"),
+        writers: [0].into(),
+        ..Traits::default()
+    };
+    let mut ledger = Ledger::new(traits.lock_key.clone(), options.nodes.into(), options.lease);
+    let mut record = Record::default();
+    for step in steps.split(';') {
+        play(step, &mut ledger, &mut record);
+    }
+    let schedule = Schedule::without_faults(options.workloads().remove(0));
+    let judge = Judge {
+        options: &options,
+        traits: &traits,
+        schedule: &schedule,
+        record: &record,
+    };
+    let found = judge.violations().unwrap();
+    let found: Vec<_> = found
+        .iter()
+        .map(|it| format!("{}:{}", it.property.name(), it.cause.name()))
+        .collect();
+    assert_eq!(found.join(" "), expected, "{setup}: {steps}");
+}
+
+const A_HOLDS: &str = "0 A sets 2000; 0 A holds";
+const B_TAKES_OVER: &str = "2001 A expires; 2100 B sets 2000; 2100 B holds";
+
+#[test]
+fn only_a_stall_across_the_end_of_the_lease_excuses_a_renewing_holder() {
+    for (fault, observed, unobserved) in [
+        ("A pause 5000", "lease", "lease"),
+        ("A delay@0 5000", "lease", "lease"),
+        ("A pause 500", "library", "unknown"),
+        ("B pause 1500", "library", "unknown"),
+        ("A partition 5000", "library", "unknown"),
+        ("A delay 5000", "library", "unknown"),
+    ] {
+        let steps = format!("{A_HOLDS}; 100 {fault}; {B_TAKES_OVER}");
+        assert_finds("", &steps, &format!("belief-overlap:{observed}"));
+        assert_finds(
+            "unobserved",
+            &steps,
+            &format!("belief-overlap:{unobserved}"),
+        );
+    }
+}
+
+#[test]
+fn a_lease_that_is_never_renewed_excuses_long_work_only_after_its_full_length() {
+    assert_finds(
+        "fixed",
+        &format!("{A_HOLDS}; {B_TAKES_OVER}"),
+        "belief-overlap:lease",
+    );
+    let short =
+        "0 A sets 1000; 0 A holds; 1001 A expires; 1100 B sets 1000; 1100 B holds; 5000 A drops";
+    assert_finds("fixed", short, "belief-overlap:library short-lease:library");
+    assert_finds("fixed unobserved", short, "belief-overlap:library");
+}
+
+#[test]
+fn a_pause_does_not_excuse_a_takeover_before_the_end_of_the_lease() {
+    let takeover =
+        |time| format!("0 A sets; 0 A holds; 0 A pause 5000; {time} B sets; {time} B holds");
+    assert_finds("", &takeover(1000), "belief-overlap:library");
+    assert_finds("", &takeover(2000), "belief-overlap:lease");
+}
+
+#[test]
+fn an_excused_overlap_hides_no_later_one() {
+    let steps = format!("{A_HOLDS}; 0 A pause 5000; {B_TAKES_OVER}; 2200 C holds");
+    assert_finds(
+        "--workers=3",
+        &steps,
+        "belief-overlap:library belief-overlap:lease hold-without-grant:library",
+    );
+}
+
+#[test]
+fn a_session_that_ends_without_warning_excuses_one_lease() {
+    let steps = |end| {
+        format!("0 A locks; 0 A holds; 9 A reset; 9 A is-disconnected; 9 B locks; 9 B holds; {end}")
+    };
+    for setup in ["fixed", "fixed unobserved"] {
+        assert_finds(setup, &steps("2009 A drops"), "belief-overlap:lease");
+        assert_finds(setup, &steps("2010 A drops"), "belief-overlap:library");
+        assert_finds(
+            setup,
+            &steps("12000 A waits"),
+            "belief-overlap:library belief-without-end:library",
+        );
+    }
+}
+
+#[test]
+fn a_loss_of_data_is_a_cause_of_its_own() {
+    let steps = format!("{A_HOLDS}; 9 B restart-empty; 9 A is-forgotten; 9 B sets 2000; 9 B holds");
+    assert_finds("", &steps, "grant-overlap:server belief-overlap:server");
+}
+
+#[test]
+fn each_hold_needs_a_grant_from_a_majority() {
+    assert_finds("--nodes=3", A_HOLDS, "hold-without-grant:library");
+    assert_finds("--nodes=3", &format!("0 A sets@3 2000; {A_HOLDS}"), "");
+    let again = format!("{A_HOLDS}; 1 A drops; 1 A deletes; 2 A holds; 3 A writes A");
+    assert_finds(
+        "",
+        &again,
+        "unlocked-write:library hold-without-grant:library",
+    );
+    assert_finds("unobserved", "0 A holds", "hold-without-grant:library");
+}
+
+#[test]
+fn a_late_hold_is_excused_by_a_pause_and_not_by_a_late_reply() {
+    let steps = |fault| format!("0 A sets 2000; 0 A {fault} 5000; 2001 A expires; 5000 A holds");
+    assert_finds("fixed", &steps("pause-reply"), "hold-after-expiry:lease");
+    assert_finds("fixed", &steps("delay-reply"), "hold-after-expiry:library");
+}
+
+#[test]
+fn a_delayed_write_is_excused_only_if_its_holder_waited_for_it() {
+    for (end, cause) in [(1000, "lease"), (600, "library")] {
+        let steps = format!(
+            "{A_HOLDS}; 600 A delay@{STORE} 5000; {end} A drops; {end} A deletes; \
+             1000 B sets 2000; 1000 B holds; 1600 B writes B; 1600 B drops; 5600 A writes A"
+        );
+        assert_finds(
+            "",
+            &steps,
+            &format!("stale-overwrite:{cause} lost-update:{cause} unlocked-write:{cause}"),
+        );
+    }
+}
+
+#[test]
+fn a_semaphore_admits_its_permits() {
+    let two = "0 A asks; 0 A holds; 0 B asks; 0 B holds; 0 C asks";
+    assert_finds("--permits=2 unobserved", two, "");
+    assert_finds(
+        "--permits=2 unobserved",
+        &format!("{two}; 0 C holds"),
+        "belief-overlap:library",
+    );
+    assert_finds(
+        "--permits=2 unobserved",
+        &format!("{two}; 9 A drops; 12009 C asks"),
+        "stuck-lock:library",
+    );
+}
+
+#[test]
+fn a_leaked_lock_is_stuck_unless_keepalives_would_free_it() {
+    let steps = |step| format!("0 A locks; 0 A holds; 600 A drops; 600 {step}; 12600 A waits");
+    assert_finds("--server=postgres", &steps("B asks"), "stuck-lock:library");
+    assert_finds("--server=postgres", &steps("B fails"), "stuck-lock:library");
+    assert_finds("--server=postgres", &steps("A isolate"), "");
+    assert_finds(
+        "--server=zookeeper",
+        &steps("A isolate"),
+        "stuck-lock:library",
+    );
+}
+
+#[test]
+fn a_worker_must_survive_a_fault_on_a_minority() {
+    let steps = |fault| format!("0 A {fault}; 0 A fails; 0 B asks; 0 B holds");
+    assert_finds(
+        "unobserved --nodes=3",
+        &steps("lose-request"),
+        "worker-failure:library",
+    );
+    assert_finds("unobserved --nodes=3", &steps("reset"), "");
+    assert_finds("unobserved", &steps("lose-request"), "");
+}

@@ -1,0 +1,177 @@
+//! Applies the faults of the schedule, and records where further ones can be tried.
+
+use super::Run;
+use crate::error::Result;
+use crate::schedule::{Fault, Kind};
+use crate::simulation::faults;
+use crate::simulation::ledger::Origin;
+use crate::simulation::node::STORE;
+use crate::simulation::proxy::Connection;
+use crate::simulation::record::{Applied, FaultPoint};
+
+/// How often a holder's repeated request, such as a renewal, gets faults. A waiter's poll gets them once.
+const HOLDER_REPEATS: usize = 2;
+
+/// The lock server that a fault strikes: that of its request, or else the first.
+fn lock_node(node: usize) -> usize {
+    node.max(STORE + 1)
+}
+
+impl Run<'_, '_> {
+    pub(super) fn inject_at_start(&mut self) -> Result<()> {
+        let node = lock_node(STORE);
+        for fault in self
+            .schedule
+            .faults
+            .iter()
+            .filter(|it| it.kind.is_from_start())
+        {
+            self.record.apply(*fault, node, 0);
+            let beginning = faults::beginning(fault.kind, 0, &self.server_name(node));
+            self.record.note(Some(fault.worker), beginning);
+            self.shift_clock(*fault, node)?;
+        }
+        Ok(())
+    }
+
+    /// Applies a fault at the oldest request of a connection.
+    pub(super) fn inject(&mut self, fault: Fault, index: usize) -> Result<()> {
+        let Connection {
+            id, worker, node, ..
+        } = self.connections[index];
+        let (kind, lock_node) = (fault.kind, lock_node(node));
+        let duration = kind.duration(self.lane.options.lease);
+        self.record.apply(fault, node, duration.unwrap_or(0));
+        let mut beginning = faults::beginning(kind, fault.request, &self.server_name(lock_node));
+        match kind {
+            Kind::PauseReply | Kind::DelayReply | Kind::LoseReply => self.forward(index)?,
+            _ => beginning += &format!(" ({})", self.connections[index].requests[0].text()),
+        }
+        self.record.note(Some(worker), beginning);
+        if let Some(duration) = duration {
+            let ends = self.record.now.saturating_add(duration);
+            self.faults.begin(fault, id, lock_node, ends, &self.record);
+        }
+        self.extend_horizon(duration.filter(|_| kind != Kind::Isolate).unwrap_or(0));
+        let broken = Origin::Disconnection;
+        match kind {
+            Kind::LoseRequest | Kind::LoseReply => self.close(|it| it.id == id, broken),
+            Kind::Reset => self.close(|it| it.worker == worker && it.node != STORE, broken),
+            Kind::Refuse => {
+                self.update_refusals()?;
+                self.close(|it| it.worker == worker && it.node == lock_node, broken)
+            }
+            Kind::Crash => {
+                self.lane.workers[worker].kill()?;
+                self.connections[index].requests.clear();
+                self.observe_worker(worker)
+            }
+            Kind::Restart | Kind::RestartEmpty => {
+                let origin = if kind == Kind::Restart {
+                    broken
+                } else {
+                    Origin::ServerFault
+                };
+                self.lane.nodes[lock_node].restart(kind == Kind::Restart)?;
+                self.close(|it| it.node == lock_node, origin)?;
+                self.observe_node(lock_node, origin)
+            }
+            Kind::Yield => {
+                self.yielded.retain(|it| *it != worker);
+                self.yielded.push(worker);
+                Ok(())
+            }
+            _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
+            _ => Ok(()),
+        }
+    }
+
+    pub(super) fn update_refusals(&self) -> Result<()> {
+        self.workers
+            .iter()
+            .try_for_each(|it| self.lane.refuse(*it, self.faults.refusing_nodes(*it)))
+    }
+
+    /// Sets the wall clock that a fault strikes to the sum of its shifts.
+    fn shift_clock(&mut self, fault: Fault, node: usize) -> Result<()> {
+        let is_server = fault.kind.strikes_server();
+        let is_same_clock = |it: &&Applied| match it.fault.kind.strikes_server() {
+            true => is_server && lock_node(it.node) == node,
+            false => !is_server && it.fault.worker == fault.worker,
+        };
+        let faults = self.record.applied.iter().filter(is_same_clock);
+        let offset = faults
+            .filter_map(|it| it.fault.kind.clock_shift(self.lane.options.lease))
+            .sum();
+        if !is_server {
+            return self.lane.set_worker_offset(fault.worker, offset);
+        }
+        self.lane.nodes[node].clock.set_wall_offset(offset)?;
+        self.observe_node(node, Origin::ServerFault)
+    }
+
+    /// Records a place for a further fault or another order, unless an earlier one was much the same or no rival is left.
+    pub(super) fn offer(&mut self, point: FaultPoint, pattern: &str) {
+        let (record, worker) = (&self.record, point.worker);
+        let has_held = |it: usize| record.last_hold(it).is_some();
+        let has_rival = self
+            .workers
+            .iter()
+            .any(|it| *it != worker && self.is_contending(*it));
+        let is_last_use = !has_rival && record.holds_of(worker).count() >= self.setup.rounds;
+        let is_after_faults = record.applied.len() == self.schedule.faults.len()
+            && record
+                .applied
+                .iter()
+                .all(|it| (it.fault.worker, it.fault.request) != (worker, point.request));
+        if !is_after_faults || record.workers[worker].exit.is_some() || is_last_use {
+            return;
+        }
+        let state = |&it: &usize| {
+            (
+                record.is_holding(it),
+                has_held(it),
+                self.is_contending(it),
+                self.faults.is_paused(it),
+            )
+        };
+        let states: Vec<_> = self.workers.iter().map(state).collect();
+        let situation = format!("{:?}", (worker, pattern, self.ledger.stage(), states));
+        let repeats = if record.is_holding(worker) {
+            HOLDER_REPEATS
+        } else {
+            1
+        };
+        if point.node != STORE
+            && self.can_be_overtaken(worker)
+            && self.count(format!("race {situation}")) == 1
+        {
+            self.record.races.push(point);
+        }
+        if self.count(situation) <= repeats {
+            self.record.points.push(point);
+        }
+    }
+
+    /// How often a situation has occurred, this time included.
+    fn count(&mut self, situation: String) -> usize {
+        *self
+            .situations
+            .entry(situation)
+            .and_modify(|it| *it += 1)
+            .or_insert(1)
+    }
+
+    /// Whether another worker has a request waiting, or wakes in this instant.
+    fn can_be_overtaken(&self, worker: usize) -> bool {
+        let wakes = |it: usize| {
+            self.lane.workers[it]
+                .next_timer
+                .is_some_and(|it| it.deadline <= self.record.now)
+        };
+        self.connections
+            .iter()
+            .any(|it| it.worker != worker && !it.requests.is_empty())
+            || self.workers.iter().any(|it| *it != worker && wakes(*it))
+    }
+}

@@ -1,0 +1,151 @@
+//! PostgreSQL. `pg_locks` shows which session has an advisory lock or a table lock. A lease in a row is not observed.
+
+use std::io::{self, Read, Write};
+use std::net::TcpStream;
+use std::process::Command;
+
+use bytes::BytesMut;
+use postgres_protocol::message::backend::Message;
+use postgres_protocol::message::frontend;
+
+use super::{Key, Keys, Profile, Service, connected};
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+use crate::server::postgres::{self, Cluster};
+use crate::server::{Server, connect};
+use crate::simulation::codec::postgres::{self as codec, columns, error_text};
+
+pub(super) const PROFILE: Profile = Profile {
+    name: "PostgreSQL",
+    version_marker: "starting PostgreSQL ",
+    ready: postgres::READY,
+    stop_signal: postgres::STOP,
+    has_timers: true,
+    // After a crash, until its checkpointer has started.
+    sleeps_at_start: true,
+    create: |server, _| {
+        let cluster = Cluster::create(server)?;
+        cluster.trust(server, ROLE)?;
+        Ok(Box::new(Postgres {
+            cluster,
+            stream: None,
+        }))
+    },
+    codec: || Box::<codec::Postgres>::default(),
+};
+
+/// Workers log in under the usual name, but not as a superuser.
+const ROLE: &str = "postgres";
+
+/// The name and session of each lock. Those that are shared or have no name, such as row locks, get that of their session.
+const LOCKS: &str = "
+    PREPARE locks AS SELECT CASE
+        WHEN locktype = 'advisory' AND mode = 'ExclusiveLock' THEN 'advisory:' || CASE objsubid
+            WHEN 1 THEN (classid::int8 << 32 | objid::int8)::text ELSE classid::int4 || ',' || objid::int4 END
+        WHEN locktype = 'relation' AND mode IN ('ExclusiveLock', 'AccessExclusiveLock')
+            THEN 'table:' || relation::regclass
+        ELSE 'session:' || pid END, pid
+    FROM pg_locks WHERE granted AND locktype <> 'virtualxid' AND pid <> pg_backend_pid()";
+
+type Rows = Vec<Vec<Vec<u8>>>;
+
+struct Postgres {
+    cluster: Cluster,
+    stream: Option<TcpStream>,
+}
+
+impl Postgres {
+    fn query(&mut self, sql: &str) -> Result<Rows> {
+        let mut request = BytesMut::new();
+        frontend::query(sql, &mut request)?;
+        self.send(&request)
+    }
+
+    fn send(&mut self, request: &[u8]) -> Result<Rows> {
+        exchange(connected(&mut self.stream)?, request)
+            .map_err(|error| Error::new(format!("PostgreSQL did not answer: {error}")))
+    }
+}
+
+fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
+    stream.write_all(request)?;
+    let (mut rows, mut reply, mut chunk) = (Rows::new(), BytesMut::new(), [0; 4096]);
+    loop {
+        match Message::parse(&mut reply)? {
+            Some(Message::ReadyForQuery(_) | Message::AuthenticationCleartextPassword) => {
+                return Ok(rows);
+            }
+            Some(Message::ErrorResponse(error)) => {
+                return Err(io::Error::other(error_text(&error)?));
+            }
+            Some(Message::DataRow(row)) => {
+                rows.push(
+                    columns(&row)?
+                        .iter()
+                        .map(|it| it.unwrap_or_default().into())
+                        .collect(),
+                );
+            }
+            Some(_) => {}
+            None => match stream.read(&mut chunk)? {
+                0 => return Err(io::ErrorKind::UnexpectedEof.into()),
+                length => reply.extend_from_slice(&chunk[..length]),
+            },
+        }
+    }
+}
+
+impl Service for Postgres {
+    fn command(&self, _: &Server, port: u16) -> Result<Command> {
+        let mut command = self.cluster.command(port);
+        // Background work would only add timers.
+        for setting in [
+            "autovacuum=off",
+            "bgwriter_delay=10s",
+            "wal_writer_delay=10s",
+            "shared_buffers=8MB",
+        ] {
+            command.args(["-c", setting]);
+        }
+        Ok(command)
+    }
+
+    fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
+        let is_first = self.stream.replace(connect(port)?).is_none();
+        let mut request = BytesMut::new();
+        frontend::startup_message(
+            [("user", postgres::SUPERUSER), ("database", "postgres")],
+            &mut request,
+        )?;
+        self.send(&request.split())?;
+        frontend::password_message(self.cluster.password().as_bytes(), &mut request)?;
+        self.send(&request)?;
+        if is_first {
+            self.query(&format!("CREATE ROLE {ROLE} LOGIN"))?;
+        }
+        self.query(LOCKS).map(drop)
+    }
+
+    fn reset(&mut self) -> Result<()> {
+        self.query(&format!(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
+             DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \
+             GRANT ALL ON DATABASE postgres TO {ROLE}"
+        ))
+        .map(drop)
+    }
+
+    fn keys(&mut self, _: Millis) -> Result<Keys> {
+        let key = |row: Vec<Vec<u8>>| {
+            let session = String::from_utf8_lossy(&row[1]).parse().ok();
+            (
+                row[0].clone(),
+                Key {
+                    session,
+                    ..Key::default()
+                },
+            )
+        };
+        Ok(self.query("EXECUTE locks")?.into_iter().map(key).collect())
+    }
+}

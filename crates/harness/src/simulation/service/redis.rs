@@ -1,0 +1,114 @@
+//! Redis. A key belongs to the worker that wrote it.
+
+use std::process::Command;
+
+use super::{Key, Keys, Profile, Service, connected};
+use crate::error::Result;
+use crate::schedule::Millis;
+use crate::server::{Server, redis};
+use crate::simulation::codec::resp::{Client, Resp};
+
+pub(super) const PROFILE: Profile = Profile {
+    name: "Redis",
+    version_marker: "version=",
+    ready: redis::READY,
+    stop_signal: redis::STOP,
+    has_timers: false,
+    sleeps_at_start: false,
+    create: |_, _| Ok(Box::new(Redis(None))),
+    codec: || Box::new(Resp),
+};
+
+/// Lists the name, type, value, entries and time to live of each key.
+/// SCAN, unlike KEYS, deletes the keys that have expired.
+const SNAPSHOT: &str = "
+    local rows = {}
+    for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
+        redis.call('SELECT', database)
+        local prefix, cursor = database == '0' and '' or 'db' .. database .. ':', '0'
+        repeat
+            local page = redis.call('SCAN', cursor, 'COUNT', 1000)
+            cursor = page[1]
+            for _, key in ipairs(page[2]) do
+                local kind, items, width, entries = redis.call('TYPE', key).ok, {}, 1, {}
+                if kind == 'string' then items = {redis.call('GET', key)} end
+                if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
+                if kind == 'set' then items = redis.call('SMEMBERS', key) end
+                if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
+                if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
+                for i = 1, #items, width do
+                    entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
+                end
+                rows[#rows + 1] = {prefix .. key, kind, table.concat(items), table.concat(entries), redis.call('PTTL', key)}
+            end
+        until cursor == '0'
+    end
+    return rows";
+
+const SHA1_DIGITS: usize = 40;
+const DATABASES: u8 = 16;
+
+struct Redis(Option<Client>);
+
+impl Redis {
+    fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
+        connected(&mut self.0)?.call(words)
+    }
+}
+
+impl Service for Redis {
+    fn command(&self, _: &Server, port: u16) -> Result<Command> {
+        redis::command(port)
+    }
+
+    fn connect(&mut self, server: &Server, port: u16) -> Result<()> {
+        let _ = std::fs::remove_file(server.directory().join("dump.rdb")); // Only `save` leaves one.
+        self.0 = Some(Client::connect(port)?);
+        Ok(())
+    }
+
+    fn reset(&mut self) -> Result<()> {
+        self.call(&["FLUSHALL"])?;
+        self.call(&["SCRIPT", "FLUSH"])?;
+        self.call(&["CONFIG", "SET", "notify-keyspace-events", ""])?;
+        let _ = self.call(&["FUNCTION", "FLUSH"]); // Redis 6 has no functions.
+        Ok(())
+    }
+
+    fn save(&mut self) -> Result<()> {
+        self.call(&["SAVE"]).map(drop)
+    }
+
+    fn keys(&mut self, now: Millis) -> Result<Keys> {
+        // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
+        self.call(&["PING"])?;
+        let rows = self.call(&["EVAL", SNAPSHOT, "0"])?;
+        let key = |[name, kind, value, entries, time_to_live]: &[Vec<u8>; 5]| {
+            let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>().ok();
+            let key = Key {
+                is_collection: kind != b"string",
+                value: value.clone(),
+                entries: entries.chunks(SHA1_DIGITS).map(Vec::from).collect(),
+                expires: time_to_live.map(|it| now + it + 1),
+                session: None,
+            };
+            (name.clone(), key)
+        };
+        Ok(rows.as_chunks().0.iter().map(key).collect())
+    }
+
+    fn watch(&mut self, key: &[u8]) -> Result<()> {
+        let key = String::from_utf8_lossy(key);
+        let prefixed = key.strip_prefix("db").and_then(|it| it.split_once(':'));
+        let prefixed = prefixed.filter(|it| matches!(it.0.parse(), Ok(1..DATABASES)));
+        let (database, key) = prefixed.unwrap_or(("0", &key));
+        self.call(&["SELECT", database])?;
+        self.call(&["WATCH", key]).map(drop)
+    }
+
+    fn unwatch(&mut self) -> Result<bool> {
+        self.call(&["MULTI"])?;
+        self.call(&["PING"])?;
+        Ok(self.call(&["EXEC"])? != [b"PONG"])
+    }
+}

@@ -1,0 +1,27 @@
+//! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect.
+
+use fencepost_harness::Status;
+use serde_json::Value;
+
+use crate::common::{json, seeded};
+
+const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_released_expectations_file_still_passes() {
+    let report = seeded(&format!("--expect {RELEASED}/expectations.toml"), "");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert!(report.text().contains("has no `format = 2`"));
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn released_schedules_keep_their_timelines() {
+    let text = std::fs::read_to_string(format!("{RELEASED}/timelines.json")).unwrap();
+    let timelines: Value = serde_json::from_str(&text).unwrap();
+    for (schedule, timeline) in timelines.as_object().unwrap() {
+        let report = seeded(&format!("--schedule {schedule}"), "");
+        assert_eq!(json(&report)["timeline"], *timeline, "{schedule}");
+    }
+}

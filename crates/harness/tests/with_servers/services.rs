@@ -1,0 +1,163 @@
+//! Workers that behave like services: reported defects beside their fixes, and seeded defects on each server.
+//!
+//! By default a sample runs, each case with the kinds of fault that show it. `FENCEPOST_ALL_LOCKS=1` runs all cases, and
+//! tries the correct locks with all default kinds.
+
+use fencepost_harness::{Report, Status};
+
+use crate::common::{failures, json, python};
+
+/// The worker, the options that describe its lock, the schedules that show its defect, and the property.
+#[rustfmt::skip]
+const REPORTED: [(&str, &str, &str, &str); 11] = [
+    ("fail_open", "", "--kinds refuse", "hold-without-grant"),
+    ("failover", "--nodes 3 --kinds restart-empty", "", "belief-overlap"),
+    ("pg_leader", "--server postgres --workload endless", "--kinds reset", "belief-without-end"),
+    ("pg_pool", "--server postgres", "--kinds isolate", "stuck-lock"),
+    ("pg_row", "--server postgres", "--faults 0", "belief-overlap"),
+    ("quorum_error", "--nodes 3", "--kinds lose-request", "worker-failure"),
+    ("reacquire", "--rounds 2", "--faults 0", "worker-failure"),
+    ("semaphore", "--permits 2", "--faults 0", "belief-overlap"),
+    ("skew", "", "--kinds clock-ahead", "belief-overlap"),
+    ("ttl_truncated", "--lease 1900ms", "--faults 0", "short-lease"),
+    ("watchdog", "", "--kinds lose-request", "stuck-lock"),
+];
+
+/// The server, the defect, the schedules that show it, and the property.
+#[rustfmt::skip]
+const SEEDED: [(&str, &str, &str, &str); 36] = [
+    ("redis", "set-then-verify", "--faults 0 --yields 2", "belief-overlap"),
+    ("redis", "get-then-set", "--faults 0", "grant-overlap"),
+    ("redis", "expiry-set-later", "--kinds crash", "stuck-lock"),
+    ("redis", "seconds-for-milliseconds", "--kinds crash", "stuck-lock"),
+    ("redis", "half-lease", "--faults 0", "short-lease"),
+    ("redis", "waiter-extends", "--kinds crash", "stuck-lock"),
+    ("redis", "error-is-grant", "--kinds refuse", "hold-without-grant"),
+    ("redis", "expiry-by-own-clock", "--kinds server-clock-ahead", "hold-without-grant"),
+    ("redis", "remembers-grant", "--faults 0 --rounds 2", "hold-without-grant"),
+    ("redis", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap"),
+    ("redis", "renewal-drops-expiry", "--workload long --kinds crash", "stuck-lock"),
+    ("redis", "renewal-of-wrong-key", "--workload long --faults 0", "belief-overlap"),
+    ("redis", "plain-delete", "--kinds delay", "foreign-release"),
+    ("redis", "get-then-delete", "--kinds pause", "foreign-release"),
+    ("redis", "renewal-error-ignored", "--workload long --kinds refuse", "belief-overlap"),
+    ("redis", "same-owner", "--kinds pause", "foreign-release"),
+    ("redis", "leaked-watchdog", "--kinds lose-request", "stuck-lock"),
+    ("redis", "no-deadline", "--workload endless --kinds isolate", "belief-without-end"),
+    ("postgres", "shared-lock", "--faults 0", "belief-overlap"),
+    ("postgres", "transaction-lock", "--faults 0", "belief-overlap"),
+    ("postgres", "key-of-own", "--faults 0", "belief-overlap"),
+    ("postgres", "result-ignored", "--faults 0", "hold-without-grant"),
+    ("postgres", "error-is-grant", "--kinds reset", "hold-without-grant"),
+    ("postgres", "check-locks-again", "--workload long --faults 0", "stuck-lock"),
+    ("postgres", "check-reconnects", "--workload endless --kinds reset", "belief-without-end"),
+    ("postgres", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
+    ("postgres", "unlock-on-other-connection", "--faults 0", "stuck-lock"),
+    ("zookeeper", "sorted-by-name", "--kinds slow", "hold-without-grant"),
+    ("zookeeper", "checked-before-create", "--faults 0", "hold-without-grant"),
+    ("zookeeper", "lost-node-forgotten", "--kinds lose-reply", "stuck-lock"),
+    ("zookeeper", "persistent-node", "--kinds crash", "stuck-lock"),
+    ("zookeeper", "missed-deletion", "--kinds slow", "stuck-lock"),
+    ("zookeeper", "error-is-grant", "--kinds lose-request", "hold-without-grant"),
+    ("zookeeper", "release-not-retried", "--kinds lose-request", "stuck-lock"),
+    ("zookeeper", "session-ignored", "--workload long --kinds isolate", "belief-overlap"),
+    ("zookeeper", "evicts-holder", "--workload long --faults 0", "foreign-release"),
+];
+
+fn runs_all() -> bool {
+    std::env::var_os("FENCEPOST_ALL_LOCKS").is_some()
+}
+
+fn test(script: &str, argument: &str, options: &str) -> Report {
+    let releases = ["redis-8.2.1", "kazoo-2.9.0", "psycopg2-binary-2.9.13"];
+    python(
+        &format!("--accept lease {options}"),
+        &releases,
+        &format!("services/{script}.py"),
+        &[argument],
+    )
+}
+
+/// Adds each of these options that is not given.
+fn with_defaults(options: &str, defaults: &[&str]) -> String {
+    let missing = defaults
+        .iter()
+        .filter(|it| !options.contains(it.split(' ').next().unwrap()));
+    missing.fold(options.to_owned(), |all, it| format!("{all} {it}"))
+}
+
+fn narrowed(options: &str) -> String {
+    with_defaults(options, &["--workload short", "--yields 0", "--threads 1"])
+}
+
+fn assert_fails(report: &Report, property: &str) {
+    let has_failed = report.status() == Status::Failed;
+    assert!(
+        has_failed && failures(report).contains(property),
+        "{property}: {}",
+        report.text()
+    );
+}
+
+fn assert_passes(report: &Report) {
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+fn reported_defects_fail_and_their_fixes_pass() {
+    for (script, lock, schedules, property) in REPORTED {
+        let mut options = narrowed(&format!("{lock} {schedules}"));
+        assert_fails(&test(script, "buggy", &options), property);
+        if runs_all() {
+            options = with_defaults(lock, &["--workload short"]);
+        }
+        assert_passes(&test(script, "fixed", &options));
+    }
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, ZooKeeper, Python and pinned libraries"]
+fn seeded_defects_fail() {
+    for (server, defect, schedules, property) in
+        SEEDED.into_iter().step_by(if runs_all() { 1 } else { 7 })
+    {
+        let options = narrowed(&format!("--server {server} {schedules}"));
+        assert_fails(&test(&format!("on_{server}"), defect, &options), property);
+    }
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, ZooKeeper, Python and pinned libraries"]
+fn a_correct_lock_passes_on_each_server() {
+    let schedules = if runs_all() {
+        String::new()
+    } else {
+        narrowed("--kinds pause")
+    };
+    for (server, key) in [
+        ("redis", "job"),
+        ("postgres", "advisory:1"),
+        ("zookeeper", "/*"),
+    ] {
+        let report = test(
+            &format!("on_{server}"),
+            "fixed",
+            &format!("--server {server} {schedules}"),
+        );
+        assert_passes(&report);
+        assert_eq!(json(&report)["lock_key"], key);
+    }
+}
+
+#[test]
+#[ignore = "needs Redis, ZooKeeper, Python and pinned libraries"]
+fn zookeeper_runs_have_the_same_digest() {
+    let schedules = |threads: u8| {
+        let options = narrowed(&format!(
+            "--server zookeeper --kinds crash --threads {threads}"
+        ));
+        json(&test("on_zookeeper", "fixed", &options))["schedules"].take()
+    };
+    assert_eq!(schedules(1), schedules(2));
+}
