@@ -1,6 +1,6 @@
 //! Measures `fencepost test` on redis-py, and prints Markdown tables. Needs `redis-server`, and a `python3` with `redis`.
 //!
-//! `cargo bench --bench clients -- [speed] [repeat]` selects tables; without arguments it prints both.
+//! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints all.
 
 #![allow(
     clippy::print_stdout,
@@ -19,7 +19,7 @@ const REPETITIONS: usize = 20;
 #[derive(clap::Parser)]
 struct Options {
     /// The tables to print
-    #[arg(value_parser = ["speed", "repeat"], default_values = ["speed", "repeat"])]
+    #[arg(value_parser = ["template", "speed", "repeat"], default_values = ["template", "speed", "repeat"])]
     tables: Vec<String>,
     #[command(flatten)]
     fencepost: Fencepost,
@@ -28,6 +28,7 @@ struct Options {
 fn main() -> Fallible<()> {
     let Options { tables, fencepost } = command::options();
     tables.iter().try_for_each(|table| match table.as_str() {
+        "template" => template(&fencepost),
         "speed" => speed(&fencepost),
         _ => repeat(&fencepost),
     })
@@ -51,6 +52,21 @@ fn processor_seconds() -> Fallible<f64> {
         .take(2)
         .map(str::parse::<f64>);
     Ok(ticks.sum::<Result<f64, _>>()? / 100.0)
+}
+
+/// The default test of the Python template, as `fencepost new` suggests it.
+fn template(fencepost: &Fencepost) -> Fallible<()> {
+    let mut command = fencepost.command(["test", "--fork", "--format", "json", "--", "python3"]);
+    command
+        .arg("../../templates/worker.py")
+        .current_dir(WORKERS);
+    let run = Run::of(&mut [command])?;
+    let schedules = run.json()?["schedules"]["run"].take();
+    println!(
+        "The template: {schedules} schedules in {:.1} s\n",
+        run.seconds
+    );
+    Ok(())
 }
 
 fn speed(fencepost: &Fencepost) -> Fallible<()> {

@@ -20,19 +20,22 @@ const STOPPING: &str = "note: stopping; the findings so far will be reported";
 /// Test real lock code against a real server, under every schedule with one fault
 ///
 /// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
-/// lost messages, partitions, crashes and restarts at each request, and prints the shortest
-/// schedule that violates each property. Needs Linux with glibc.
+/// lost messages, partitions, crashes, restarts and clock faults at each request, and prints the
+/// shortest schedule that violates each property. Needs Linux with glibc.
 #[derive(Args)]
 #[command(after_help = "A worker:
   connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
   prints `hold`, or `hold TOKEN`;
   reads the key `data` of the store at FENCEPOST_DATA_PORT, and sleeps for FENCEPOST_WORK_MS;
   writes the value back with FENCEPOST_NAME appended;
-  prints `drop`, releases the lock, and exits.
+  prints `drop`, and releases the lock;
+  does that FENCEPOST_ROUNDS times, with a sleep of FENCEPOST_REST_MS in between;
+  sleeps for FENCEPOST_LINGER_MS, and exits.
 
 Examples:
   fencepost new worker --worker python
   fencepost test --fork -- python3 worker.py
+  fencepost test --accept lease --rounds 2 --fork -- python3 worker.py
   fencepost test --nodes 3 --expect findings.toml -- node worker.mjs
 
 Exit codes: 0 nothing but notes was found, or just what was expected; 1 a property is violated or an \
