@@ -25,8 +25,8 @@ use super::{CliError, CliResult};
   fencepost margin my-lock.toml network.delay --variant defaults
   fencepost margin my-lock.toml ttl --to 5m --resolution 100ms --format json
 
-Exit codes: 0 every checked value has a verdict, safe or not; 2 invalid arguments or a model error; \
-3 some verdict is unknown.")]
+Exit codes: 0 every checked value has a verdict, safe or not; 1 nothing was checked at any value; \
+2 invalid arguments or a model error; 3 some verdict is unknown.")]
 pub(super) struct Margin {
     /// Model file or built-in model name
     model: String,

@@ -13,6 +13,8 @@ const EXACT_GUESSES: u32 = 12;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Verdict {
     Safe,
+    /// Nothing was checked. Only reports tell this from `Safe`; the search looks for violations.
+    Vacuous,
     Violated,
     Unknown,
     /// The model does not load with this value.

@@ -20,8 +20,8 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         .intervals()
         .into_iter()
         .map(|it| json!({ "verdict": it.verdict.word(), "from": it.from, "to": it.to }));
-    let points = margin.points.iter().map(|(&value, verdict)| {
-        json!({ "value": value, "verdict": verdict.word(), "vacuous": margin.is_vacuous(value) })
+    let points = margin.points.keys().map(|&value| {
+        json!({ "value": value, "verdict": margin.verdict(value).word(), "vacuous": margin.is_vacuous(value) })
     });
     let view = |check: &CheckResult| {
         let checks = std::slice::from_ref(check);
@@ -33,7 +33,7 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         _ => Value::Null,
     };
     let as_configured = match margin.configured_check() {
-        Some(check) => json!({ "verdict": Verdict::of(check).word(), "check": view(check)? }),
+        Some(check) => json!({ "verdict": Verdict::reported(check).word(), "check": view(check)? }),
         None => Value::Null,
     };
     let report = json!({

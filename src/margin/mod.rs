@@ -12,6 +12,7 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use fencepost_language::document::wording::counted;
 use fencepost_search::{Hints, Limit, PauseRange, Sketch};
 use indexmap::IndexSet;
 
@@ -44,6 +45,7 @@ struct Interval {
     verdict: Verdict,
     from: i64,
     to: i64,
+    count: usize,
 }
 
 impl<'a> Plan<'a> {
@@ -155,9 +157,18 @@ impl Verdict {
         }
     }
 
+    /// [`Verdict::of`], where an empty check is not safe.
+    fn reported(check: &CheckResult) -> Verdict {
+        match Verdict::of(check) {
+            Verdict::Safe if check.empty_check().is_some() => Verdict::Vacuous,
+            verdict => verdict,
+        }
+    }
+
     fn word(self) -> &'static str {
         match self {
             Verdict::Safe => "safe",
+            Verdict::Vacuous => "vacuous",
             Verdict::Violated => "violated",
             Verdict::Unknown => "unknown",
             Verdict::Invalid => "invalid",
@@ -166,7 +177,7 @@ impl Verdict {
 }
 
 impl Margin<'_> {
-    /// The overall result. A margin is a measurement, so violations do not fail it.
+    /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         if self.all_checks().any(|it| it.error.is_some()) {
@@ -176,8 +187,29 @@ impl Margin<'_> {
             || self.as_configured.as_ref().map(Verdict::of) == Some(Verdict::Unknown)
         {
             Conclusion::Unknown
+        } else if self
+            .points
+            .keys()
+            .all(|it| matches!(self.verdict(*it), Verdict::Vacuous | Verdict::Invalid))
+        {
+            Conclusion::Fails
         } else {
             Conclusion::Holds
+        }
+    }
+
+    /// The verdict to report at a point. It is safe only if a proof that checks something covers it.
+    fn verdict(&self, value: i64) -> Verdict {
+        let covering = value..=if self.plan.is_monotone {
+            i64::MAX
+        } else {
+            value
+        };
+        let is_proved = self.extended.range(covering.clone()).next().is_some()
+            || (self.checks.range(covering)).any(|it| Verdict::reported(it.1) == Verdict::Safe);
+        match self.points[&value] {
+            Verdict::Safe if !is_proved => Verdict::Vacuous,
+            verdict => verdict,
         }
     }
 
@@ -220,13 +252,18 @@ impl Margin<'_> {
     }
 
     fn intervals(&self) -> Vec<Interval> {
-        let points: Vec<_> = self.points.iter().collect();
+        let points: Vec<_> = self
+            .points
+            .keys()
+            .map(|&it| (it, self.verdict(it)))
+            .collect();
         let groups = points.chunk_by(|one, next| one.1 == next.1);
         groups
             .map(|it| Interval {
-                verdict: *it[0].1,
-                from: *it[0].0,
-                to: *it[it.len() - 1].0,
+                verdict: it[0].1,
+                from: it[0].0,
+                to: it[it.len() - 1].0,
+                count: it.len(),
             })
             .collect()
     }
@@ -294,11 +331,21 @@ impl Margin<'_> {
                 key.describe(it.from),
                 key.describe(it.to),
             );
+            let has_every_value = !key.is_duration
+                && !key.is_fraction
+                && (it.from..=it.to).all(|value| self.points.contains_key(&value));
             match it.verdict {
-                Verdict::Safe if self.plan.is_monotone => format!("safe up to {to}"),
+                Verdict::Safe | Verdict::Vacuous if self.plan.is_monotone => {
+                    format!("{word} up to {to}")
+                }
                 Verdict::Violated if self.plan.is_monotone => format!("violated from {from}"),
                 _ if it.from == it.to => format!("{word} at {from}"),
-                _ => format!("{word} from {from} to {to}"),
+                _ if has_every_value => format!("{word} from {from} to {to}"),
+                _ if it.count == 2 => format!("{word} at {from} and {to}"),
+                _ => {
+                    let others = counted(it.count - 2, "checked value");
+                    format!("{word} at {from}, {to} and {others} between")
+                }
             }
         };
         let configured = key
@@ -307,7 +354,7 @@ impl Margin<'_> {
         let as_configured = self
             .as_configured
             .iter()
-            .map(|it| format!("{} as configured", Verdict::of(it).word()));
+            .map(|it| format!("{} as configured", Verdict::reported(it).word()));
         let phrases: Vec<_> = as_configured
             .chain(self.intervals().into_iter().map(phrase))
             .chain(configured)

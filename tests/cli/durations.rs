@@ -137,7 +137,7 @@ fn margin_varies_a_fractional_parameter() {
     shows(
         &format!("margin {DRIFT} share --resolution 0.1%"),
         0,
-        &["to 98%; violated from 98.1%"],
+        &[", 98% and", "; violated at 98.1%"],
     );
 }
 
@@ -185,8 +185,8 @@ fn a_gap_keeps_pauses_apart() {
         0,
         &["no pause within 52 s of the same thread's last one"],
     );
-    let summary = "to 1.02 s; safe from 1.021 s";
-    shows(&format!("margin {GAP} adversary.pauses.gap"), 0, &[summary]);
+    let summary = [" 1.02 s and", "; safe at 1.021 s"];
+    shows(&format!("margin {GAP} adversary.pauses.gap"), 0, &summary);
     // The lease of 10 s also covers the work and two steps, and a third after a pause that interrupts one.
     shows(
         &format!("margin {GAP} pause"),

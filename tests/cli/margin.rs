@@ -164,3 +164,36 @@ fn the_pauses_of_one_kind_of_client_can_be_varied_while_they_are_off() {
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("safe up to 1 s; violated from 2 s"), "{text}");
 }
+
+#[test]
+fn the_summary_claims_nothing_between_checked_values() {
+    let model = "tests/cli/models/margin-spans-a-violation.toml --property belief-overlap";
+    assert_eq!(run(&format!("check {model} --set poll=6s")).0, 1);
+    let report = margin(&format!("{model} poll --from 1s --to 9s"));
+    let others = report["points"].as_array().unwrap().len() - 2;
+    assert_eq!(
+        report["summary"],
+        format!("safe at 1 s, 9 s and {others} checked values between; configured 2 s")
+    );
+}
+
+#[test]
+fn an_empty_check_is_not_safe() {
+    let model = "tests/cli/models/margin-of-an-empty-check.toml --property lost-update";
+    assert_eq!(run(&format!("check {model}")).0, 1);
+    for (key, summary) in [
+        ("pause", "vacuous up to 40 s;"),
+        (
+            "pause --from 1s",
+            "vacuous as configured; vacuous up to 40 s;",
+        ),
+        ("client.w.copies --from 1 --to 2", "vacuous from 1 to 2;"),
+    ] {
+        let report = margin(&format!("{model} {key}"));
+        let found = report["summary"].as_str().unwrap();
+        assert!(found.starts_with(summary), "{found}");
+        assert_eq!(report["exit_code"], 1);
+        assert_eq!(report["points"][0]["verdict"], "vacuous");
+        assert_eq!(report["as_configured"]["verdict"], "vacuous");
+    }
+}
