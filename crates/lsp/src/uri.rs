@@ -13,13 +13,22 @@ const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
 
 /// `None` for other schemes, such as that of a buffer that was never saved.
 pub(crate) fn to_path(uri: &Uri) -> Option<PathBuf> {
-    let rest = uri.as_ref().strip_prefix("file://")?;
+    let rest = without_prefix(uri.as_ref(), "file:")?;
+    // A local file has the host `localhost`, an empty one, or none.
+    let local = without_prefix(rest, "//localhost").filter(|it| it.starts_with('/'));
+    let rest = local.or(rest.strip_prefix("//")).unwrap_or(rest);
     let rest = percent_decode_str(rest).decode_utf8().ok()?;
     Some(match rest.strip_prefix('/') {
         Some(with_drive) if cfg!(windows) => PathBuf::from(with_drive),
         Some(_) => PathBuf::from(&*rest),
         None => PathBuf::from(format!("//{rest}")),
     })
+}
+
+/// Schemes and hosts are not case-sensitive.
+fn without_prefix<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    let (start, rest) = text.split_at_checked(prefix.len())?;
+    start.eq_ignore_ascii_case(prefix).then_some(rest)
 }
 
 pub(crate) fn of_path(path: &Path) -> Uri {
@@ -46,6 +55,15 @@ pub(crate) fn normalised(path: &Path) -> PathBuf {
 #[cfg(all(test, unix))]
 mod tests {
     use super::*;
+
+    #[test]
+    fn every_spelling_of_a_local_file_has_the_same_path() {
+        for uri in ["file:/a/b", "file://localhost/a/b", "FILE://LocalHost/a/b"] {
+            assert_eq!(to_path(&Uri::from(uri)), Some("/a/b".into()), "{uri}");
+        }
+        let remote = Uri::from("file://localhost2/a");
+        assert_eq!(to_path(&remote), Some("//localhost2/a".into()));
+    }
 
     #[test]
     fn a_path_survives_the_round_trip() {
