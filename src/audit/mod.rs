@@ -7,7 +7,8 @@ pub mod text;
 use std::path::{Path, PathBuf};
 
 use fencepost_audit::{
-    Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Unit, Verdict,
+    Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
+    Unit, Verdict,
 };
 
 use crate::check::Conclusion;
@@ -40,6 +41,7 @@ pub struct Audit {
     files: Vec<String>,
     history: History,
     report: Report,
+    summary: Summary,
     /// The time that is shown as zero. A history without times has none.
     origin: Option<Nanos>,
 }
@@ -50,8 +52,16 @@ impl Request {
     /// # Errors
     /// If a file cannot be read, an option does not fit it, or it lacks the fields for a named property.
     pub fn run(&self) -> Result<Audit, Error> {
+        self.run_with(Dialect::default())
+    }
+
+    /// The same, for files with their own names, unit of leases, or zone.
+    ///
+    /// # Errors
+    /// As for [`Request::run`].
+    pub fn run_with(&self, dialect: Dialect) -> Result<Audit, Error> {
         let files: Vec<String> = self.files.iter().map(|it| name(it)).collect();
-        let mut reader = Reader::new(self.unit);
+        let mut reader = Reader::with_dialect(self.unit, dialect);
         for (path, name) in self.files.iter().zip(&files) {
             if path == Path::new(STANDARD_INPUT) {
                 reader.read(name, std::io::stdin().lock())?;
@@ -62,20 +72,22 @@ impl Request {
             }
         }
         let history = reader.finish();
-        let duration = |option: &str, text: &Option<String>| {
+        let duration = |option: &str, text: &Option<String>, unit: Unit| {
             let parsed = text.as_ref().map(|text| {
-                let duration = history.unit().duration(text);
+                let duration = unit.duration(text);
                 duration.map_err(|why| Error::new(format!("`{option} {text}`: {why}")))
             });
             parsed.transpose()
         };
         let options = Options {
-            skew: duration("--skew", &self.skew)?,
-            ttl: duration("--ttl", &self.ttl)?,
+            skew: duration("--skew", &self.skew, history.unit())?,
+            ttl: duration("--ttl", &self.ttl, history.ttl_unit())?,
             examples: self.examples,
             ..Options::default()
         };
         let mut report = fencepost_audit::check(&history, &options)?;
+        let summary = Summary::of(&history, self.ttl.as_deref())?;
+        report.warnings.extend(summary.warning.clone());
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
         if let Some(property) = self.properties.iter().find(is_not_asked) {
             return Err(Error::new(format!(
@@ -91,6 +103,7 @@ impl Request {
             files,
             history,
             report,
+            summary,
             origin,
         })
     }

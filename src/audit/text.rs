@@ -178,6 +178,25 @@ fn near_miss(audit: &Audit, miss: &NearMiss) -> String {
     format!("  {what}: {value}, at {place}\n")
 }
 
+/// What was understood, so that a wrong field or unit shows.
+fn contents(audit: &Audit) -> String {
+    let summary = &audit.summary;
+    let counts = [
+        (audit.history.len(), "event"),
+        (audit.report.grants, "grant"),
+        (summary.locks, "lock"),
+        (summary.clients, "client"),
+    ];
+    let mut text = counts.map(|(count, noun)| counted(count, noun)).join(", ");
+    for (label, time) in [
+        (", over", summary.span),
+        ("; typical lease", summary.typical_lease),
+    ] {
+        text.extend(time.map(|it| format!("{label} {}", show_duration(it))));
+    }
+    text + "."
+}
+
 fn footer(audit: &Audit) -> String {
     let report = &audit.report;
     let mut text: String = report
@@ -194,17 +213,16 @@ fn footer(audit: &Audit) -> String {
     if !text.is_empty() {
         text = format!("Near misses:\n{text}\n");
     }
-    let mut size = format!(
-        "{}, {}. The verdicts cover this history only.",
-        counted(audit.history.len(), "event"),
-        counted(report.grants, "grant")
-    );
+    let mut scope = "The verdicts cover this history only.".to_owned();
     if audit.origin.is_some_and(|it| it != 0) {
-        size += " Times are shown from its first event.";
+        scope += " Times are shown from its first event.";
     }
     let assumptions = format!("Assumptions: {}.", report.assumptions.join("; "));
     let warnings = report.warnings.iter().map(|it| format!("warning: {it}"));
-    for paragraph in [size, assumptions].into_iter().chain(warnings) {
+    for paragraph in [contents(audit), scope, assumptions]
+        .into_iter()
+        .chain(warnings)
+    {
         text += &(wrapped(&printable(&paragraph), "", "  ") + "\n");
     }
     text

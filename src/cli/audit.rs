@@ -9,7 +9,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use fencepost::audit::{Request, ci, json, text};
 use fencepost::report::formats::test_suite::{self, Suite};
 use fencepost::report::sanitise::Sanitised;
-use fencepost_audit::{Error, Property, Unit};
+use fencepost_audit::{Alias, Dialect, Error, Property, Unit, Zone};
 use fencepost_trace::escape::printable;
 
 use super::output::wants_color;
@@ -18,7 +18,8 @@ use super::{CliError, CliResult};
 
 /// Check the logs of a real lock, or a Jepsen history
 ///
-/// Reads one history from JSON Lines files with a call on each line, in any order. A property is
+/// Reads one history from files with a call on each line, in any order: JSON Lines, logfmt or CSV,
+/// plain or gzipped. A property is
 /// violated if every execution that fits the history violates it, and possible if clock skew or an
 /// unknown outcome could explain what the history shows.
 #[derive(Args)]
@@ -33,6 +34,7 @@ use super::{CliError, CliResult};
 
 Examples:
   fencepost audit logs/*.jsonl --skew 50ms
+  fencepost audit app.log.gz --map op=event,client=pod,acquire=locked
   fencepost audit store/latest/history.edn
 
 Exit codes: 0 no violation seen; 1 a property is violated, or nothing was checked; 2 invalid arguments or a bad line; 3 a violation is possible."#)]
@@ -49,6 +51,15 @@ pub(super) struct Audit {
     /// The unit of plain numbers: s, ms, us or ns [default: ms; for Jepsen, ns]
     #[arg(long, value_name = "UNIT")]
     time_unit: Option<Unit>,
+    /// The unit of leases that are plain numbers [default: that of --time-unit]
+    #[arg(long, value_name = "UNIT")]
+    ttl_unit: Option<Unit>,
+    /// The zone of times that have none: UTC, or an offset such as +01:00
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
+    time_zone: Option<Zone>,
+    /// The log's names for fields, events and results, such as client=pod.name,acquire=locked,ok=true (repeatable)
+    #[arg(long, value_name = "OURS=THEIRS", value_delimiter = ',')]
+    map: Vec<Alias>,
     /// Report only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = property())]
     property: Vec<Property>,
@@ -75,8 +86,14 @@ impl Audit {
             properties: self.property.clone(),
             examples: self.examples.get(),
         };
+        let mut dialect = Dialect::default();
+        dialect.aliases.clone_from(&self.map);
+        dialect.ttl_unit = self.ttl_unit;
+        dialect.zone = self.time_zone;
         let began = Instant::now();
-        let audit = request.run().map_err(|error| self.reported(&error))?;
+        let audit = request
+            .run_with(dialect)
+            .map_err(|error| self.reported(&error))?;
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {

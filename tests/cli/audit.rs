@@ -125,3 +125,53 @@ fn names_in_a_history_stay_text() {
         "{text}"
     );
 }
+
+#[test]
+fn following_the_hints_about_units_finds_the_overlap() {
+    let history = "op,result,client,start,end,ttl
+acquire,ok,A,1772618400000000000,1772618400004000000,30000
+acquire,ok,B,1772618405000000000,1772618405004000000,30000";
+    let options = ["--time-unit=ns", "--ttl-unit=ms", "--format=json"];
+    for (given, hint) in [(0, "--time-unit ns"), (1, "--ttl-unit")] {
+        let output = audit(history, &options[..given]);
+        assert_eq!(output.status.code(), Some(2));
+        assert!(stderr(&output).contains(hint), "{}", stderr(&output));
+    }
+    let report: Value = serde_json::from_slice(&audit(history, &options).stdout).unwrap();
+    assert_eq!(
+        [
+            "exit_code",
+            "locks",
+            "clients",
+            "span_ns",
+            "typical_lease_ns"
+        ]
+        .map(|it| &report[it]),
+        [1, 1, 2, 5_004_000_000, 30_000_000_000_i64]
+    );
+}
+
+#[test]
+fn the_manual_maps_a_log_with_its_own_names() {
+    let manual = std::fs::read_to_string("docs/audit.md").unwrap();
+    let block = |start| {
+        manual
+            .split_once(start)
+            .unwrap()
+            .1
+            .split_once("```")
+            .unwrap()
+            .0
+    };
+    let options = block("fencepost audit app.log").replace('\\', "");
+    let output = audit(
+        block("```logfmt\n"),
+        &Vec::from_iter(options.split_whitespace()),
+    );
+    let text = stdout(&output) + &stderr(&output);
+    assert!(text.contains("FAILED (violated: grant-overlap)"), "{text}");
+    assert!(
+        text.contains("3 events, 2 grants") && text.contains("other things: 1,"),
+        "{text}"
+    );
+}

@@ -86,6 +86,10 @@ pub struct History {
     pub(crate) survivors: IndexSet<Name, FixedState>,
     /// The unit of plain numbers in its files.
     pub(crate) unit: Unit,
+    /// That of leases, if the user has given one.
+    pub(crate) ttl_unit: Option<Unit>,
+    /// Whether a lease in its files is a plain number.
+    pub(crate) has_plain_ttl: bool,
     /// Whether its times only count events.
     pub(crate) is_untimed: bool,
     /// What was assumed, and what was left out, when it was read.
@@ -120,6 +124,11 @@ impl History {
     /// The unit of plain numbers in its files.
     pub fn unit(&self) -> Unit {
         self.unit
+    }
+
+    /// The unit of leases that are plain numbers.
+    pub fn ttl_unit(&self) -> Unit {
+        self.ttl_unit.unwrap_or(self.unit)
     }
 
     /// The earliest time. A history that only gives the order of its events has none.

@@ -31,19 +31,23 @@
 //! ```
 
 mod check;
+mod date;
 mod error;
 mod event;
 mod history;
 mod property;
 mod read;
 mod report;
+mod summary;
 mod time;
 
 pub use check::{Options, check};
+pub use date::Zone;
 pub use error::Error;
 pub use event::{Event, Op, Outcome};
 pub use history::{History, Place};
 pub use property::Property;
-pub use read::Reader;
+pub use read::{Alias, Dialect, Reader};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Verdict};
+pub use summary::Summary;
 pub use time::{FOREVER, Nanos, Unit, show as show_duration};

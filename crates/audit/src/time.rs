@@ -2,7 +2,10 @@
 
 use std::str::FromStr;
 
+use chrono::NaiveTime;
 use serde::Serializer;
+
+use crate::date::{self, Zone};
 
 /// A time or a duration in nanoseconds.
 pub type Nanos = i64;
@@ -11,7 +14,7 @@ pub type Nanos = i64;
 pub const FOREVER: Nanos = Nanos::MAX;
 
 const MILLISECOND: Nanos = 1_000_000;
-const SECOND: Nanos = 1_000_000_000;
+pub(crate) const SECOND: Nanos = 1_000_000_000;
 
 /// The unit of times and durations that are plain numbers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -63,27 +66,29 @@ impl Unit {
     /// If it is none of these, or longer than 292 years.
     pub fn duration(self, text: &str) -> Result<Nanos, String> {
         let text = text.trim();
-        if text == "forever" {
+        if text.eq_ignore_ascii_case("forever") {
             return Ok(FOREVER);
         }
         self.decimal(text).unwrap_or_else(|| {
-            let duration = humantime::parse_duration(text).ok();
-            let nanos = duration.and_then(|it| Nanos::try_from(it.as_nanos()).ok());
+            // Java writes `PT30S`, and SQL `00:00:30`.
+            let iso = || with_unit(&text.strip_prefix("PT")?.to_ascii_lowercase());
+            let interval = || {
+                let time = NaiveTime::parse_from_str(text, "%H:%M:%S%.f").ok()?;
+                (time - NaiveTime::MIN).num_nanoseconds()
+            };
+            let nanos = with_unit(text).or_else(iso).or_else(interval);
             let expected = format!("a number of {}, or a duration such as `1.5s`", self.name());
             nanos.ok_or_else(|| format!("expected {expected}"))
         })
     }
 
-    /// Reads a number in this unit, a time since any origin with a unit of its own, or an RFC 3339 time.
-    pub(crate) fn time(self, text: &str) -> Result<Nanos, String> {
+    /// Reads a number in this unit, a time since any origin with a unit of its own, or a calendar time.
+    pub(crate) fn time(self, text: &str, zone: Option<Zone>) -> Result<Nanos, String> {
         let text = text.trim();
-        if let Some(number) = self.decimal(text) {
-            return number;
+        if let Some(time) = self.decimal(text).or_else(|| date::parse(text, zone)) {
+            return time;
         }
-        let date = chrono::DateTime::parse_from_rfc3339(text).ok();
-        let time = date.and_then(|it| it.timestamp_nanos_opt());
-        let time = time.or_else(|| self.duration(text).ok().filter(|it| *it != FOREVER));
-        time.ok_or_else(|| {
+        with_unit(text).ok_or_else(|| {
             format!(
                 "expected a number of {}, or a time with its zone such as `2025-01-31T12:00:00.250Z`",
                 self.name()
@@ -121,6 +126,18 @@ impl Unit {
             )
         })
     }
+}
+
+fn with_unit(text: &str) -> Option<Nanos> {
+    humantime::parse_duration(text)
+        .ok()?
+        .as_nanos()
+        .try_into()
+        .ok()
+}
+
+pub(crate) fn is_plain_number(text: &str) -> bool {
+    text.trim().parse::<f64>().is_ok()
 }
 
 /// An exact duration, such as `1.5s` or `20ms`.

@@ -1,59 +1,102 @@
-//! One line of the JSON Lines format, read without copying its strings.
+//! Finds the fields of an event among the entries of a line, and reads their values.
 
 use std::borrow::Cow;
-use std::fmt;
 
-use serde::de::{self, Deserialize, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
-
+use super::dialect::Dialect;
+use super::entries::{Entries, Scalar};
 use crate::event::{Event, Op, Outcome};
-use crate::time::{Nanos, Unit};
+use crate::time::{self, Nanos, Unit};
 
-const NAMES: [&str; 14] = [
+pub(super) const NAMES: [&str; 14] = [
     "op", "result", "client", "host", "lock", "data", "start", "end", "ttl", "token", "version",
     "based-on", "owner", "seq",
 ];
+pub(super) const OP: usize = 0;
+const RESULT: usize = 1;
+pub(super) const CLIENT: usize = 2;
+pub(super) const START: usize = 6;
+pub(super) const END: usize = 7;
+pub(super) const TTL: usize = 8;
 
 /// Up to here, a double holds every integer.
 const EXACT: f64 = (1_u64 << 53) as f64;
 
-/// The value of a field.
-#[derive(Default)]
-enum Scalar<'a> {
-    #[default]
-    Absent,
-    Integer(i128),
-    Float(f64),
-    Text(Cow<'a, str>),
-    /// The name of a type that no field has.
-    Other(&'static str),
-}
-
 /// The values of [`NAMES`].
 #[derive(Default)]
 pub(super) struct Fields<'a> {
-    values: [Scalar<'a>; NAMES.len()],
+    pub(super) values: [Scalar<'a>; NAMES.len()],
+    /// A field that the line has twice.
+    repeated: Option<usize>,
     /// The names of other fields.
     pub(super) ignored: Vec<Cow<'a, str>>,
 }
 
 /// A field with its name, for error messages.
-struct Field<'a>(&'static str, Scalar<'a>);
+struct Field<'a, 'n>(&'n str, Scalar<'a>);
 
 impl<'a> Fields<'a> {
-    /// Whether a time or a duration is a number without a unit.
-    pub(super) fn has_plain_number(&self) -> bool {
-        let mut named = NAMES.iter().zip(&self.values);
-        named.any(|(name, value)| {
-            matches!(*name, "start" | "ttl")
-                && match value {
-                    Scalar::Text(text) => text.trim().parse::<f64>().is_ok(),
-                    value => matches!(value, Scalar::Integer(_) | Scalar::Float(_)),
-                }
-        })
+    /// The fields are those of the outermost object that has `op`, and any that are mapped by their path.
+    pub(super) fn of(mut entries: Entries<'a>, dialect: &Dialect) -> Fields<'a> {
+        let is_op = |key: &str| dialect.fields(key).any(|it| it == OP);
+        let is_flat = entries.0.iter().any(|it| is_op(&it.0));
+        let is_flattened = !is_flat || dialect.renamed().any(|it| it.1.contains('.'));
+        if is_flattened {
+            entries.flatten();
+        }
+        let prefix = entries.0.iter().filter(|_| !is_flat).find_map(|(path, _)| {
+            let (prefix, key) = path.split_at(path.rfind('.')? + 1);
+            (is_op(path) || is_op(key)).then(|| prefix.to_owned())
+        });
+        let mut fields = Fields::default();
+        for (path, value) in entries.0 {
+            let key = prefix
+                .as_ref()
+                .map_or(Some(&*path), |it| path.strip_prefix(it));
+            let mut is_used = false;
+            let by_path = dialect.mapped_fields(&path).filter(|_| prefix.is_some());
+            for field in by_path.chain(key.into_iter().flat_map(|it| dialect.fields(it))) {
+                fields.set(field, &value);
+                is_used = true;
+            }
+            if !(is_used || is_flattened && matches!(value, Scalar::Object(_))) {
+                fields.ignored.push(path);
+            }
+        }
+        fields
     }
 
-    pub(super) fn event(mut self, unit: Unit) -> Result<Event<'a>, String> {
-        let field = |index: usize| Field(NAMES[index], std::mem::take(&mut self.values[index]));
+    fn set(&mut self, field: usize, value: &Scalar<'a>) {
+        if !self.values[field].is_present() {
+            self.values[field] = value.clone();
+        } else if value.is_present() {
+            self.repeated = Some(field);
+        }
+    }
+
+    /// Whether the line is meant as an event. A misspelt one must not be skipped, as that could change a verdict.
+    pub(super) fn is_event(&self, dialect: &Dialect) -> bool {
+        let has = |field: usize| self.values[field].is_present();
+        match self.values[OP].word() {
+            Some(word) if dialect.skips(&word) => false,
+            Some(word) if dialect.op(&word).is_some() => true,
+            _ => !dialect.has_own_events() && has(CLIENT) && has(START) && (has(OP) || has(RESULT)),
+        }
+    }
+
+    /// Whether a time or a duration is a number without a unit.
+    pub(super) fn is_plain_number(&self, field: usize) -> bool {
+        match &self.values[field] {
+            Scalar::Text(text) => time::is_plain_number(text),
+            value => matches!(value, Scalar::Integer(_) | Scalar::Float(_)),
+        }
+    }
+
+    pub(super) fn event(mut self, unit: Unit, dialect: &Dialect) -> Result<Event<'a>, String> {
+        if let Some(field) = self.repeated {
+            return Err(format!("duplicate field `{}`", dialect.name(field)));
+        }
+        let field =
+            |index: usize| Field(dialect.name(index), std::mem::take(&mut self.values[index]));
         let [
             op,
             result,
@@ -70,22 +113,29 @@ impl<'a> Fields<'a> {
             owner,
             seq,
         ] = std::array::from_fn(field);
-        let missing = |name: &str, what: &str| format!("`{name}` is missing; it is {what}");
-        let op = op.one_of(&Op::ALL, Op::name)?;
-        let op = op.ok_or_else(|| missing("op", &choices(&Op::ALL, Op::name)))?;
-        let client = client.name()?.filter(|it| !it.is_empty());
-        let client = client.ok_or_else(|| missing("client", "the name of the process"))?;
-        let start = start.nanos(unit, Unit::time)?;
-        let start = start.ok_or_else(|| missing("start", "the time just before the call"))?;
-        let end = end.nanos(unit, Unit::time)?;
-        let result = match (result.one_of(&Outcome::ALL, Outcome::name)?, end) {
-            _ if !op.is_call() => Outcome::Ok,
-            (Some(result), _) => result,
-            (None, None) => Outcome::Unknown,
-            (None, Some(_)) => {
-                return Err(missing("result", &choices(&Outcome::ALL, Outcome::name)));
-            }
+        let missing = |field: usize, what: &str| {
+            format!(
+                "`{}` is missing; it is {what}. If it has another name, pass `--map {}=NAME`",
+                dialect.name(field),
+                NAMES[field]
+            )
         };
+        let (ops, results) = (Op::ALL.map(Op::name), Outcome::ALL.map(Outcome::name));
+        let op = op.one_of(&ops, "skip", |it| dialect.op(it))?;
+        let op = op.ok_or_else(|| missing(OP, &choices(&ops)))?;
+        let client = client
+            .name()?
+            .ok_or_else(|| missing(CLIENT, "the name of the process"))?;
+        let time = |unit: Unit, text: &str| unit.time(text, dialect.zone);
+        let start = start.nanos(unit, time)?;
+        let start = start.ok_or_else(|| missing(START, "the time just before the call"))?;
+        let end = end.nanos(unit, time)?;
+        let result = match op.is_call() {
+            true => result.one_of(&results, "refused", |it| dialect.result(it))?,
+            false => Some(Outcome::Ok),
+        };
+        let result = result.or(end.is_none().then_some(Outcome::Unknown));
+        let result = result.ok_or_else(|| missing(RESULT, &choices(&results)))?;
         let may_grant = matches!(op, Op::Acquire | Op::Renew) && result != Outcome::Refused;
         Ok(Event {
             op,
@@ -96,7 +146,9 @@ impl<'a> Fields<'a> {
             data: data.name()?,
             start,
             end: end.or((!op.is_call()).then_some(start)),
-            ttl: ttl.nanos(unit, Unit::duration)?.filter(|_| may_grant),
+            ttl: ttl
+                .nanos(dialect.ttl_unit.unwrap_or(unit), Unit::duration)?
+                .filter(|_| may_grant),
             token: token.natural()?,
             version: version.name()?,
             based_on: based_on.name()?,
@@ -106,7 +158,7 @@ impl<'a> Fields<'a> {
     }
 }
 
-impl<'a> Field<'a> {
+impl<'a> Field<'a, '_> {
     fn wrong(&self, why: &str) -> String {
         let value = match &self.1 {
             Scalar::Absent => "null".to_owned(),
@@ -114,20 +166,31 @@ impl<'a> Field<'a> {
             Scalar::Float(number) => format!("{number:?}"),
             Scalar::Text(text) if text.chars().count() > 60 => "a long string".to_owned(),
             Scalar::Text(text) => format!("{text:?}"),
+            Scalar::Boolean(value) => value.to_string(),
+            Scalar::Object(_) => "an object".to_owned(),
             Scalar::Other(kind) => (*kind).to_owned(),
         };
         format!("`{}` is {value}: {why}", self.0)
     }
 
-    fn one_of<T: Copy>(self, all: &[T], name: fn(T) -> &'static str) -> Result<Option<T>, String> {
-        let known = match &self.1 {
-            Scalar::Absent => return Ok(None),
-            Scalar::Text(text) => {
-                (all.iter().copied()).find(|it| name(*it).eq_ignore_ascii_case(text.trim()))
-            }
-            _ => None,
+    /// The error suggests mapping an unknown word to the first of `names`, or to `other`.
+    fn one_of<T>(
+        self,
+        names: &[&str],
+        other: &str,
+        meaning: impl Fn(&str) -> Option<T>,
+    ) -> Result<Option<T>, String> {
+        if !self.1.is_present() {
+            return Ok(None);
+        }
+        let known = self.1.word().and_then(|it| meaning(&it));
+        let wrong = || {
+            self.wrong(&format!(
+                "expected {}; say what it means, as in `--map {}=WORD` or `--map {other}=WORD`",
+                choices(names),
+                names[0]
+            ))
         };
-        let wrong = || self.wrong(&format!("expected {}", choices(all, name)));
         known.map(Some).ok_or_else(wrong)
     }
 
@@ -139,7 +202,7 @@ impl<'a> Field<'a> {
             Scalar::Integer(number) => Ok(Some(number.to_string().into())),
             Scalar::Float(number) if number.abs() <= EXACT => Ok(Some(number.to_string().into())),
             Scalar::Float(_) => Err(self.wrong("that may be rounded; write it as a string")),
-            Scalar::Other(_) => Err(self.wrong("expected a string or a number")),
+            _ => Err(self.wrong("expected a string or a number")),
         }
     }
 
@@ -149,7 +212,7 @@ impl<'a> Field<'a> {
             Scalar::Integer(number) => u64::try_from(*number).ok(),
             Scalar::Float(number) if *number <= EXACT => number.to_string().parse().ok(),
             Scalar::Text(text) => text.trim().parse().ok(),
-            Scalar::Float(_) | Scalar::Other(_) => None,
+            _ => None,
         };
         let why = "expected an integer from 0 to 2^64 - 1; leave out a value that has no order";
         number.map(Some).ok_or_else(|| self.wrong(why))
@@ -158,7 +221,7 @@ impl<'a> Field<'a> {
     fn nanos(
         self,
         unit: Unit,
-        parse: fn(Unit, &str) -> Result<Nanos, String>,
+        parse: impl Fn(Unit, &str) -> Result<Nanos, String>,
     ) -> Result<Option<Nanos>, String> {
         let nanos = match &self.1 {
             Scalar::Absent => return Ok(None),
@@ -166,110 +229,25 @@ impl<'a> Field<'a> {
             // The shortest decimal form is what the writer meant; scaling the double would round again.
             Scalar::Float(number) => parse(unit, &number.to_string()),
             Scalar::Text(text) => parse(unit, text),
-            Scalar::Other(_) => Err("expected a number or a string".to_owned()),
+            _ => Err("expected a number or a string".to_owned()),
         };
         nanos.map(Some).map_err(|why| self.wrong(&why))
     }
 }
 
-fn choices<T: Copy>(all: &[T], name: fn(T) -> &'static str) -> String {
-    let names: Vec<_> = all.iter().map(|it| format!("`{}`", name(*it))).collect();
+fn choices(names: &[&str]) -> String {
+    let names: Vec<_> = names.iter().map(|it| format!("`{it}`")).collect();
     format!("one of {}", names.join(", "))
 }
 
 /// The index of a field. Case and word separators do not matter, so `based_on` and `BasedOn` are `based-on`.
-fn index_of(key: &str) -> Option<usize> {
+pub(super) fn index_of(key: &str) -> Option<usize> {
     fn letters(name: &str) -> impl Iterator<Item = u8> {
-        let letters = name.bytes().filter(|it| !matches!(it, b'-' | b'_'));
+        let letters = name.bytes().filter(|it| !matches!(it, b'-' | b'_' | b' '));
         letters.map(|it| it.to_ascii_lowercase())
     }
     let exact = NAMES.iter().position(|it| *it == key);
     // A leading underscore marks the metadata of a log store, such as `_version`.
     let is_like = |name: &&str| !key.starts_with('_') && letters(name).eq(letters(key));
     exact.or_else(|| NAMES.iter().position(is_like))
-}
-
-impl<'de> Deserialize<'de> for Fields<'de> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_map(FieldsVisitor)
-    }
-}
-
-struct FieldsVisitor;
-
-impl<'de> Visitor<'de> for FieldsVisitor {
-    type Value = Fields<'de>;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("an object with `op`, `client` and `start`")
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Fields<'de>, A::Error> {
-        let mut fields = Fields::default();
-        while let Some(Scalar::Text(key)) = map.next_key()? {
-            match index_of(&key) {
-                Some(index) if matches!(fields.values[index], Scalar::Absent) => {
-                    fields.values[index] = map.next_value()?;
-                }
-                Some(index) => return Err(de::Error::duplicate_field(NAMES[index])),
-                None => {
-                    map.next_value::<IgnoredAny>()?;
-                    fields.ignored.push(key);
-                }
-            }
-        }
-        Ok(fields)
-    }
-}
-
-impl<'de> Deserialize<'de> for Scalar<'de> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        from.deserialize_any(ScalarVisitor)
-    }
-}
-
-struct ScalarVisitor;
-
-impl<'de> Visitor<'de> for ScalarVisitor {
-    type Value = Scalar<'de>;
-
-    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a JSON value")
-    }
-
-    fn visit_unit<E>(self) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Absent)
-    }
-
-    fn visit_bool<E>(self, value: bool) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Other(if value { "true" } else { "false" }))
-    }
-
-    fn visit_i64<E>(self, number: i64) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Integer(number.into()))
-    }
-
-    fn visit_u64<E>(self, number: u64) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Integer(number.into()))
-    }
-
-    fn visit_f64<E>(self, number: f64) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Float(number))
-    }
-
-    fn visit_borrowed_str<E>(self, text: &'de str) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Text(text.into()))
-    }
-
-    fn visit_str<E>(self, text: &str) -> Result<Scalar<'de>, E> {
-        Ok(Scalar::Text(text.to_owned().into()))
-    }
-
-    fn visit_seq<A: SeqAccess<'de>>(self, items: A) -> Result<Scalar<'de>, A::Error> {
-        (IgnoredAny.visit_seq(items)).map(|_| Scalar::Other("an array"))
-    }
-
-    fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<Scalar<'de>, A::Error> {
-        (IgnoredAny.visit_map(map)).map(|_| Scalar::Other("an object"))
-    }
 }

@@ -5,46 +5,19 @@ use clojure_reader::error::Code;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::{BadLine, jepsen};
+use super::{BadLine, clojure, jepsen};
 
-/// The logger of the operations in Jepsen's text log.
-const LOGGER: &str = "jepsen.util";
+/// The loggers of the operations in Jepsen's text log, in older and newer versions.
+const LOGGERS: [&str; 2] = ["jepsen.util", "jepsen.print"];
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Syntax {
-    Json,
-    Edn,
-    /// Jepsen's text log.
-    Log,
-}
-
-impl Syntax {
-    pub(super) fn of(text: &str) -> Syntax {
-        let first = Values::new(text, 1).rest;
-        let key = first.strip_prefix('{').map(str::trim_start);
-        if first.starts_with("#jepsen") || key.is_some_and(|it| it.starts_with(':')) {
-            Syntax::Edn
-        } else if key.is_none() && text.lines().any(|it| log_operation(it).is_some()) {
-            Syntax::Log
-        } else {
-            Syntax::Json
-        }
-    }
-
-    /// Passes on each operation of a Jepsen history, as JSON.
-    pub(super) fn operations(
-        self,
-        text: &str,
-        first_line: u32,
-        mut add: impl FnMut(Value, u32) -> Result<(), BadLine>,
-    ) -> Result<(), BadLine> {
-        match self {
-            Syntax::Json => Values::new(text, first_line).each_json(add),
-            Syntax::Edn => Values::new(text, first_line).each(read_edn, add),
-            Syntax::Log => (first_line..)
-                .zip(text.lines())
-                .filter_map(|(line, text)| Some((log_operation(text)?, line)))
-                .try_for_each(|(operation, line)| add(operation, line)),
+/// Whether the first line of a file, apart from comments, begins EDN, or JSON other than one event on each line.
+pub(super) fn begins_document(line: &str) -> bool {
+    let values = Values::new(line, 1);
+    let begins_value = values.rest.starts_with('{') || values.is_edn();
+    match values.closer {
+        Some(closer) => begins_value || values.rest.trim_start_matches(closer).is_empty(),
+        None => {
+            begins_value && serde_json::from_str(line).map_or(true, |it| jepsen::is_operation(&it))
         }
     }
 }
@@ -72,6 +45,23 @@ impl<'a> Values<'a> {
         };
         values.advance(1);
         values
+    }
+
+    pub(super) fn is_edn(&self) -> bool {
+        let key = self.rest.strip_prefix('{').map(str::trim_start);
+        self.rest.starts_with("#jepsen") || key.is_some_and(|it| it.starts_with(':'))
+    }
+
+    /// Passes on each operation of a Jepsen history, as JSON.
+    pub(super) fn each_operation(
+        self,
+        add: impl FnMut(Value, u32) -> Result<(), BadLine>,
+    ) -> Result<(), BadLine> {
+        if !self.is_edn() {
+            return self.each_json(add);
+        }
+        let rest = &clojure::to_edn(self.rest);
+        Values { rest, ..self }.each(read_edn, add)
     }
 
     pub(super) fn starts_with_jepsen(&self) -> bool {
@@ -165,8 +155,6 @@ fn read_edn(text: &str, line: u32) -> Result<(Value, usize), BadLine> {
                 Code::UnexpectedEOF => "it is cut off",
                 Code::UnmatchedDelimiter(_) => "its brackets do not match",
                 Code::HashMapDuplicateKey | Code::SetDuplicateKey => "it repeats a key",
-                Code::InvalidEscape => "a string has an unsupported escape",
-                Code::InvalidNumber | Code::InvalidRadix(_) => "a number is malformed or too large",
                 _ => "it has a malformed value",
             };
             Err((line, format!("the operation is not valid EDN: {why}")))
@@ -179,6 +167,7 @@ fn to_json(value: &Edn<'_>, levels: u8) -> Value {
     let inner = |value| to_json(value, levels - 1);
     match value {
         Edn::Key(text) | Edn::Str(text) | Edn::Symbol(text) => json!(text.trim_start_matches(':')),
+        Edn::Bool(value) => json!(value),
         Edn::Int(number) => json!(number),
         Edn::Double(number) => json!(number.0),
         _ if levels == 0 => Value::Null,
@@ -194,16 +183,24 @@ fn to_json(value: &Edn<'_>, levels: u8) -> Value {
     }
 }
 
-/// Reads a line such as `INFO jepsen.util - 3 :ok :acquire nil`. The log has other lines too.
-fn log_operation(line: &str) -> Option<Value> {
-    let rest = line.split_once(LOGGER)?.1;
-    let mut rest = rest.trim_start_matches([' ', '-', ':']);
+/// Reads a line such as `3 :ok :acquire nil`, alone or after the name of a logger.
+pub(super) fn log_operation(line: &str) -> Option<Value> {
+    let logged = LOGGERS.iter().find_map(|it| line.split_once(it));
+    let text = logged
+        .map_or(line, |it| it.1)
+        .trim_start_matches([' ', '-', ':']);
+    let mut words = text.split_whitespace();
+    let (process, kind) = (words.next()?, words.next()?.trim_start_matches(':'));
+    let is_process = process == "nemesis" || process.parse::<i64>().is_ok();
+    let is_jepsen = logged.is_some() || words.next()?.starts_with(':');
+    (is_process && is_jepsen && matches!(kind, "invoke" | "ok" | "fail" | "info")).then_some(())?;
+    let text = clojure::to_edn(text);
+    let mut rest = text.as_str();
     let mut next = || {
         let (value, length) = read_edn(rest, 0).ok()?;
         rest = &rest[length..];
         Some(value)
     };
     let (process, kind, function) = (next()?, next()?, next()?);
-    let is_operation = matches!(kind.as_str(), Some("invoke" | "ok" | "fail" | "info"));
-    is_operation.then(|| json!({"process": process, "type": kind, "f": function, "value": next()}))
+    Some(json!({"process": process, "type": kind, "f": function, "value": next()}))
 }

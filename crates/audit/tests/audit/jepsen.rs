@@ -4,7 +4,7 @@ use fencepost_audit::Property::{BeliefOverlap, GrantOverlap, TokenOrder};
 use fencepost_audit::Verdict::{NotAsked, NotSeen, Violated};
 use fencepost_audit::{Options, Reader, check};
 
-use crate::{audit, read};
+use crate::{audit, read, read_mapped, report};
 
 /// One operation on each line, for calls of the form `PROCESS F TYPE [VALUE]` that follow one another.
 fn edn(calls: &[&str]) -> String {
@@ -29,6 +29,12 @@ fn a_process_holds_until_it_tries_to_release_or_ends() {
         (NotSeen, "0 release fail"),
         (NotSeen, "0 release info"),
         (NotSeen, "0 acquire info"),
+        (NotSeen, "0 write info"),
+        (Violated, "2 write info"),
+        (Violated, "0 write fail"),
+        (NotSeen, "0 refresh ok false"),
+        (Violated, "0 refresh fail"),
+        (Violated, "0 refresh ok"),
     ] {
         let report = audit(&edn(&["0 acquire ok", between, "1 acquire ok"]));
         assert_eq!(report.property(BeliefOverlap).verdict, verdict, "{between}");
@@ -93,6 +99,9 @@ fn every_syntax_gives_the_same_verdict() {
         (json.join("\n"), 4),
         (format!("[{}]", json.join(",")), 1),
         (log.to_owned(), 6),
+(log.replace("INFO  jepsen.util - ", ""), 6),
+(log.replace("jepsen.util -", "[10:00:00,123] jepsen worker 0 - jepsen.print"), 6),
+(maps.replace(", :value", r#"N, :error [5N 1.5M ##NaN ##-Inf 99999999999999999999 "\u0000\"" #"\d" \"] :value"#), 4),
     ] {
         let report = audit(&text);
         let result = report.property(BeliefOverlap);
@@ -129,4 +138,62 @@ fn a_bad_operation_is_reported_with_its_line() {
     reader.read("a", good.as_bytes()).unwrap();
     let second = reader.read("b", good.as_bytes()).unwrap_err();
     assert!(second.message.ends_with("audit it alone"));
+}
+
+/// Processes 0 and 1 acquire in turn. Each has the value of its invocation and that of its `:ok`.
+fn acquisitions(values: [(&str, &str); 2]) -> String {
+    let line = |process, kind, value| {
+        format!("{{:type :{kind} :f :lock :process {process} :value {value}}}\n")
+    };
+    let calls = (0..).zip(values);
+    calls
+        .map(|(process, it)| line(process, "invoke", it.0) + &line(process, "ok", it.1))
+        .collect()
+}
+
+#[test]
+fn a_value_is_used_or_reported() {
+    let named = |a, b| [(a, a), (b, b)];
+    let replies = |a, b| [("nil", a), ("nil", b)];
+    for (values, aliases, verdict, remark) in [
+        (named(":x", ":x"), "", Violated, Some("names its lock")),
+        (
+            named("\"x\"", "\"y\""),
+            "",
+            NotSeen,
+            Some("--map client=value"),
+        ),
+        (named(":x", ":y"), "client=value", Violated, None),
+        (named("{:lock 1}", "{:lock 2}"), "", NotSeen, None),
+        (named("1", "2"), "", Violated, Some("--map lock=value")),
+        (named("{:id 1}", "{:id 2}"), "lock=value.id", NotSeen, None),
+        (replies("true", "false"), "", NotSeen, Some("is a refusal")),
+        (replies("\"t1\"", "\"\""), "", NotSeen, Some("is a refusal")),
+        (replies("\"\"", "\"\""), "", Violated, None),
+        (
+            replies("true", ":busy"),
+            "",
+            Violated,
+            Some("--map refused="),
+        ),
+        (replies("true", "nil"), "", Violated, Some("--map refused=")),
+        (replies("true", "nil"), "refused=nil", NotSeen, None),
+        (
+            replies("{:got true}", "{:got false}"),
+            "result=value.got",
+            NotSeen,
+            Some("is a refusal"),
+        ),
+    ] {
+        let found = report(&read_mapped(&acquisitions(values), aliases).unwrap());
+        assert_eq!(found.property(BeliefOverlap).verdict, verdict, "{values:?}");
+        let remarks = [found.assumptions, found.warnings].concat().join("\n");
+        assert_eq!(
+            remarks.contains(remark.unwrap_or(":value")),
+            remark.is_some(),
+            "{values:?}: {remarks}"
+        );
+    }
+    let error = read_mapped(&acquisitions(named("1", "2")), "lock=value.id").unwrap_err();
+    assert!(error.message.contains("matches nothing"));
 }

@@ -2,21 +2,40 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod formats;
 mod jepsen;
 mod random;
 mod reading;
 mod rules;
 
-use fencepost_audit::{Error, History, Nanos, Options, Reader, Report, check};
+use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};
 
 const MS: Nanos = 1_000_000;
 
 fn read(text: impl AsRef<[u8]>) -> Result<History, Error> {
-    let mut reader = Reader::new(None);
+    read_with(text, Dialect::default())
+}
+
+/// `aliases` is the value of `--map`.
+fn read_mapped(text: &str, aliases: &str) -> Result<History, Error> {
+    let mut dialect = Dialect::default();
+    dialect.aliases = aliases
+        .split_terminator(',')
+        .map(|it| it.parse().unwrap())
+        .collect();
+    read_with(text, dialect)
+}
+
+fn read_with(text: impl AsRef<[u8]>, dialect: Dialect) -> Result<History, Error> {
+    let mut reader = Reader::with_dialect(None, dialect);
     reader.read("log", text.as_ref())?;
     Ok(reader.finish())
 }
 
 fn audit(text: &str) -> Report {
-    check(&read(text).unwrap(), &Options::default()).unwrap()
+    report(&read(text).unwrap())
+}
+
+fn report(history: &History) -> Report {
+    check(history, &Options::default()).unwrap()
 }

@@ -68,8 +68,6 @@ fn a_bad_line_is_reported_with_its_number() {
     for (right, wrong, message) in [
         ("}", "", "the line is cut off"),
         ("}", "} x", "not valid JSON: trailing characters"),
-        (LINE, "INFO started", "not valid JSON"),
-        (LINE, "7", "expected an object with `op`"),
         (
             "write",
             "wrote",
@@ -88,7 +86,7 @@ fn a_bad_line_is_reported_with_its_number() {
         ),
         (":3", ":3.5", "`token` is 3.5"),
         (":3", ":3,\"token\":4", "duplicate field `token`"),
-        ("\"5\"", "123456789012345678901234", "write it as a string"),
+        ("\"5\"", "1.2e23", "write it as a string"),
         ("\"write\"", "\"renew\",\"ttl\":0", "`ttl` must be positive"),
     ] {
         let bad = LINE.replace(right, wrong);
@@ -107,7 +105,6 @@ fn a_bad_line_is_reported_with_its_number() {
         binary.to_string(),
         "log:2: the line is not UTF-8; convert the file"
     );
-    assert!(read(b"\x1f\x8b\x08").unwrap_err().message.contains("zcat"));
 }
 
 #[test]

@@ -1,0 +1,63 @@
+//! Rewrites what Clojure prints and the EDN reader refuses, such as `5N`, `##NaN` and `"\u0000"`. These turn up in errors
+//! and other fields that the import never reads.
+
+use clojure_reader::edn;
+
+/// The text with the same lines. Numbers lose their suffix, and those that still cannot be read become strings.
+pub(super) fn to_edn(mut text: &str) -> String {
+    let mut output = String::with_capacity(text.len());
+    while let Some(first) = text.chars().next() {
+        let length = match first {
+            '"' => {
+                text = copy_string(&text[1..], &mut output);
+                continue;
+            }
+            ';' => text.find('\n'),
+            '\\' => text.char_indices().nth(2).map(|it| it.0),
+            _ if is_delimiter(first) => Some(first.len_utf8()),
+            _ => text.find(is_delimiter),
+        };
+        let token;
+        (token, text) = text.split_at(length.unwrap_or(text.len()));
+        if token
+            .trim_start_matches(['-', '+'])
+            .starts_with(|it: char| it.is_ascii_digit())
+        {
+            let number = token.trim_end_matches(['N', 'M']);
+            match number.parse::<i64>().is_ok() || edn::read(number).is_ok() {
+                true => output.push_str(number),
+                false => output.extend(["\"", number, "\""]),
+            }
+        } else if token != "#" || !text.starts_with('"') {
+            // `##NaN` becomes a symbol, and a regular expression a string.
+            output.push_str(token.strip_prefix("##").unwrap_or(token));
+        }
+    }
+    output
+}
+
+fn is_delimiter(character: char) -> bool {
+    character.is_whitespace()
+        || matches!(
+            character,
+            ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}'
+        )
+}
+
+/// Copies a string from after its opening quote, with unsupported escapes as plain text. Returns what follows it.
+fn copy_string<'a>(text: &'a str, output: &mut String) -> &'a str {
+    output.push('"');
+    let mut characters = text.chars();
+    while let Some(character) = characters.next() {
+        output.push(character);
+        match character {
+            '"' => break,
+            '\\' if characters.as_str().starts_with(['t', 'r', 'n', '\\', '"']) => {
+                output.extend(characters.next())
+            }
+            '\\' => output.push('\\'),
+            _ => {}
+        }
+    }
+    characters.as_str()
+}

@@ -1,0 +1,152 @@
+//! The keys and values of one line in any format, read without copying their text.
+
+use std::borrow::Cow;
+use std::fmt;
+
+use serde::Deserialize;
+use serde::de::{Deserializer, MapAccess, Visitor};
+use serde_json::value::RawValue;
+
+/// How databases, data frames and loggers write a missing value. `NA` is left out, because it is also a region.
+const NULLS: [&str; 10] = [
+    "null", "(null)", "\\N", "nil", "<nil>", "None", "NaN", "N/A", "#N/A", "-",
+];
+
+/// The levels of nested objects in which fields are found.
+const DEPTH: u8 = 8;
+
+/// The value of a field.
+#[derive(Clone, Default)]
+pub(super) enum Scalar<'a> {
+    #[default]
+    Absent,
+    Integer(i128),
+    Float(f64),
+    Boolean(bool),
+    Text(Cow<'a, str>),
+    /// The text of a JSON object.
+    Object(Cow<'a, str>),
+    /// A description of what no field can be.
+    Other(&'static str),
+}
+
+impl<'a> Scalar<'a> {
+    fn of_text(text: Cow<'a, str>) -> Scalar<'a> {
+        match text.trim().is_empty() {
+            true => Scalar::Absent,
+            false => Scalar::Text(text),
+        }
+    }
+
+    /// A value in a format that has no types.
+    pub(super) fn of_cell(text: Cow<'a, str>) -> Scalar<'a> {
+        if NULLS.iter().any(|it| it.eq_ignore_ascii_case(&text)) {
+            return Scalar::Absent;
+        }
+        // A data frame writes the integers of a column with gaps as `7.0`.
+        if let Some(Ok(number)) = text.strip_suffix(".0").map(str::parse) {
+            return Scalar::Integer(number);
+        }
+        match text.contains('+').then(|| text.replace(',', ".").parse()) {
+            Some(Ok(_)) if text.contains("E+") => {
+                Scalar::Other("a number that a spreadsheet has rounded (format its column as text)")
+            }
+            Some(Ok(number)) if text.contains("e+") => Scalar::Float(number),
+            _ => Scalar::of_text(text),
+        }
+    }
+
+    fn of_json(value: &'a RawValue) -> Scalar<'a> {
+        let text = value.get();
+        let scalar = match text.as_bytes()[0] {
+            b'"' if !text.contains('\\') => Some(Scalar::of_text(text[1..text.len() - 1].into())),
+            b'"' => serde_json::from_str(text).ok().map(Scalar::of_text),
+            b'n' => Some(Scalar::Absent),
+            b't' | b'f' => Some(Scalar::Boolean(text == "true")),
+            b'{' => Some(Scalar::Object(text.into())),
+            b'[' => Some(Scalar::Other("an array")),
+            _ => (text.parse().map(Scalar::Integer))
+                .or_else(|_| text.parse().map(Scalar::Float))
+                .ok(),
+        };
+        scalar.unwrap_or(Scalar::Other("malformed"))
+    }
+
+    pub(super) fn is_present(&self) -> bool {
+        !matches!(self, Scalar::Absent)
+    }
+
+    /// The value as the word for an event or a result.
+    pub(super) fn word(&self) -> Option<Cow<'_, str>> {
+        match self {
+            Scalar::Text(text) => Some(text.trim().into()),
+            Scalar::Integer(number) => Some(number.to_string().into()),
+            Scalar::Boolean(value) => Some(value.to_string().into()),
+            _ => None,
+        }
+    }
+
+    fn into_owned(self) -> Scalar<'static> {
+        match self {
+            Scalar::Absent => Scalar::Absent,
+            Scalar::Integer(number) => Scalar::Integer(number),
+            Scalar::Float(number) => Scalar::Float(number),
+            Scalar::Boolean(value) => Scalar::Boolean(value),
+            Scalar::Text(text) => Scalar::Text(text.into_owned().into()),
+            Scalar::Object(text) => Scalar::Object(text.into_owned().into()),
+            Scalar::Other(kind) => Scalar::Other(kind),
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Entries<'a>(pub(super) Vec<(Cow<'a, str>, Scalar<'a>)>);
+
+impl Entries<'_> {
+    /// Appends the entries of nested objects as `outer.inner`, level by level. Log collectors also nest JSON in strings.
+    pub(super) fn flatten(&mut self) {
+        let mut level = 0;
+        for _ in 0..DEPTH {
+            let mut next = Vec::new();
+            for (outer, value) in &self.0[level..] {
+                if let Scalar::Object(text) | Scalar::Text(text) = value
+                    && text.starts_with('{')
+                    && let Ok(Entries(inner)) = serde_json::from_str(text)
+                {
+                    for (key, value) in inner {
+                        next.push((format!("{outer}.{key}").into(), value.into_owned()));
+                    }
+                }
+            }
+            level = self.0.len();
+            self.0.extend(next);
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Entries<'de> {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
+        from.deserialize_map(EntriesVisitor)
+    }
+}
+
+#[derive(Deserialize)]
+struct Key<'a>(#[serde(borrow)] Cow<'a, str>);
+
+struct EntriesVisitor;
+
+impl<'de> Visitor<'de> for EntriesVisitor {
+    type Value = Entries<'de>;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("an object with `op`, `client` and `start`")
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Entries<'de>, A::Error> {
+        let mut entries = Vec::with_capacity(16);
+        while let Some((Key(key), value)) = map.next_entry()? {
+            entries.push((key, Scalar::of_json(value)));
+        }
+        Ok(Entries(entries))
+    }
+}

@@ -1,0 +1,276 @@
+//! Imports the lock operations of a Jepsen history.
+
+mod grants;
+mod values;
+
+use std::collections::{BTreeSet, HashMap};
+
+use serde_json::Value;
+
+use super::BadLine;
+use super::dialect::Dialect;
+use super::fields::NAMES;
+use super::listed::Listed;
+use crate::event::{Op, Outcome};
+use crate::history::History;
+use crate::time::{Nanos, Unit};
+
+pub(super) fn is_operation(value: &Value) -> bool {
+    value.get("op").is_none() && value.get("type").is_some() && value.get("f").is_some()
+}
+
+/// When an operation was logged.
+#[derive(Clone, Copy, Default)]
+struct Stamp {
+    time: Option<Nanos>,
+    /// The number of stamps up to it.
+    position: Nanos,
+}
+
+/// An invocation and its completion. With [`Op::Lost`], the end of a process.
+struct Call {
+    process: i64,
+    op: Op,
+    result: Outcome,
+    /// The key, in a test of several independent locks.
+    lock: Option<Box<str>>,
+    fence: Option<u64>,
+    /// The value of the invocation.
+    argument: Value,
+    /// Whether that is known to name the lock or the client.
+    is_explained: bool,
+    /// The value of the completion, if that is `:ok`.
+    reply: Option<Value>,
+    start: Stamp,
+    end: Option<Stamp>,
+    /// That of the completion, if there is one.
+    line: u32,
+}
+
+impl Call {
+    fn new(process: i64, op: Op, start: Stamp, line: u32) -> Call {
+        Call {
+            process,
+            op,
+            result: Outcome::Unknown,
+            lock: None,
+            fence: None,
+            argument: Value::Null,
+            is_explained: false,
+            reply: None,
+            start,
+            end: None,
+            line,
+        }
+    }
+}
+
+pub(super) struct Import<'a> {
+    dialect: &'a Dialect,
+    /// The mapped fields that no operation has had.
+    unseen: BTreeSet<(usize, &'a str)>,
+    unit: Unit,
+    calls: Vec<Call>,
+    /// The open call of each process.
+    pending: HashMap<i64, usize>,
+    /// The owner that each process acts for, where operations name it.
+    clients: HashMap<i64, String>,
+    latest: Stamp,
+    is_untimed: bool,
+    other_functions: Listed,
+}
+
+impl<'a> Import<'a> {
+    pub(super) fn new(unit: Unit, dialect: &'a Dialect) -> Import<'a> {
+        Import {
+            dialect,
+            unseen: dialect.renamed().collect(),
+            unit,
+            calls: Vec::new(),
+            pending: HashMap::new(),
+            clients: HashMap::new(),
+            latest: Stamp::default(),
+            is_untimed: false,
+            other_functions: Listed::default(),
+        }
+    }
+
+    pub(super) fn add(&mut self, operation: &Value, line: u32) -> Result<(), BadLine> {
+        self.read(operation, line).map_err(|it| (line, it))
+    }
+
+    fn read(&mut self, operation: &Value, line: u32) -> Result<(), String> {
+        let word = |key: &str| Some(operation[key].as_str()?.trim_start_matches(':'));
+        let process = match (operation["process"].as_i64(), word("process")) {
+            (Some(process), _) => Some(process),
+            (None, Some("nemesis")) => return Ok(()),
+            (None, text) => text.and_then(|it| it.parse().ok()),
+        };
+        let (Some(process), Some(kind), Some(function)) = (process, word("type"), word("f")) else {
+            return Err("a Jepsen operation needs `type`, `f` and a numeric `process`".to_owned());
+        };
+        match self.op(function) {
+            Some(op) => self.pair(operation, process, kind, op, line)?,
+            None => self.other_functions.add(function),
+        }
+        if kind == "info" {
+            let time = self.time(operation)?.or(self.latest.time);
+            let end = self.stamp(time);
+            self.calls.push(Call {
+                end: Some(end),
+                ..Call::new(process, Op::Lost, end, line)
+            });
+        }
+        Ok(())
+    }
+
+    fn op(&self, function: &str) -> Option<Op> {
+        match (self.dialect.op(function), function) {
+            _ if self.dialect.skips(function) => None,
+            (Some(op @ (Op::Acquire | Op::Renew | Op::Release)), _) => Some(op),
+            (_, "lock") => Some(Op::Acquire),
+            (_, "refresh") => Some(Op::Renew),
+            (_, "unlock") => Some(Op::Release),
+            _ => None,
+        }
+    }
+
+    /// The value of a field, if the user has said where it is.
+    fn mapped<'v>(&mut self, operation: &'v Value, name: &str) -> Option<&'v Value> {
+        let alias = self.dialect.renamed().find(|it| NAMES[it.0] == name)?;
+        let value = values::at(operation, alias.1);
+        if !value.is_null() {
+            self.unseen.remove(&alias);
+        }
+        Some(value)
+    }
+
+    fn pair(
+        &mut self,
+        operation: &Value,
+        process: i64,
+        kind: &str,
+        op: Op,
+        line: u32,
+    ) -> Result<(), String> {
+        let stamp = self.stamp(self.time(operation)?);
+        self.is_untimed |= stamp.time.is_none();
+        let (lock, value) = match operation["value"].as_array().map(Vec::as_slice) {
+            Some([key, value]) => (key, value),
+            _ => (&operation["value"]["lock"], &operation["value"]),
+        };
+        let lock = self.mapped(operation, "lock").unwrap_or(lock);
+        let client = self.mapped(operation, "client").unwrap_or(&value["client"]);
+        let fence = self.mapped(operation, "token").unwrap_or(&value["fence"]);
+        if !client.is_null() && client != "" {
+            self.clients.entry(process).or_insert_with(|| text(client));
+        }
+        let result = match kind {
+            "ok" => Outcome::Ok,
+            "fail" => Outcome::Refused,
+            "info" => Outcome::Unknown,
+            "invoke" => {
+                if let Some(open) = self.pending.insert(process, self.calls.len()) {
+                    let open = self.calls[open].line;
+                    return Err(format!(
+                        "process {process} has not completed its call of line {open}"
+                    ));
+                }
+                self.calls.push(Call {
+                    lock: (!lock.is_null()).then(|| text(lock).into()),
+                    argument: unexplained(value),
+                    is_explained: !lock.is_null() || client == value,
+                    ..Call::new(process, op, stamp, line)
+                });
+                return Ok(());
+            }
+            _ => {
+                return Err(format!(
+                    "`type` is `{kind}`: expected `invoke`, `ok`, `fail` or `info`"
+                ));
+            }
+        };
+        let reply = self
+            .mapped(operation, "result")
+            .cloned()
+            .unwrap_or_else(|| unexplained(value));
+        let call = self.pending.remove(&process).map(|it| &mut self.calls[it]);
+        let call = call.filter(|it| it.op == op);
+        let call = call.ok_or_else(|| {
+            format!(
+                "process {process} has not invoked `{}`",
+                text(&operation["f"])
+            )
+        })?;
+        (call.result, call.end, call.line) = (result, Some(stamp), line);
+        // A completion repeats the value of its invocation, unless the test replaces it.
+        let reply = if reply == call.argument {
+            Value::Null
+        } else {
+            reply
+        };
+        call.reply = (result == Outcome::Ok).then_some(reply);
+        call.fence = match fence {
+            Value::Null => None,
+            fence => Some(fence.as_u64().ok_or("`fence` must be an integer from 0")?),
+        };
+        // Fence 0 stands for none.
+        call.fence.take_if(|it| *it == 0);
+        Ok(())
+    }
+
+    fn stamp(&mut self, time: Option<Nanos>) -> Stamp {
+        let position = self.latest.position + 1;
+        self.latest = Stamp { time, position };
+        self.latest
+    }
+
+    fn time(&self, operation: &Value) -> Result<Option<Nanos>, String> {
+        let time = Some(&operation["time"]).filter(|it| !it.is_null());
+        let time = time.map(|it| self.unit.time(&text(it), self.dialect.zone));
+        time.transpose().map_err(|why| format!("`time`: {why}"))
+    }
+
+    pub(super) fn finish(mut self, history: &mut History) -> Result<(), BadLine> {
+        if let Some(&(field, path)) = self.unseen.first() {
+            return Err((
+                1,
+                format!(
+                    "`--map {}={path}` matches nothing; a Jepsen history takes one path such as `value.name` for each of `lock`, `client`, `token` and `result`",
+                    NAMES[field]
+                ),
+            ));
+        }
+        values::name_locks(&mut self.calls, history);
+        values::find_refusals(&mut self.calls, self.dialect, history);
+        grants::add_events(&self, history)?;
+        history.is_untimed = self.is_untimed;
+        if self.is_untimed {
+            let assumption = "operations happen in the order of their lines";
+            history.assumptions.push(assumption.to_owned());
+        }
+        history
+            .warnings
+            .extend(self.other_functions.titled("ignored operations"));
+        Ok(())
+    }
+}
+
+/// A value, unless it is a map with a key that the import knows.
+fn unexplained(value: &Value) -> Value {
+    match ["lock", "client", "fence"]
+        .iter()
+        .any(|it| value.get(it).is_some())
+    {
+        true => Value::Null,
+        false => value.clone(),
+    }
+}
+
+fn text(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Null => "nil".to_owned(),
+        _ => value.to_string(),
+    }
+}

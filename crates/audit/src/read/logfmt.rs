@@ -1,0 +1,42 @@
+//! Lines of the form `key=value key="a value"`.
+
+use winnow::ascii::{multispace0, take_escaped};
+use winnow::combinator::{alt, opt, preceded, repeat};
+use winnow::token::{any, take_till};
+use winnow::{Parser, Result};
+
+use super::entries::{Entries, Scalar};
+
+/// The pairs of a line. Words before the first are a prefix, such as a time; later ones are keys without a value.
+pub(super) fn entries(mut line: &str) -> Entries<'_> {
+    let key = take_till(1.., |it: char| it == '=' || it.is_ascii_whitespace());
+    let pair = preceded(multispace0, (alt((key, "=")), opt(preceded('=', value))));
+    let pairs: Vec<_> = repeat(0.., pair).parse_next(&mut line).unwrap_or_default();
+    let pairs = pairs.into_iter().skip_while(|it| it.1.is_none());
+    Entries(
+        pairs
+            .map(|(key, value)| (key.into(), value.unwrap_or_default()))
+            .collect(),
+    )
+}
+
+fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
+    let bare = take_till(0.., |it: char| it.is_ascii_whitespace()).map(|it: &str| {
+        match it.starts_with('"') {
+            true => Scalar::Other("missing its closing quote"),
+            false => Scalar::of_cell(it.into()),
+        }
+    });
+    alt((quoted('"'), quoted('\''), bare)).parse_next(input)
+}
+
+/// The escapes are those of JSON. A value that has others is kept as it is written.
+fn quoted<'a>(quote: char) -> impl FnMut(&mut &'a str) -> Result<Scalar<'a>> {
+    move |input| {
+        let content = take_escaped(take_till(1.., [quote, '\\']), '\\', any);
+        let ((_, content, _), whole) = (quote, content, quote).with_taken().parse_next(input)?;
+        Ok(Scalar::of_cell(
+            serde_json::from_str(whole).unwrap_or(content.into()),
+        ))
+    }
+}

@@ -1,0 +1,212 @@
+//! Logs as other programs write them.
+
+use std::io::{BufReader, Write};
+
+use fencepost_audit::{Dialect, Error, History, Reader, Summary, Unit};
+use flate2::{Compression, write::GzEncoder};
+
+use crate::{MS, read, read_mapped, read_with, report};
+
+const JSON: &str = r#"{"op":"acquire","result":"ok","client":"A 1","start":0,"end":4,"ttl":1000,"token":33}
+{"op":"write","result":"refused","client":"B","start":10,"end":12,"based-on":"7"}
+"#;
+const CSV: &str = "op,result,client,start,end,ttl,token,based-on
+acquire,ok,A 1,0,4,1000,33,
+write,refused,B,10,12,,,7
+";
+const LOGFMT: &str = r#"op=acquire result=ok client="A 1" start=0 end=4 ttl=1s token=33 owner=""
+msg="a \" op=read" op=write result=refused client=B start=10 end=12 ttl= based_on=7
+"#;
+
+fn each_line(text: &str, change: impl Fn(&str) -> String) -> String {
+    text.lines().map(|it| change(it) + "\n").collect()
+}
+
+fn gzip(text: &str) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(text.as_bytes()).unwrap();
+    encoder.finish().unwrap()
+}
+
+#[track_caller]
+fn assert_same(history: Result<History, Error>, text: &str) {
+    let history = history.unwrap_or_else(|why| panic!("{why}\n{text}"));
+    let plain = read(JSON).unwrap();
+    let events = Vec::from_iter((0..history.len()).map(|it| history.event(it)));
+    assert_eq!(events, [plain.event(0), plain.event(1)], "{text}");
+}
+
+#[test]
+fn every_format_gives_the_same_events() {
+    for text in [
+        JSON.replace('}', r#","owner":"","seq":" ","lock":""}"#),
+        each_line(JSON, |it| {
+            format!(r#"{{"version":2,"a":{{"fields":{it}}}}}"#)
+        }),
+        each_line(JSON, |it| serde_json::json!({ "log": it }).to_string()),
+        each_line(JSON, |it| {
+            format!("[2026-03-04 10:00:00] pid=7 {{main}} {it}")
+        }),
+        LOGFMT.to_owned(),
+        each_line(LOGFMT, |it| format!("Mar 4 10:00:00 lock app[7]: {it}")),
+        CSV.to_owned(),
+        CSV.replace(',', "\t").replace('\n', "\r"),
+        CSV.replace(",,,7", ",NULL,\\N,7.0")
+            .replace("based-on", "Based On"),
+        format!("\u{feff};;\nLocks\n{};;\n", CSV.replace(',', ";")),
+        CSV.replace(',', " | ").replacen('\n', "\n---+---\n", 1) + "(2 rows)",
+        each_line(CSV, |it| format!("\"{}\"", it.replace(',', "\", \""))),
+        CSV.to_owned() + CSV.lines().next().unwrap(),
+    ] {
+        assert_same(read(&text), &text);
+        let utf16 = Vec::from_iter(text.encode_utf16().flat_map(u16::to_be_bytes));
+        assert_same(read(utf16), &text);
+        // Joined archives, from a slow pipe.
+        let joined = [gzip(&text[..20]), gzip(&text[20..])].concat();
+        let mut reader = Reader::new(None);
+        let result = reader.read("log", BufReader::with_capacity(1, &joined[..]));
+        assert_same(result.map(|()| reader.finish()), &text);
+    }
+}
+
+#[test]
+fn a_file_that_cannot_be_read_names_the_cause() {
+    let spaced = CSV.replace("A 1", "\"A\n1\"").replace('\n', "\r\n\r\n");
+    for (text, message) in [
+        (spaced.replace(",12", ",x"), "log:7: `end` is \"x\""),
+        (
+            CSV.replace("33,", "33,\"a"),
+            "log:2: a cell is missing its closing quote",
+        ),
+        (CSV.replace(",B", ",B,C"), "log:3: the row has 9 cells"),
+        (CSV.replace(",7", ",1.77E+18"), "a spreadsheet has rounded"),
+        (CSV.replace("op,", "event,"), "--map op=event"),
+        (
+            LOGFMT.replace("=B", "=\"B"),
+            "log:2: `client` is missing its closing quote",
+        ),
+        (
+            JSON.replacen("\"op\"", "\"po\"", 1),
+            "log:1: `op` is missing",
+        ),
+        (
+            format!("{JSON}INFO {}", &JSON[..30]),
+            "log:3: the line is cut off",
+        ),
+        (
+            "{\"msg\":1}".to_owned(),
+            "is a lock event; their fields: `msg`",
+        ),
+        ("op=get".to_owned(), "is a lock event; their events: `get`"),
+        ("PK\x03\x04".to_owned(), "save it as CSV"),
+    ] {
+        let error = read(text).unwrap_err().to_string();
+        assert!(error.contains(message), "{error}");
+    }
+    let archive = gzip(JSON);
+    for length in [3, archive.len() - 1] {
+        let error = read(&archive[..length]).unwrap_err();
+        assert!(error.message.contains("gzip data is cut off"), "{error}");
+    }
+}
+
+#[test]
+fn other_lines_are_counted() {
+    let text =
+        format!("starting\n{JSON}{{\"msg\":\"hi\"}}\n\n  at Main.run\nop=get client=A start=1");
+    let history = read_mapped(&text, "skip=get");
+    assert_eq!(
+        report(history.as_ref().unwrap()).warnings[0],
+        "lines about other things: 4, first at log:1; their events: `get`"
+    );
+    assert_same(history, &text);
+}
+
+#[test]
+fn fields_and_words_can_be_mapped() {
+    let text = r#"{"pod":{"name":"A 1"},"f":{"msg":"Got it","client":"x","t":0,"end":4,"ttl":1000,"version":33}}
+{"pod":{"name":"B"},"f":{"msg":"tick","t":5}}
+{"pod":{"name":"B"},"f":{"msg":"stale","t":10,"end":12,"based-on":7}}"#;
+    let aliases = "op=msg,result=f.msg,client=pod.name,start=t,token=version,seq=typo,\
+        acquire=got it,ok=got it,write=stale,refused=stale";
+    let history = read_mapped(text, aliases);
+    let warnings = report(history.as_ref().unwrap()).warnings;
+    assert_eq!(
+        warnings[1..3],
+        [
+            "no event has the field of `--map seq=typo`",
+            "ignored fields: `f.client`"
+        ]
+    );
+    assert_same(history, text);
+    let text = JSON.replace("\"ok\"", "true").replace("\"refused\"", "409");
+    assert_same(read_mapped(&text, "ok=true,refused=409"), &text);
+}
+
+#[test]
+fn times_and_durations_have_their_usual_spellings() {
+    let mut dialect = Dialect::default();
+    dialect.zone = "-02:00".parse().ok();
+    let start = |time| {
+        let line = format!("op=lost client=A start=\"{time}\"");
+        read_with(&line, dialect.clone()).map(|it| it.event(0).start)
+    };
+    for time in [
+        "2026-03-04 10:00:00.25+00",
+        "2026-03-04T11:00:00.250+0100",
+        "2026-03-04 10:00:00,250 UTC",
+        "2026/03/04 15:30:00.25 GMT+05:30",
+        "2026-03-04 11:00:00.25 +0100 CET m=+0.1",
+        "2026-03-04T11:00:00.25+01:00[Europe/Paris]",
+        "2026-03-04 11:00:00.25 UTC +01",
+        "20260304T100000.25Z",
+        "04/Mar/2026:10:00:00.25 +0000",
+        "2026-03-04 08:00:00.25",
+    ] {
+        assert_eq!(start(time), Ok(1_772_618_400_250 * MS), "{time}");
+    }
+    for time in [
+        "03/04/26 10:00:00",
+        "2026-03-04 10:00:00 IST",
+        "2026-03-04 10:00:00 PM",
+        "10:00:00",
+    ] {
+        assert!(start(time).is_err(), "{time}");
+    }
+    for ttl in ["1m30s", "PT1M30S", "00:01:30"] {
+        assert_eq!(Unit::Seconds.duration(ttl), Ok(90_000 * MS));
+    }
+}
+
+#[test]
+fn leases_shorter_than_their_calls_need_a_unit() {
+    let summary = |rows: &str, ttl_unit, ttl| {
+        let mut dialect = Dialect::default();
+        dialect.ttl_unit = ttl_unit;
+        let text = format!(
+            "result,op,client,start,end,ttl\n{}",
+            each_line(rows, |it| format!("ok,{it}"))
+        );
+        Summary::of(&read_with(&text, dialect).unwrap(), ttl)
+    };
+    let short = "acquire,A,0,40,30\nacquire,B,100,140,30";
+    for error in [
+        summary(short, None, None),
+        summary(&short.replace(",30", ""), None, Some("30")),
+    ] {
+        assert!(error.unwrap_err().message.contains("--ttl-unit"));
+    }
+    for (rows, unit, lease, warns) in [
+        (short, Some(Unit::Seconds), 30_000, false),
+        (short, Some(Unit::Milliseconds), 30, false),
+        (&short.replace(",30", ",30ms"), None, 30, false),
+        // Acquisitions that wait, and a single slow one.
+        (&format!("{short}\nrelease,B,141,142"), None, 30, true),
+        ("acquire,A,0,40,30", None, 30, true),
+        ("acquire,A,1772618400000,1772618400004,30", None, 30, true),
+    ] {
+        let found = summary(rows, unit, None).unwrap();
+        assert_eq!(found.typical_lease, Some(lease * MS), "{rows}");
+        assert_eq!(found.warning.is_some(), warns, "{rows}");
+    }
+}
