@@ -26,8 +26,9 @@ pub(super) enum Scalar<'a> {
     Text(Cow<'a, str>),
     /// The text of a JSON object.
     Object(Cow<'a, str>),
-    /// A description of what no field can be.
-    Other(&'static str),
+    Array,
+    /// What is wrong with it. That is an error only if the field is read.
+    Defective(&'static str),
 }
 
 impl<'a> Scalar<'a> {
@@ -48,9 +49,9 @@ impl<'a> Scalar<'a> {
             return Scalar::Integer(number);
         }
         match text.contains('+').then(|| text.replace(',', ".").parse()) {
-            Some(Ok(_)) if text.contains("E+") => {
-                Scalar::Other("a number that a spreadsheet has rounded (format its column as text)")
-            }
+            Some(Ok(_)) if text.contains("E+") => Scalar::Defective(
+                "a number that a spreadsheet has rounded (format its column as text)",
+            ),
             Some(Ok(number)) if text.contains("e+") => Scalar::Float(number),
             _ => Scalar::of_text(text),
         }
@@ -64,12 +65,12 @@ impl<'a> Scalar<'a> {
             b'n' => Some(Scalar::Absent),
             b't' | b'f' => Some(Scalar::Boolean(text == "true")),
             b'{' => Some(Scalar::Object(text.into())),
-            b'[' => Some(Scalar::Other("an array")),
+            b'[' => Some(Scalar::Array),
             _ => (text.parse().map(Scalar::Integer))
                 .or_else(|_| text.parse().map(Scalar::Float))
                 .ok(),
         };
-        scalar.unwrap_or(Scalar::Other("malformed"))
+        scalar.unwrap_or(Scalar::Defective("a string with an invalid escape"))
     }
 
     pub(super) fn is_present(&self) -> bool {
@@ -94,7 +95,8 @@ impl<'a> Scalar<'a> {
             Scalar::Boolean(value) => Scalar::Boolean(value),
             Scalar::Text(text) => Scalar::Text(text.into_owned().into()),
             Scalar::Object(text) => Scalar::Object(text.into_owned().into()),
-            Scalar::Other(kind) => Scalar::Other(kind),
+            Scalar::Array => Scalar::Array,
+            Scalar::Defective(defect) => Scalar::Defective(defect),
         }
     }
 }

@@ -168,7 +168,8 @@ impl<'a> Field<'a, '_> {
             Scalar::Text(text) => format!("{text:?}"),
             Scalar::Boolean(value) => value.to_string(),
             Scalar::Object(_) => "an object".to_owned(),
-            Scalar::Other(kind) => (*kind).to_owned(),
+            Scalar::Array => "an array".to_owned(),
+            Scalar::Defective(defect) => return format!("`{}` is {defect}", self.0),
         };
         format!("`{}` is {value}: {why}", self.0)
     }

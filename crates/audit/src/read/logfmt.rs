@@ -23,7 +23,7 @@ pub(super) fn entries(mut line: &str) -> Entries<'_> {
 fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
     let bare = take_till(0.., |it: char| it.is_ascii_whitespace()).map(|it: &str| {
         match it.starts_with('"') {
-            true => Scalar::Other("missing its closing quote"),
+            true => Scalar::Defective("missing its closing quote"),
             false => Scalar::of_cell(it.into()),
         }
     });

@@ -107,6 +107,10 @@ impl Reader {
             if text.is_empty() {
                 continue;
             }
+            if line == 1 && !buffer.ends_with('\n') && text.contains('\r') {
+                // This is the whole file, and its lines end with a carriage return alone.
+                return self.read_text(name, buffer.replace('\r', "\n").as_bytes());
+            }
             let is_undecided = self.events.history.len() == before;
             if is_first && syntax::begins_document(text) {
                 self.events.other = OtherLines::default();
@@ -146,8 +150,7 @@ impl Reader {
 
     fn read_jepsen_log(&mut self, name: &str, text: &str, first: u32) -> Result<(), BadLine> {
         self.import(name, |import, other| {
-            let separator = if text.contains('\n') { '\n' } else { '\r' };
-            for (line, text) in (first..).zip(text.split(separator)) {
+            for (line, text) in (first..).zip(text.lines()) {
                 match syntax::log_operation(text) {
                     Some(operation) => import.add(&operation, line)?,
                     None if text.trim().is_empty() => {}

@@ -61,12 +61,26 @@ pub(super) fn rows(
         // Exports that were joined repeat the header.
         if row != *header && row.iter().any(|it| !it.is_empty()) {
             let cells = header.iter().zip(&row).filter(|it| !it.0.is_empty());
-            let entry =
-                |(key, cell)| (unquoted(key).into(), Scalar::of_cell(unquoted(cell).into()));
+            let entry = |(key, cell)| (unquoted(key).into(), value(unquoted(cell), delimiter));
             add(Entries(cells.map(entry).collect()), first)?;
         }
     }
     Ok(())
+}
+
+/// Spreadsheets use semicolons in the countries where `1.500` means 1500.
+fn value(cell: &str, delimiter: u8) -> Scalar<'_> {
+    let may_be_grouped = |(whole, rest): (&str, &str)| {
+        matches!(whole.parse::<u16>(), Ok(1..1000))
+            && rest.len() == 3
+            && rest.parse::<u16>().is_ok()
+    };
+    match delimiter == b';' && cell.split_once('.').is_some_and(may_be_grouped) {
+        true => Scalar::Defective(
+            "a number whose point may separate thousands (export it without separators, or with commas between the cells)",
+        ),
+        false => Scalar::of_cell(cell.into()),
+    }
 }
 
 /// The reader keeps quotes that follow a space.

@@ -48,6 +48,7 @@ fn every_format_gives_the_same_events() {
             format!("[2026-03-04 10:00:00] pid=7 {{main}} {it}")
         }),
         LOGFMT.to_owned(),
+        LOGFMT.replace('\n', "\r"),
         each_line(LOGFMT, |it| format!("Mar 4 10:00:00 lock app[7]: {it}")),
         CSV.to_owned(),
         CSV.replace(',', "\t").replace('\n', "\r"),
@@ -80,6 +81,10 @@ fn a_file_that_cannot_be_read_names_the_cause() {
         ),
         (CSV.replace(",B", ",B,C"), "log:3: the row has 9 cells"),
         (CSV.replace(",7", ",1.77E+18"), "a spreadsheet has rounded"),
+        (
+            CSV.replace(',', ";").replace("1000", "1.000"),
+            "may separate thousands",
+        ),
         (CSV.replace("op,", "event,"), "--map op=event"),
         (
             LOGFMT.replace("=B", "=\"B"),
