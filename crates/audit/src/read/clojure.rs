@@ -53,7 +53,7 @@ fn copy_string<'a>(text: &'a str, output: &mut String) -> &'a str {
         match character {
             '"' => break,
             '\\' if characters.as_str().starts_with(['t', 'r', 'n', '\\', '"']) => {
-                output.extend(characters.next())
+                output.extend(characters.next());
             }
             '\\' => output.push('\\'),
             _ => {}

@@ -159,7 +159,8 @@ impl<'a> Import<'a> {
             Some([key, value]) => (key, value),
             _ => (&operation["value"]["lock"], &operation["value"]),
         };
-        let lock = self.mapped(operation, "lock").unwrap_or(lock);
+        let mapped_lock = self.mapped(operation, "lock");
+        let lock = mapped_lock.unwrap_or(lock);
         let client = self.mapped(operation, "client").unwrap_or(&value["client"]);
         let fence = self.mapped(operation, "token").unwrap_or(&value["fence"]);
         if !client.is_null() && client != "" {
@@ -178,8 +179,8 @@ impl<'a> Import<'a> {
                 }
                 self.calls.push(Call {
                     lock: (!lock.is_null()).then(|| text(lock).into()),
-                    argument: unexplained(value),
-                    is_explained: !lock.is_null() || client == value,
+                    argument: value.clone(),
+                    is_explained: !lock.is_null() || client == value || is_ownership(value),
                     ..Call::new(process, op, stamp, line)
                 });
                 return Ok(());
@@ -190,10 +191,7 @@ impl<'a> Import<'a> {
                 ));
             }
         };
-        let reply = self
-            .mapped(operation, "result")
-            .cloned()
-            .unwrap_or_else(|| unexplained(value));
+        let reply = self.mapped(operation, "result").unwrap_or(value);
         let call = self.pending.remove(&process).map(|it| &mut self.calls[it]);
         let call = call.filter(|it| it.op == op);
         let call = call.ok_or_else(|| {
@@ -204,12 +202,16 @@ impl<'a> Import<'a> {
         })?;
         (call.result, call.end, call.line) = (result, Some(stamp), line);
         // A completion repeats the value of its invocation, unless the test replaces it.
-        let reply = if reply == call.argument {
-            Value::Null
+        let is_success = !reply.is_null() && *reply == call.argument || is_ownership(reply);
+        let reply = if is_success {
+            &Value::Bool(true)
         } else {
             reply
         };
-        call.reply = (result == Outcome::Ok).then_some(reply);
+        call.reply = (result == Outcome::Ok).then(|| reply.clone());
+        if let Some(lock) = mapped_lock.filter(|it| !it.is_null()) {
+            call.lock.get_or_insert_with(|| text(lock).into());
+        }
         call.fence = match fence {
             Value::Null => None,
             fence => Some(fence.as_u64().ok_or("`fence` must be an integer from 0")?),
@@ -256,15 +258,10 @@ impl<'a> Import<'a> {
     }
 }
 
-/// A value, unless it is a map with a key that the import knows.
-fn unexplained(value: &Value) -> Value {
-    match ["lock", "client", "fence"]
-        .iter()
-        .any(|it| value.get(it).is_some())
-    {
-        true => Value::Null,
-        false => value.clone(),
-    }
+/// Whether a value is that of a fenced lock, with no other key that could matter.
+fn is_ownership(value: &Value) -> bool {
+    let is_known = |key: &String| matches!(&**key, "client" | "fence" | "node" | "uid");
+    value.as_object().is_some_and(|it| it.keys().all(is_known))
 }
 
 fn text(value: &Value) -> String {

@@ -44,16 +44,17 @@ pub(super) fn find_refusals(calls: &mut [Call], dialect: &Dialect, history: &mut
     };
     let answered: BTreeSet<Op> = calls.iter().filter(has_content).map(|it| it.op).collect();
     let (mut refusals, mut unexplained) = (0, None);
-    for call in calls {
+    // A function that never returns anything cannot refuse in this way.
+    for call in calls.iter_mut().filter(|it| answered.contains(&it.op)) {
         let Some(reply) = &call.reply else { continue };
         let word = text(reply);
         match dialect.result(&word) {
             Some(result) => call.result = result,
-            None if word == "false" || word.is_empty() && answered.contains(&call.op) => {
+            None if word == "false" || word.is_empty() => {
                 call.result = Outcome::Refused;
                 refusals += 1;
             }
-            None if word == "true" || !answered.contains(&call.op) => {}
+            None if word == "true" => {}
             None => unexplained = unexplained.or(Some(call.line)),
         }
     }
