@@ -99,9 +99,9 @@ fn every_syntax_gives_the_same_verdict() {
         (json.join("\n"), 4),
         (format!("[{}]", json.join(",")), 1),
         (log.to_owned(), 6),
-(log.replace("INFO  jepsen.util - ", ""), 6),
-(log.replace("jepsen.util -", "[10:00:00,123] jepsen worker 0 - jepsen.print"), 6),
-(maps.replace(", :value", r#"N, :error [5N 1.5M ##NaN ##-Inf 99999999999999999999 "\u0000\"" #"\d" \"] :value"#), 4),
+        (log.replace("INFO  jepsen.util - ", ""), 6),
+        (log.replace("jepsen.util -", "[10:00:00,123] jepsen worker 0 - jepsen.print"), 6),
+        (maps.replace(", :value", r#"N, :error [5N 1.5M ##NaN ##-Inf 99999999999999999999 "\u0000\"" #"\d" \"] :value"#), 4),
     ] {
         let report = audit(&text);
         let result = report.property(BeliefOverlap);
@@ -157,12 +157,7 @@ fn a_value_is_used_or_reported() {
     let replies = |a, b| [("nil", a), ("nil", b)];
     for (values, aliases, verdict, remark) in [
         (named(":x", ":x"), "", Violated, Some("names its lock")),
-        (
-            named("\"x\"", "\"y\""),
-            "",
-            NotSeen,
-            Some("--map client=value"),
-        ),
+        (named("\"x\"", "\"y\""), "lock=value", NotSeen, None),
         (named(":x", ":y"), "client=value", Violated, None),
         (named("{:lock 1}", "{:lock 2}"), "", NotSeen, None),
         (named("1", "2"), "", Violated, Some("--map lock=value")),
@@ -212,6 +207,8 @@ fn a_value_is_used_or_reported() {
             "{values:?}: {remarks}"
         );
     }
+    let ambiguous = read(&acquisitions(named(":x", ":y"))).unwrap_err();
+    assert!(ambiguous.message.contains("--map client=value"));
     let error = read_mapped(&acquisitions(named("1", "2")), "lock=value.id").unwrap_err();
     assert!(error.message.contains("matches nothing"));
 }

@@ -243,8 +243,8 @@ impl<'a> Import<'a> {
                 ),
             ));
         }
-        values::name_locks(&mut self.calls, history);
         values::find_refusals(&mut self.calls, self.dialect, history);
+        values::name_locks(&mut self.calls, history)?;
         grants::add_events(&self, history)?;
         history.is_untimed = self.is_untimed;
         if self.is_untimed {

@@ -1,38 +1,62 @@
 //! The meaning of `:value`, which each Jepsen test chooses for itself. What is inferred or ignored is reported.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use serde_json::Value;
 
 use super::{Call, text};
 use crate::event::{Op, Outcome};
 use crate::history::History;
+use crate::read::BadLine;
 use crate::read::dialect::Dialect;
 
 /// If every invocation has a string or a keyword, that names its lock.
-pub(super) fn name_locks(calls: &mut [Call], history: &mut History) {
+///
+/// If no two processes have the same one, it could name the client just as well. Where that matters, the user must say.
+pub(super) fn name_locks(calls: &mut [Call], history: &mut History) -> Result<(), BadLine> {
     let invoked = || calls.iter().filter(|it| it.op != Op::Lost);
     let Some(example) = invoked().find(|it| !it.argument.is_null() && !it.is_explained) else {
-        return;
+        return Ok(());
     };
-    if !invoked().all(|it| it.argument.is_string() && !it.is_explained) {
-        return history.warnings.push(format!(
+    let are_names = invoked().all(|it| it.argument.is_string() && !it.is_explained);
+    let mut users = HashMap::new();
+    if are_names
+        && invoked()
+            .any(|it| *users.entry(it.argument.as_str()).or_insert(it.process) != it.process)
+    {
+        for call in calls {
+            call.lock = call.argument.as_str().map(Into::into);
+        }
+        history
+            .assumptions
+            .push("the `:value` of an invocation names its lock".to_owned());
+    } else if are_names && let Some(line) = second_holder(calls) {
+        let question = "two processes hold at once, and each has a `:value` of its own; pass `--map lock=value` if that names the lock, or else `--map client=value`";
+        return Err((line, question.to_owned()));
+    } else {
+        history.warnings.push(format!(
             "ignored the `:value` of invocations, as for line {}; if it names the lock, pass `--map lock=value` or `--map lock=value.KEY`",
             example.line
         ));
     }
-    let (mut users, mut is_shared) = (HashMap::new(), false);
-    for call in calls.iter_mut().filter(|it| it.op != Op::Lost) {
-        call.lock = call.argument.as_str().map(Into::into);
-        is_shared |= *users.entry(call.lock.clone()).or_insert(call.process) != call.process;
-    }
-    history
-        .assumptions
-        .push("the `:value` of an invocation names its lock".to_owned());
-    if !is_shared {
-        let warning = "no two processes use the same lock; if `:value` names the client, pass `--map client=value`";
-        history.warnings.push(warning.to_owned());
-    }
+    Ok(())
+}
+
+/// The first line at which two processes have acquired and not begun to release.
+fn second_holder(calls: &[Call]) -> Option<u32> {
+    let changes = calls.iter().filter_map(|it| match (it.op, it.result) {
+        (Op::Acquire, Outcome::Ok) => Some((it.end?.position, it)),
+        (Op::Release | Op::Lost, _) => Some((it.start.position, it)),
+        _ => None,
+    });
+    let mut holders = BTreeSet::new();
+    BTreeMap::from_iter(changes).into_values().find_map(|call| {
+        match call.op {
+            Op::Acquire => holders.insert(call.process),
+            _ => holders.remove(&call.process),
+        };
+        (holders.len() > 1).then_some(call.line)
+    })
 }
 
 /// A call can complete with `:ok` because the service has answered, and have the refusal in its value.
