@@ -235,6 +235,8 @@ pub(crate) enum Trigger {
     Hold,
     Read,
     Write,
+    /// Ends it a millisecond later, so after the release.
+    Drop,
 }
 
 /// A fault at one request of one worker.

@@ -9,6 +9,7 @@ struct Active {
     fault: Fault,
     connection: usize,
     lock_node: usize,
+    began: Millis,
     ends: Millis,
     /// Whether its worker held the lock when it began.
     struck_holder: bool,
@@ -64,6 +65,7 @@ impl Faults {
             fault,
             connection,
             lock_node,
+            began: record.now,
             ends,
             struck_holder,
         });
@@ -102,10 +104,22 @@ impl Faults {
     ) {
         for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
             let fault = active.fault;
-            // The rival's reads and writes matter to a worker that is about to access the data itself.
-            let matters = trigger == Trigger::Hold || active.struck_holder;
+            let matters = match trigger {
+                Trigger::Hold => true,
+                // The worker is about to access the data itself.
+                Trigger::Read | Trigger::Write => active.struck_holder,
+                // A waiter can miss its wake-up, which the timeouts of a longer delay would hide.
+                Trigger::Drop => {
+                    fault.kind == Kind::Delay
+                        && !active.struck_holder
+                        && record
+                            .holds
+                            .last()
+                            .is_some_and(|it| it.from.time <= active.began)
+                }
+            };
             if fault.until == Some(trigger) {
-                active.ends = record.now;
+                active.ends = record.now + Millis::from(trigger == Trigger::Drop);
             } else if Some(&fault) == last
                 && fault.until.is_none()
                 && fault.kind.can_end_at_event()

@@ -18,7 +18,7 @@ use crate::Progress;
 use crate::error::{Error, Result};
 use crate::findings::{Example, Findings, SingleRun};
 use crate::options::Options;
-use crate::schedule::{Fault, Kind, Schedule, Work, worker_name};
+use crate::schedule::{Fault, Kind, Schedule, Trigger, Work, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;
@@ -156,7 +156,7 @@ impl Search<'_, '_> {
                 let batch: Vec<_> = level.drain(..level.len().min(budget).min(BATCH)).collect();
                 budget -= batch.len();
                 for outcome in self.try_all(batch)?.iter().rev() {
-                    ending_early(outcome)
+                    ending_early(outcome, self.options)
                         .rev()
                         .for_each(|it| level.push_front(it));
                     let schedule = &outcome.trial.schedule;
@@ -302,12 +302,18 @@ fn extensions(outcome: &Outcome, faults: impl Iterator<Item = (FaultPoint, Kind)
 }
 
 /// The same schedule, with its last fault ending at each event that happened during it.
-fn ending_early(outcome: &Outcome) -> impl DoubleEndedIterator<Item = Trial> {
-    outcome.record.triggers.iter().map(|trigger| {
-        let mut trial = outcome.trial.clone();
-        if let Some(fault) = trial.schedule.faults.last_mut() {
-            fault.until = Some(*trigger);
-        }
-        trial
-    })
+fn ending_early(outcome: &Outcome, options: &Options) -> impl DoubleEndedIterator<Item = Trial> {
+    let is_tried = |it: &&Trigger| **it != Trigger::Drop || !options.expects_format_1;
+    outcome
+        .record
+        .triggers
+        .iter()
+        .filter(is_tried)
+        .map(|trigger| {
+            let mut trial = outcome.trial.clone();
+            if let Some(fault) = trial.schedule.faults.last_mut() {
+                fault.until = Some(*trigger);
+            }
+            trial
+        })
 }

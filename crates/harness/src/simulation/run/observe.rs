@@ -76,8 +76,11 @@ impl Run<'_, '_> {
                 self.record.workers[worker].has_given_up =
                     self.record.last_hold(worker).is_none() && self.setup.rounds == 1;
                 self.ledger.observe_drop(worker, &mut self.record);
-                if self.record.is_waiting(worker, self.setup.rounds) && was_holding {
-                    self.extend_horizon(0);
+                if was_holding {
+                    self.trigger(Trigger::Drop, worker);
+                    if self.record.is_waiting(worker, self.setup.rounds) {
+                        self.extend_horizon(0);
+                    }
                 }
                 return Ok(());
             }
