@@ -1,10 +1,10 @@
-//! Compiles the virtual clock, `preload/clock.c`, for the targets that can preload it.
+//! Compiles the virtual clock, `preload/*.c`, for the targets that can preload it.
 
 use std::env;
 use std::path::PathBuf;
 
 fn main() {
-    println!("cargo::rerun-if-changed=preload/clock.c");
+    println!("cargo::rerun-if-changed=preload");
     println!("cargo::rustc-check-cfg=cfg(virtual_time)");
     let target = |key: &str| env::var(format!("CARGO_CFG_TARGET_{key}")).unwrap_or_default();
     let is_supported = target("OS") == "linux"
@@ -16,10 +16,12 @@ fn main() {
     }
     let directory = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
     let mut build = cc::Build::new();
-    let compiler = build.opt_level(2).debug(false).pic(true).get_compiler();
+    let compiler = build.debug(false).pic(true).get_compiler();
     let status = compiler
         .to_command()
-        .args(["-shared", "preload/clock.c", "-o"])
+        .args(["bypass", "clock", "random", "sockets"].map(|it| format!("preload/{it}.c")))
+        // `dlopen` needs a tail call, whatever CFLAGS says.
+        .args(["-O2", "-foptimize-sibling-calls", "-shared", "-o"])
         .arg(directory.join("clock.so"))
         .args(["-ldl", "-lpthread"])
         .status();
@@ -27,7 +29,7 @@ fn main() {
     match status.is_ok_and(|it| it.success()) {
         true => println!("cargo::rustc-cfg=virtual_time"),
         false => println!(
-            "cargo::warning=preload/clock.c does not compile, so `fencepost test` will not run"
+            "cargo::warning=the preloaded library does not compile, so `fencepost test` will not run"
         ),
     }
 }

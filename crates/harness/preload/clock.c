@@ -1,35 +1,26 @@
-/* The virtual clock: a library that is preloaded into workers and servers. All unsafe code of the harness is here.
+/* The virtual clock: a library that is preloaded into workers and servers.
  *
  * The time is a word in a file that the harness shares with the process (src/simulation/clock.rs has the other side).
  * A timed wait publishes its deadline in that file and blocks without a timeout. When the deadline has come, the
  * harness marks the timer as expired and interrupts the thread with a signal. */
 
-#undef _FORTIFY_SOURCE
-#define _GNU_SOURCE
-#include <dlfcn.h>
-#include <errno.h>
+#include "shared.h"
+
 #include <fcntl.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
+#include <limits.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
 #include <semaphore.h>
 #include <signal.h>
-#include <stdatomic.h>
-#include <stdbool.h>
-#include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
-#include <sys/random.h>
 #include <sys/select.h>
-#include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/time.h>
-#include <time.h>
-#include <unistd.h>
+#include <sys/timerfd.h>
 
 #define MICROSECOND INT64_C(1000)
 #define MILLISECOND INT64_C(1000000)
@@ -39,40 +30,17 @@
 /* Longer times are cut to this many seconds, so that sums of nanoseconds fit in 64 bits. */
 #define NEVER INT64_C(4000000000)
 #define WAKE_SIGNAL SIGSTKFLT
-#define PORTS 10
-#define TIMERS 128
-
-struct timer {
-    _Atomic int64_t thread; /* 0 if the slot is free */
-    int64_t deadline;
-    int64_t is_alarm; /* expires with SIGALRM, and nobody waits for it */
-    /* The timeout that glibc is given, and reads again after a signal. The harness sets it to zero on expiry. */
-    struct timespec timeout;
-};
-
-struct page {
-    _Atomic int64_t now;
-    _Atomic uint64_t random_state; /* 0 leaves randomness real */
-    int64_t death_signal;
-    int64_t is_server;
-    int64_t refused_port;
-    int64_t ran_out_of_timers;
-    _Atomic int64_t wall_offset;
-    int64_t ports[PORTS];
-    int64_t closed_ports[PORTS]; /* given ports that refuse connections for now */
-    struct timer timers[TIMERS];
-};
 
 static struct page *shared_page;
 
 /* Allocators read the clock before constructors run, so this maps the page on first use, and does not allocate. */
-static struct page *page(void) {
+struct page *page(void) {
     if (shared_page == NULL) {
         const char *path = getenv("FENCEPOST_CLOCK");
-        long file = path == NULL ? -1 : syscall(SYS_openat, AT_FDCWD, path, O_RDWR);
+        long file = path == NULL ? -1 : KERNEL(SYS_openat, AT_FDCWD, (long)path, O_RDWR);
         if (file >= 0) {
             void *memory = mmap(NULL, sizeof(struct page), PROT_READ | PROT_WRITE, MAP_SHARED, (int)file, 0);
-            syscall(SYS_close, file);
+            KERNEL(SYS_close, file);
             shared_page = memory == MAP_FAILED ? NULL : memory;
         }
     }
@@ -103,12 +71,12 @@ static void after_fork_in_child(void) {
  * kills such a child with its process group, unless it leaves that. */
 pid_t setsid(void) {
     die_with_parent();
-    return (pid_t)syscall(SYS_setsid);
+    return (pid_t)KERNEL(SYS_setsid, 0);
 }
 
 int setpgid(pid_t process, pid_t group) {
     die_with_parent();
-    return (int)syscall(SYS_setpgid, process, group);
+    return (int)KERNEL(SYS_setpgid, process, group);
 }
 
 __attribute__((constructor)) static void attach(void) {
@@ -118,18 +86,13 @@ __attribute__((constructor)) static void attach(void) {
     }
 }
 
-static void *next_definition(const char *name) {
-    /* Condition variables have an older version, which dlsym prefers before glibc 2.36. */
-    void *function = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");
+void *next_definition(const char *name) {
+    /* Two functions have an older version, which dlsym prefers before glibc 2.36. */
+    void *function = strcmp(name, "pthread_cond_timedwait") == 0 ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2")
+                     : strcmp(name, "timer_settime") == 0        ? dlvsym(RTLD_NEXT, name, "GLIBC_2.3.3")
+                                                                 : NULL;
     return function != NULL ? function : dlsym(RTLD_NEXT, name);
 }
-
-/* Declares `real`, the function that this one replaces. */
-#define REAL(name)                                                                                                     \
-    static __typeof__(name) *_Atomic real;                                                                             \
-    if (real == NULL) {                                                                                                \
-        real = (__typeof__(name) *)next_definition(#name);                                                             \
-    }
 
 /* Reading the time */
 
@@ -147,7 +110,7 @@ static struct timeval timeval_of(int64_t time) {
 
 static int64_t origin(clockid_t clock) {
     bool is_realtime = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || clock == CLOCK_TAI;
-    return is_realtime ? REALTIME_ORIGIN + page()->wall_offset : MONOTONIC_ORIGIN;
+    return (is_realtime ? REALTIME_ORIGIN + page()->wall_offset : MONOTONIC_ORIGIN) + page()->lead;
 }
 
 /* The time until an absolute deadline. A condition variable does not tell its clock, but the origins are far apart. */
@@ -158,7 +121,7 @@ static int64_t time_until(const struct timespec *deadline) {
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
     if (page() == NULL || clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID) {
-        return (int)syscall(SYS_clock_gettime, clock, time);
+        return (int)KERNEL(SYS_clock_gettime, clock, (long)time);
     }
     int64_t now = origin(clock) + page()->now;
     *time = (struct timespec){now / SECOND, now % SECOND};
@@ -186,12 +149,12 @@ time_t time(time_t *result) {
 
 /* Timers */
 
-static struct timer *claim_timer(int64_t thread, int64_t duration, bool is_alarm) {
+static struct timer *claim_timer(int64_t thread, int64_t duration, int signal) {
     for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
         int64_t nobody = 0;
         if (atomic_compare_exchange_strong(&timer->thread, &nobody, thread)) {
             timer->deadline = page()->now + duration;
-            timer->is_alarm = is_alarm;
+            timer->signal = signal;
             timer->timeout = (struct timespec){NEVER, 0};
             return timer;
         }
@@ -211,7 +174,7 @@ static struct timer *start_timer(int64_t duration) {
     sigemptyset(&signals);
     sigaddset(&signals, WAKE_SIGNAL);
     pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
-    return claim_timer(syscall(SYS_gettid), duration, false);
+    return claim_timer(KERNEL(SYS_gettid, 0), duration, WAKE_SIGNAL);
 }
 
 /* Returns whether the timer has expired. */
@@ -325,6 +288,12 @@ int epoll_wait(int epoll, struct epoll_event *events, int count, int millisecond
     return epoll_pwait(epoll, events, count, milliseconds, NULL);
 }
 
+int epoll_pwait2(int epoll, struct epoll_event *events, int count, const struct timespec *timeout,
+                 const sigset_t *mask) {
+    int64_t milliseconds = timeout == NULL ? -1 : (nanoseconds(timeout) + MILLISECOND - 1) / MILLISECOND;
+    return epoll_pwait(epoll, events, count, milliseconds > INT_MAX ? -1 : (int)milliseconds, mask);
+}
+
 int pselect(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *restrict errors,
             const struct timespec *restrict timeout, const sigset_t *restrict mask) {
     REAL(pselect)
@@ -397,17 +366,58 @@ int sem_timedwait(sem_t *restrict semaphore, const struct timespec *restrict dea
     return sem_clockwait(semaphore, CLOCK_REALTIME, deadline);
 }
 
-/* Alarms. One that repeats stays real. */
+int pthread_mutex_timedlock(pthread_mutex_t *restrict mutex, const struct timespec *restrict deadline) {
+    REAL(pthread_mutex_timedlock)
+    WAIT_UNTIL_DEADLINE(real(mutex, deadline))
+    return has_expired && result != 0 ? ETIMEDOUT : result;
+}
+
+long wait_for_futex(const long arguments[6], bool is_absolute) {
+    const struct timespec *timeout = (const struct timespec *)arguments[3];
+    int64_t duration = is_absolute ? time_until(timeout) : nanoseconds(timeout);
+    if (duration <= 0) {
+        return KERNEL(SYS_futex, arguments[0], arguments[1], arguments[2], (long)&long_ago, 0, arguments[5]);
+    }
+    struct timer *timer = start_timer(duration);
+    long result = KERNEL(SYS_futex, arguments[0], arguments[1], arguments[2], (long)&timer->timeout, 0, arguments[5]);
+    if (stop_timer(timer) && result != 0) {
+        errno = ETIMEDOUT;
+    }
+    return result;
+}
+
+/* Alarms. One that repeats stays real, like the kernel's other timers, and the harness is told while it is set. */
+
+static void note_real_timer(int64_t call, bool is_set) {
+    if (page() != NULL && (is_set || page()->real_timer == call)) {
+        page()->real_timer = is_set ? call : 0;
+    }
+}
+
+int timerfd_settime(int file, int flags, const struct itimerspec *value, struct itimerspec *previous) {
+    note_real_timer(SYS_timerfd_settime, value != NULL && is_timed(&value->it_value));
+    return (int)KERNEL(SYS_timerfd_settime, file, flags, (long)value, (long)previous);
+}
+
+int timer_settime(timer_t timer, int flags, const struct itimerspec *restrict value,
+                  struct itimerspec *restrict previous) {
+    REAL(timer_settime)
+    note_real_timer(SYS_timer_settime, value != NULL && is_timed(&value->it_value));
+    return real(timer, flags, value, previous);
+}
 
 int setitimer(__itimer_which_t which, const struct itimerval *restrict value, struct itimerval *restrict previous) {
     REAL(setitimer)
+    if (which == ITIMER_REAL && value != NULL) {
+        note_real_timer(SYS_setitimer, timerisset(&value->it_value) && timerisset(&value->it_interval));
+    }
     if (page() == NULL || which != ITIMER_REAL || value == NULL || timerisset(&value->it_interval)) {
         return real(which, value, previous);
     }
     int result = real(which, &(struct itimerval){{0, 0}, {0, 0}}, previous);
     int64_t process = getpid();
     for (struct timer *timer = page()->timers; timer < page()->timers + TIMERS; timer++) {
-        if (timer->thread == process && timer->is_alarm) {
+        if (timer->thread == process && timer->signal == SIGALRM) {
             if (previous != NULL && timer->deadline > page()->now) {
                 previous->it_value = timeval_of(timer->deadline - page()->now);
             }
@@ -415,7 +425,7 @@ int setitimer(__itimer_which_t which, const struct itimerval *restrict value, st
         }
     }
     if (timerisset(&value->it_value)) {
-        claim_timer(process, nanoseconds_of_timeval(&value->it_value), true);
+        claim_timer(process, nanoseconds_of_timeval(&value->it_value), SIGALRM);
     }
     return result;
 }
@@ -424,62 +434,4 @@ unsigned alarm(unsigned seconds) {
     struct itimerval previous = {{0, 0}, {0, 0}};
     setitimer(ITIMER_REAL, &(struct itimerval){{0, 0}, {seconds, 0}}, &previous);
     return (unsigned)previous.it_value.tv_sec + (previous.it_value.tv_usec > 0);
-}
-
-/* Connections */
-
-static bool is_among(const int64_t *ports, int64_t port) {
-    for (int index = 0; index < PORTS; index++) {
-        if (ports[index] == port) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A worker may connect only to the harness: one that used a default port would run each schedule on somebody's data. */
-int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
-    REAL(connect)
-    const struct sockaddr *address = argument.__sockaddr__;
-    int type = 0;
-    getsockopt(socket, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
-    if (page() == NULL || type != SOCK_STREAM || (address->sa_family != AF_INET && address->sa_family != AF_INET6)) {
-        return real(socket, argument, length);
-    }
-    const struct sockaddr_in *v4 = argument.__sockaddr_in__;
-    const struct sockaddr_in6 *v6 = argument.__sockaddr_in6__;
-    bool is_v4 = address->sa_family == AF_INET;
-    int64_t port = ntohs(is_v4 ? v4->sin_port : v6->sin6_port);
-    bool is_loopback = is_v4 ? v4->sin_addr.s_addr == htonl(INADDR_LOOPBACK)
-                             : IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr) && v6->sin6_addr.s6_addr32[3] == htonl(INADDR_LOOPBACK);
-    bool is_given = is_among(page()->ports, port);
-    if (!page()->is_server && (!is_loopback || !is_given || is_among(page()->closed_ports, port))) {
-        if (!is_given) {
-            page()->refused_port = port;
-        }
-        errno = ECONNREFUSED;
-        return -1;
-    }
-    /* Nagle's algorithm would hold back a second write until a timer of the kernel sends an acknowledgement. */
-    setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
-    return real(socket, argument, length);
-}
-
-/* Randomness: SplitMix64, so that tokens and jitter are the same in each run. */
-
-ssize_t getrandom(void *buffer, size_t length, unsigned flags) {
-    if (page() == NULL || page()->random_state == 0) {
-        return syscall(SYS_getrandom, buffer, length, flags);
-    }
-    for (size_t index = 0; index < length; index++) {
-        uint64_t bits = atomic_fetch_add(&page()->random_state, UINT64_C(0x9e3779b97f4a7c15));
-        bits = (bits ^ (bits >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
-        bits = (bits ^ (bits >> 27)) * UINT64_C(0x94d049bb133111eb);
-        ((unsigned char *)buffer)[index] = (unsigned char)(bits >> 56);
-    }
-    return (ssize_t)length;
-}
-
-int getentropy(void *buffer, size_t length) {
-    return getrandom(buffer, length, 0) < 0 ? -1 : 0;
 }

@@ -8,6 +8,8 @@ use clap::builder::PossibleValue;
 pub(crate) enum Setting {
     /// Sets a variable.
     Set(&'static str, &'static str),
+    /// Sets a variable, unless the user has.
+    Default(&'static str, &'static str),
     /// Writes a file, and adds `option` and the file's path to the user's value of `variable`.
     Load {
         variable: &'static str,
@@ -24,7 +26,7 @@ pub struct Runtime {
     description: &'static str,
     extension: &'static str,
     template: &'static str,
-    /// Labels and commands, in which `{file}` stands for the worker's source.
+    /// Labels and commands, in which `{file}` stands for the worker's source, and `{stem}` for that without its extension.
     next_steps: &'static [(&'static str, &'static str)],
     settings: &'static [Setting],
 }
@@ -65,11 +67,67 @@ pub(crate) const NODE: Runtime = Runtime {
     ],
 };
 
-const RUNTIMES: &[Runtime] = &[PYTHON, NODE];
+const GO: Runtime = Runtime {
+    name: "go",
+    description: "A Go program",
+    extension: "go",
+    template: include_str!("../templates/worker.go"),
+    next_steps: &[
+        ("Build it:", "go build {file}"),
+        ("Test it:", "fencepost test -- ./{stem}"),
+    ],
+    settings: &[
+        // Goroutines that run in parallel would send their requests in varying orders.
+        Setting::Set("GOMAXPROCS", "1"),
+        // Lets a worker seed `math/rand`. With `randautoseed=0`, all workers would draw the same tokens.
+        Setting::Default("GODEBUG", "randseednop=0"),
+    ],
+};
+
+const JAVA: Runtime = Runtime {
+    name: "java",
+    description: "A Java program",
+    extension: "java",
+    template: include_str!("../templates/worker.java"),
+    next_steps: &[
+        ("Build it:", "javac -d {stem} {file}"),
+        (
+            "Test it:",
+            "fencepost test -- java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp {stem} Worker",
+        ),
+    ],
+    settings: &[],
+};
+
+const RUST: Runtime = Runtime {
+    name: "rust",
+    description: "A Rust program",
+    extension: "rs",
+    template: include_str!("../templates/worker.rs"),
+    next_steps: &[
+        ("Build it:", "rustc --edition 2021 {file}"),
+        ("Test it:", "fencepost test -- ./{stem}"),
+    ],
+    settings: &[],
+};
+
+const RUNTIMES: &[Runtime] = &[PYTHON, NODE, GO, JAVA, RUST];
+
+/// Ruby has no template.
+const RUBY: Setting = Setting::Load {
+    variable: "RUBYOPT",
+    option: "-r",
+    file: "seed.rb",
+    text: include_str!("../preload/seed.rb"),
+};
 
 /// Every worker gets the settings of all runtimes, because a script may start any of them.
 pub(crate) fn settings() -> impl Iterator<Item = Setting> {
-    RUNTIMES.iter().flat_map(|it| it.settings).copied()
+    RUNTIMES
+        .iter()
+        .flat_map(|it| it.settings)
+        .copied()
+        .chain([RUBY])
 }
 
 impl Runtime {
@@ -85,10 +143,12 @@ impl Runtime {
 
     /// The commands that prepare and test the worker in `file`.
     pub fn next_steps(self, file: &str) -> String {
-        let steps = self.next_steps.iter();
-        steps
-            .map(|(label, command)| format!("{label:21}{}\n", command.replace("{file}", file)))
-            .collect()
+        let stem = file.rsplit_once('.').map_or(file, |it| it.0);
+        let line = |(label, command): &(&str, &str)| {
+            let command = command.replace("{stem}", stem).replace("{file}", file);
+            format!("{label:21}{command}\n")
+        };
+        self.next_steps.iter().map(line).collect()
     }
 }
 

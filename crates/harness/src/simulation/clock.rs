@@ -1,6 +1,16 @@
-//! The harness's side of the virtual clock: the file that it shares with `preload/clock.c`.
+//! The harness's side of the virtual clock: the file that it shares with the library in `preload`, or the [`tracer`].
 //!
 //! Linux keeps a file's reads and writes coherent with its mappings, so this side needs no mapping of its own.
+
+mod filter;
+mod mechanism;
+mod process;
+mod real_time;
+mod sys;
+#[cfg(test)]
+mod tests;
+#[cfg_attr(not(target_arch = "x86_64"), path = "clock/no_tracer.rs")]
+mod tracer;
 
 use std::fs::File;
 use std::os::unix::fs::FileExt;
@@ -10,6 +20,8 @@ use std::process::Command;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
+pub(super) use self::mechanism::Mechanism;
+pub(super) use self::process::Process;
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 
@@ -29,16 +41,22 @@ const IS_SERVER: usize = 3;
 const REFUSED_PORT: usize = 4;
 const RAN_OUT_OF_TIMERS: usize = 5;
 const WALL_OFFSET: usize = 6;
-const FIRST_PORT: usize = 7;
+/// Nanoseconds that a worker's clock is ahead. Each expiry adds one, because Ruby, for example, waits until the time is
+/// later than its deadline. The first value depends on the seed, because Java seeds `Random` from the time.
+const LEAD: usize = 7;
+const REAL_TIMER: usize = 8;
+const FIRST_PORT: usize = 9;
 const FIRST_CLOSED_PORT: usize = FIRST_PORT + PORTS;
-const FIRST_TIMER: usize = FIRST_CLOSED_PORT + PORTS;
+const FIRST_TIMED_SOCKET: usize = FIRST_CLOSED_PORT + PORTS;
+const FIRST_TIMER: usize = FIRST_TIMED_SOCKET + 2 * SOCKETS;
+const SOCKETS: usize = 32;
 const PORTS: usize = 10;
 const TIMERS: usize = 128;
 
 // The words of `struct timer`.
 const THREAD: usize = 0;
 const DEADLINE: usize = 1;
-const IS_ALARM: usize = 2;
+const SIGNAL: usize = 2;
 const TIMEOUT: usize = 3;
 const TIMER_WORDS: usize = 5;
 
@@ -49,6 +67,12 @@ pub(super) struct Timer {
     pub(super) thread: Pid,
     is_alarm: bool,
     first_word: usize,
+}
+
+impl Timer {
+    pub(super) fn is_wait_of(&self, thread: Pid) -> bool {
+        self.thread == thread && !self.is_alarm
+    }
 }
 
 /// The clock of one process and its descendants.
@@ -79,6 +103,12 @@ impl Clock {
     fn write(&self, word: usize, value: u64) -> Result<()> {
         let offset = (word * WORD) as u64;
         Ok(self.file.write_all_at(&value.to_ne_bytes(), offset)?)
+    }
+
+    fn get(&self, word: usize) -> Result<u64> {
+        let mut bytes = [0; WORD];
+        self.file.read_exact_at(&mut bytes, (word * WORD) as u64)?;
+        Ok(u64::from_ne_bytes(bytes))
     }
 
     fn read(&self) -> Result<[u8; SIZE]> {
@@ -146,11 +176,13 @@ impl Clock {
     }
 
     pub(super) fn seed(&self, seed: u32) -> Result<()> {
+        self.write(LEAD, (seed % 997).into())?;
         self.write(RANDOM_STATE, seed.into())
     }
 
     /// Frees all timers, after their process has ended.
     pub(super) fn clear_timers(&self) -> Result<()> {
+        self.write(REAL_TIMER, 0)?;
         let zeros = [0; TIMERS * TIMER_WORDS * WORD];
         Ok(self
             .file
@@ -161,12 +193,10 @@ impl Clock {
     pub(super) fn timers(&self, threads: &[Pid]) -> Result<Vec<Timer>> {
         let page = self.read()?;
         if word(&page, RAN_OUT_OF_TIMERS) != 0 {
-            return Err(Error::new(format!(
-                "more than {TIMERS} threads of a process wait with a timeout"
-            )));
+            return Err(too_many_timers());
         }
         let mut timers = Vec::new();
-        for first_word in (FIRST_TIMER..SIZE / WORD).step_by(TIMER_WORDS) {
+        for first_word in timer_slots() {
             let thread = word(&page, first_word + THREAD);
             if thread == 0 {
                 continue;
@@ -181,7 +211,7 @@ impl Clock {
                 Some(&thread) => timers.push(Timer {
                     deadline: word(&page, first_word + DEADLINE).div_ceil(NANOSECONDS),
                     thread,
-                    is_alarm: word(&page, first_word + IS_ALARM) != 0,
+                    is_alarm: word(&page, first_word + SIGNAL) == Signal::SIGALRM as u64,
                     first_word,
                 }),
             }
@@ -192,30 +222,56 @@ impl Clock {
     /// Ends every timed wait early, without moving the clock.
     pub(super) fn end_waits(&self) -> Result<()> {
         let page = self.read()?;
-        for first_word in (FIRST_TIMER..SIZE / WORD).step_by(TIMER_WORDS) {
+        for first_word in timer_slots() {
             if let Ok(thread @ 1..) = i32::try_from(word(&page, first_word + THREAD))
-                && word(&page, first_word + IS_ALARM) == 0
+                && word(&page, first_word + SIGNAL) != Signal::SIGALRM as u64
             {
                 self.write(first_word + TIMEOUT, 0)?;
-                let _ = kill(Pid::from_raw(thread), Signal::SIGSTKFLT); // The thread may have ended.
+                self.signal(Pid::from_raw(thread), first_word)?;
             }
         }
         Ok(())
     }
 
-    /// Ends a wait, and returns whether it was due. A signal that is sent to a thread's id goes to that thread.
+    /// Ends a wait, and returns whether it was due.
     pub(super) fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
         let Some(timer) = timer.filter(|it| it.deadline <= now) else {
             return Ok(false);
         };
-        let (word, signal) = match timer.is_alarm {
-            true => (THREAD, Signal::SIGALRM),
-            false => (TIMEOUT, Signal::SIGSTKFLT),
-        };
+        if self.get(IS_SERVER)? == 0 {
+            self.write(LEAD, self.get(LEAD)? + 1)?;
+        }
+        let word = if timer.is_alarm { THREAD } else { TIMEOUT };
         self.write(timer.first_word + word, 0)?;
-        let _ = kill(timer.thread, signal); // A thread that has just been killed needs no signal.
+        self.signal(timer.thread, timer.first_word)?;
         Ok(true)
     }
+
+    /// Sends a timer's signal. One that is sent to a sleeping thread's id goes to that thread.
+    fn signal(&self, thread: Pid, first_word: usize) -> Result<()> {
+        let number = i32::try_from(self.get(first_word + SIGNAL)?).ok();
+        // A thread that has just been killed needs no signal.
+        let _ = kill(thread, number.and_then(|it| Signal::try_from(it).ok()));
+        Ok(())
+    }
+}
+
+/// The first word of each timer.
+fn timer_slots() -> impl Iterator<Item = usize> {
+    (FIRST_TIMER..SIZE / WORD).step_by(TIMER_WORDS)
+}
+
+fn too_many_timers() -> Error {
+    Error::new(format!(
+        "more than {TIMERS} threads of a process wait with a timeout"
+    ))
+}
+
+/// The word that has the inode of this descriptor, if it is a socket with a timeout.
+fn timed_socket_word(descriptor: u64, is_sending: bool) -> usize {
+    FIRST_TIMED_SOCKET
+        + usize::from(is_sending) * SOCKETS
+        + usize::from(descriptor.to_le_bytes()[0]) % SOCKETS
 }
 
 fn word(page: &[u8; SIZE], index: usize) -> u64 {

@@ -3,7 +3,7 @@
 //! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
 
 use std::fs::{self, File};
-use std::io::{self, Read};
+use std::io::Read;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -20,11 +20,30 @@ const SHORTEST_NAP: Duration = Duration::from_micros(50);
 const LONGEST_NAP: Duration = Duration::from_millis(2);
 const NAPS_PER_SCAN: usize = 30;
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct SystemCall {
+    pub(super) number: libc::c_long,
+    pub(super) arguments: [u64; 6],
+}
+
+impl SystemCall {
+    fn parse(text: &str) -> Option<SystemCall> {
+        let mut words = text.split_ascii_whitespace();
+        let (number, mut arguments) = (words.next()?.parse().ok()?, [0; 6]);
+        for argument in &mut arguments {
+            *argument = u64::from_str_radix(words.next()?.strip_prefix("0x")?, 16).ok()?;
+        }
+        Some(SystemCall { number, arguments })
+    }
+}
+
 /// A process and its descendants, at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Tree {
     pub(super) processes: Vec<Pid>,
     pub(super) threads: Vec<Pid>,
+    /// What the threads are blocked in. Only [`wait`] fills this in.
+    pub(super) calls: Vec<(Pid, SystemCall)>,
     processor_time: Duration,
 }
 
@@ -49,11 +68,23 @@ impl Tree {
         tree
     }
 
-    fn running_thread(&self) -> Option<Pid> {
-        let threads = || self.threads.iter().copied();
-        threads()
-            .find(|it| !is_asleep(*it))
-            .or_else(|| threads().find(|it| !is_blocked(*it)))
+    fn running_thread(&mut self) -> Option<Pid> {
+        if let Some(thread) = self.threads.iter().find(|it| !is_asleep(**it)) {
+            return Some(*thread);
+        }
+        // A thread is marked as asleep before it checks whether it must wait, and may be preempted in between. The kernel
+        // names its system call only once it has left the run queue. Reading that needs the right to trace the thread.
+        for &thread in &self.threads {
+            match fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall")) {
+                Ok(text) if text.starts_with("running") => return Some(thread),
+                Ok(text) => self
+                    .calls
+                    .extend(SystemCall::parse(&text).map(|it| (thread, it))),
+                Err(_) if is_asleep(thread) => {}
+                Err(_) => return Some(thread),
+            }
+        }
+        None
     }
 
     /// Whether no thread has run since the tree was read. One that was seen asleep could have been woken by another,
@@ -69,7 +100,7 @@ fn ids(text: &str) -> impl Iterator<Item = Pid> {
     numbers.map(Pid::from_raw)
 }
 
-fn processor_time(process: Pid) -> Duration {
+pub(super) fn processor_time(process: Pid) -> Duration {
     let time = clock_getcpuclockid(process).and_then(nix::time::clock_gettime);
     time.map_or(Duration::ZERO, Duration::from)
 }
@@ -85,17 +116,28 @@ fn state(thread: Pid) -> Option<u8> {
 
 /// A thread that has vanished is not asleep: its end may have woken another.
 fn is_asleep(thread: Pid) -> bool {
-    matches!(state(thread), Some(b'S' | b'T' | b'Z'))
+    match state(thread) {
+        Some(b'S' | b'T') => true,
+        // A parent learns that its child has ended only after the tracer has.
+        Some(b'Z') => {
+            status_field(thread, "TracerPid") == Some(0) || is_outlived_main_thread(thread)
+        }
+        _ => false,
+    }
 }
 
-fn system_call(thread: Pid) -> io::Result<String> {
-    fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall"))
+fn is_outlived_main_thread(thread: Pid) -> bool {
+    status_field(thread, "Tgid") == Some(thread.as_raw())
+        && status_field(thread, "Threads") > Some(1)
 }
 
-/// A thread is marked as asleep before it checks whether it must wait, and may be preempted in between. The kernel
-/// names its system call only once it has left the run queue. Reading that needs the right to trace the thread.
-fn is_blocked(thread: Pid) -> bool {
-    system_call(thread).map_or_else(|_| is_asleep(thread), |it| !it.starts_with("running"))
+/// A number in a thread's `status` file.
+pub(super) fn status_field(thread: Pid, name: &str) -> Option<i32> {
+    let status = fs::read_to_string(format!("/proc/{thread}/status")).ok()?;
+    let value = status
+        .lines()
+        .find_map(|it| it.strip_prefix(name)?.strip_prefix(':'));
+    value?.trim().parse().ok()
 }
 
 /// Waits until the tree of `root` is quiescent. `None` if it keeps running.
@@ -113,7 +155,7 @@ pub(super) fn wait(
         if stop.load(Ordering::Relaxed) {
             return Err(Error::Interrupted);
         }
-        let tree = Tree::of(root);
+        let mut tree = Tree::of(root);
         let running = tree.running_thread();
         let is_quiescent = running.is_none() && tree.has_not_run();
         if !drain()? && is_quiescent {
@@ -126,33 +168,9 @@ pub(super) fn wait(
         // Watching one thread costs far less than reading the tree.
         for _ in 0..NAPS_PER_SCAN {
             std::thread::sleep((start.elapsed() / 4).clamp(SHORTEST_NAP, LONGEST_NAP));
-            if running.and_then(state) != Some(b'R') {
+            if !matches!(running.and_then(state), Some(b'R' | b't')) {
                 break;
             }
         }
-    }
-}
-
-/// Whether a sleeping thread is in a system call that ends after some real time.
-pub(super) fn has_real_timeout(thread: Pid) -> bool {
-    let call = system_call(thread).unwrap_or_default();
-    let mut words = call.split_whitespace();
-    let number = words.next().and_then(|it| it.parse::<libc::c_long>().ok());
-    let arguments: Vec<u64> = words
-        .filter_map(|it| u64::from_str_radix(it.trim_start_matches("0x"), 16).ok())
-        .collect();
-    let is_pointer = |index: usize| arguments.get(index).is_some_and(|it| *it != 0);
-    let is_milliseconds = |index: usize| arguments.get(index).is_some_and(|it| it & (1 << 31) == 0);
-    match number {
-        Some(libc::SYS_nanosleep | libc::SYS_clock_nanosleep) => true,
-        Some(libc::SYS_futex | libc::SYS_epoll_pwait2) => is_pointer(3),
-        Some(libc::SYS_ppoll) => is_pointer(2),
-        Some(libc::SYS_pselect6) => is_pointer(4),
-        Some(libc::SYS_epoll_pwait) => is_milliseconds(3),
-        #[cfg(target_arch = "x86_64")]
-        Some(libc::SYS_epoll_wait) => is_milliseconds(3),
-        #[cfg(target_arch = "x86_64")]
-        Some(libc::SYS_poll) => is_milliseconds(2),
-        _ => false,
     }
 }

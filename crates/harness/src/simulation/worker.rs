@@ -5,16 +5,16 @@ use std::fs;
 use std::io::{self, PipeReader, Read, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
-use std::os::unix::process::{CommandExt, ExitStatusExt};
+use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, ExitStatus, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::sync::atomic::AtomicBool;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
-use nix::sys::signal::{Signal, kill, killpg};
+use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use super::clock::{self, Clock, Timer};
+use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
 use crate::error::{Error, Result};
 use crate::options::Options;
@@ -45,35 +45,13 @@ pub(super) fn install(directory: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A running command. Dropping it kills the command and its descendants.
-struct Process {
-    child: Child,
+/// A running command, and our ends of its standard streams.
+struct Running {
+    child: Process,
     stdout: PipeReader,
     stderr: PipeReader,
     /// The connection to the fork server, if this is one.
     control: Option<UnixStream>,
-}
-
-impl Process {
-    fn id(&self) -> Pid {
-        Pid::from_raw(self.child.id().cast_signed())
-    }
-
-    fn kill_descendants(&self) {
-        for process in &Tree::of(self.id()).processes[1..] {
-            let _ = kill(*process, Signal::SIGKILL); // It may have ended.
-        }
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        if let Ok(None) = self.child.try_wait() {
-            self.kill_descendants();
-        }
-        let _ = killpg(self.id(), Signal::SIGKILL);
-        let _ = self.child.wait();
-    }
 }
 
 pub(super) struct Worker<'a> {
@@ -84,14 +62,15 @@ pub(super) struct Worker<'a> {
     /// The data store's, then those of the lock servers.
     ports: Vec<u16>,
     pub(super) clock: Clock,
-    process: Option<Process>,
+    pub(super) mechanism: Mechanism,
+    process: Option<Running>,
     variables: Vec<(&'static str, String)>,
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
     pub(super) status: Option<ExitStatus>,
     pub(super) next_timer: Option<Timer>,
-    /// Whether each step checks that the worker obeys the virtual clock.
+    /// Whether each step checks that the worker has loaded the preloaded library.
     pub(super) is_examined: bool,
 }
 
@@ -114,6 +93,7 @@ impl<'a> Worker<'a> {
             directory: directory.to_owned(),
             ports,
             clock,
+            mechanism: Mechanism::for_command(&options.command)?,
             process: None,
             variables: Vec::new(),
             output: Vec::new(),
@@ -144,11 +124,13 @@ impl<'a> Worker<'a> {
             .env("FENCEPOST_DATA_PORT", self.ports[0].to_string())
             .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
             .env("FENCEPOST_SEED", self.seed().to_string())
-            .envs(self.variables.iter().cloned())
-            .process_group(0);
+            .envs(self.variables.iter().cloned());
         for setting in runtime::settings() {
             match setting {
                 Setting::Set(variable, value) => command.env(variable, value),
+                Setting::Default(variable, value) => {
+                    command.env(variable, std::env::var_os(variable).unwrap_or(value.into()))
+                }
                 Setting::Load {
                     variable,
                     option,
@@ -162,11 +144,10 @@ impl<'a> Worker<'a> {
                 }
             };
         }
-        self.clock.attach(&mut command);
         command
     }
 
-    fn spawn(&self) -> io::Result<Process> {
+    fn spawn(&self) -> io::Result<Running> {
         let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
         for reader in [&stdout, &stderr] {
             fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
@@ -180,12 +161,12 @@ impl<'a> Worker<'a> {
             false => (None, Stdio::null()),
         };
         let mut command = self.command();
-        let child = command
+        command
             .stdin(stdin)
             .stdout(stdout_writer)
-            .stderr(stderr_writer)
-            .spawn()?;
-        Ok(Process {
+            .stderr(stderr_writer);
+        let child = Process::spawn(command, &self.clock, self.mechanism)?;
+        Ok(Running {
             child,
             stdout,
             stderr,
@@ -222,15 +203,35 @@ impl<'a> Worker<'a> {
 
     /// Waits until the worker can do nothing more without input or time.
     pub(super) fn settle(&mut self) -> Result<()> {
+        let Some(tree) = self.wait()? else {
+            return Ok(());
+        };
+        let timers = self.clock.timers(&tree.threads)?;
+        if self.status.is_some() {
+            return Ok(());
+        }
+        self.next_timer = timers.iter().copied().min();
+        self.examine(&tree, &timers)
+    }
+
+    /// Waits for quiescence. `None` if the worker had already ended.
+    fn wait(&mut self) -> Result<Option<Tree>> {
         let Some(root) = self
             .process
             .as_ref()
-            .map(Process::id)
+            .map(|it| it.child.id())
             .filter(|_| self.status.is_none())
         else {
-            return Ok(());
+            return Ok(None);
         };
-        let Some(tree) = quiescence::wait(root, self.stop, || self.read_output())? else {
+        let tree = quiescence::wait(root, self.stop, || {
+            let has_woken = self
+                .process
+                .as_ref()
+                .map_or(Ok(false), |it| it.child.allow_preemption())?;
+            Ok(self.read_output()? || has_woken)
+        })?;
+        let Some(tree) = tree else {
             return Err(self.error(&format!(
                 "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \
                  worker runs, so a busy wait never ends; sleep instead",
@@ -238,35 +239,42 @@ impl<'a> Worker<'a> {
                 REAL_TIME_LIMIT.as_secs()
             )));
         };
-        let timers = self.clock.timers(&tree.threads)?;
-        self.next_timer = timers.iter().copied().min();
         self.read_status()?;
-        if self.is_examined && self.status.is_none() {
-            self.examine(&tree, &timers)?;
-        }
-        Ok(())
+        Ok(Some(tree))
     }
 
+    /// Fails if anything in the worker depends on real time.
     fn examine(&self, tree: &Tree, timers: &[Timer]) -> Result<()> {
-        let is_virtual = |thread: &Pid| timers.iter().any(|it| it.thread == *thread);
+        let refuse =
+            |reason: &str| Err(self.error(&format!("ignores the virtual clock: {reason}")));
+        if let Some(name) = self.clock.real_timer()? {
+            return refuse(&format!(
+                "it sets a timer with {name}, which is not simulated. Use a sleep or a wait with a timeout instead"
+            ));
+        }
+        let lacks_library =
+            |id: Pid| self.mechanism == Mechanism::Library && !self.clock.is_attached(id);
         // A launcher, such as `uv run`, only waits for its child.
-        let leaves = tree.processes.iter().map(|it| Tree::of(*it));
-        let leaves: Vec<_> = leaves.filter(|it| it.processes.len() == 1).collect();
-        let mut threads = leaves.iter().flat_map(|it| &it.threads);
-        let reason = if !leaves
-            .iter()
-            .all(|it| self.clock.is_attached(it.processes[0]))
+        let is_launcher = |id: Pid| lacks_library(id) && Tree::of(id).processes.len() > 1;
+        if self.is_examined
+            && tree
+                .processes
+                .iter()
+                .any(|it| lacks_library(*it) && !is_launcher(*it))
         {
-            "it did not load the preloaded library"
-        } else if threads.any(|it| !is_virtual(it) && quiescence::has_real_timeout(*it)) {
-            "it waits with a timeout that does not go through the C library"
-        } else {
-            return Ok(());
-        };
-        Err(self.error(&format!(
-            "ignores the virtual clock: {reason}. Programs in Go, and those that are linked \
-             statically or with musl, cannot be tested"
-        )))
+            let advice = self.mechanism.advice();
+            return refuse(&format!("it did not load the preloaded library. {advice}"));
+        }
+        for (thread, call) in &tree.calls {
+            if !timers.iter().any(|it| it.is_wait_of(*thread))
+                && let Some(name) = self.clock.real_wait(*thread, call)
+                && !is_launcher(*thread)
+            {
+                let advice = self.mechanism.advice();
+                return refuse(&format!("it waits in real time, in {name}. {advice}"));
+            }
+        }
+        Ok(())
     }
 
     /// Returns whether a pipe may have been full.
@@ -334,8 +342,8 @@ impl<'a> Worker<'a> {
         while self.status.is_none() && self.process.is_some() {
             match &self.process {
                 Some(process) if process.control.is_some() => {
-                    process.kill_descendants();
-                    self.settle()?;
+                    process.child.kill_descendants();
+                    self.wait()?;
                 }
                 _ => {
                     (self.process, self.next_timer) = (None, None);
@@ -369,6 +377,14 @@ impl<'a> Worker<'a> {
             );
         }
         let output = self.output();
+        if self.mechanism == Mechanism::Library
+            && output.to_lowercase().contains("operation not permitted")
+        {
+            message += &format!(
+                "\n  A connection that bypasses the preloaded library is not permitted. {}.",
+                self.mechanism.advice()
+            );
+        }
         let mut lines: Vec<_> = output
             .lines()
             .rev()

@@ -46,27 +46,6 @@ fn a_busy_wait_is_refused() {
 }
 
 #[test]
-#[ignore = "needs Redis and a C compiler"]
-fn a_worker_that_bypasses_the_c_library_is_refused() {
-    let directory = tempfile::tempdir().unwrap();
-    let source = "#include <sys/syscall.h>\n#include <unistd.h>\n\
-                  int main(void) { return syscall(SYS_nanosleep, (long[]){100, 0}, 0); }";
-    std::fs::write(directory.path().join("worker.c"), source).unwrap();
-    for (linking, reason) in [("-static", "did not load"), ("-pie", "does not go through")] {
-        let mut compiler = Command::new("cc");
-        compiler
-            .args([linking, "worker.c", "-o", "worker"])
-            .current_dir(&directory);
-        assert!(compiler.status().unwrap().success());
-        let program = directory.path().join("worker");
-        assert_refused(
-            &[program.to_str().unwrap()],
-            &["ignores the virtual clock", reason],
-        );
-    }
-}
-
-#[test]
 #[ignore = "needs Redis and Python"]
 fn a_worker_cannot_reach_another_port() {
     let bystander = TcpListener::bind("127.0.0.1:0").unwrap();

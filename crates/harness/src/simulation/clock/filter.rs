@@ -1,0 +1,47 @@
+//! Seccomp filters. A process cannot remove one, and its children inherit it.
+
+use nix::libc;
+use seccompiler::{
+    BpfProgram, SeccompAction, SeccompCmpArgLen, SeccompCmpOp, SeccompCondition, SeccompFilter,
+    SeccompRule,
+};
+
+use super::Mechanism;
+
+/// The fourth argument of a `connect` that `preload/sockets.c` has checked.
+const CHECKED: u64 = 0x66_656e_6365;
+
+/// A system call, perhaps only if one of its arguments passes a test.
+pub(super) type Rule = (libc::c_long, Option<(u8, SeccompCmpOp, u64)>);
+
+/// Applies `action` to the calls that match a rule, and allows the others.
+pub(super) fn compile(rules: Vec<Rule>, action: SeccompAction) -> BpfProgram {
+    let rules = rules.into_iter().map(|(call, test)| {
+        let rule = test.map(|(argument, operator, value)| {
+            SeccompCondition::new(argument, SeccompCmpArgLen::Qword, operator, value)
+                .and_then(|it| SeccompRule::new(vec![it]))
+                .expect("the argument exists")
+        });
+        (call, Vec::from_iter(rule))
+    });
+    (std::env::consts::ARCH.try_into())
+        .and_then(|it| SeccompFilter::new(rules.collect(), SeccompAction::Allow, action, it))
+        .and_then(BpfProgram::try_from)
+        .expect("the filter is short, and build.rs has checked the processor")
+}
+
+/// Refuses the ways to open a connection that `mechanism` does not see.
+pub(super) fn guard(mechanism: Mechanism) -> BpfProgram {
+    let flag = libc::MSG_FASTOPEN.cast_unsigned().into();
+    let with_fast_open = |argument| Some((argument, SeccompCmpOp::MaskedEq(flag), flag));
+    let mut rules = vec![
+        (libc::SYS_io_uring_setup, None),
+        (libc::SYS_sendto, with_fast_open(3)),
+        (libc::SYS_sendmsg, with_fast_open(2)),
+        (libc::SYS_sendmmsg, with_fast_open(3)),
+    ];
+    if mechanism == Mechanism::Library {
+        rules.push((libc::SYS_connect, Some((3, SeccompCmpOp::Ne, CHECKED))));
+    }
+    compile(rules, SeccompAction::Errno(libc::EPERM.cast_unsigned()))
+}

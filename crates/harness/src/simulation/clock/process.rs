@@ -1,0 +1,76 @@
+//! A command that runs on a clock, by either mechanism.
+
+use std::io;
+use std::os::unix::process::CommandExt;
+use std::process::{Child, Command, ExitStatus};
+
+use nix::sys::signal::{Signal, kill, killpg};
+use nix::unistd::Pid;
+
+use super::tracer::Tracer;
+use super::{Clock, Mechanism, filter, sys};
+use crate::simulation::quiescence::Tree;
+
+/// Dropping it kills the command and its descendants.
+pub(crate) enum Process {
+    Preloaded(Child),
+    Traced(Tracer),
+}
+
+impl Process {
+    pub(crate) fn spawn(
+        mut command: Command,
+        clock: &Clock,
+        mechanism: Mechanism,
+    ) -> io::Result<Process> {
+        command.process_group(0);
+        match mechanism {
+            Mechanism::Library => {
+                clock.attach(&mut command);
+                sys::confine(&mut command, mechanism, vec![filter::guard(mechanism)]);
+                command.spawn().map(Process::Preloaded)
+            }
+            Mechanism::Tracer => Tracer::spawn(command, clock).map(Process::Traced),
+        }
+    }
+
+    pub(crate) fn id(&self) -> Pid {
+        match self {
+            Process::Preloaded(child) => Pid::from_raw(child.id().cast_signed()),
+            Process::Traced(tracer) => tracer.root(),
+        }
+    }
+
+    pub(crate) fn try_wait(&mut self) -> crate::Result<Option<ExitStatus>> {
+        match self {
+            Process::Preloaded(child) => Ok(child.try_wait()?),
+            Process::Traced(tracer) => tracer.try_wait(),
+        }
+    }
+
+    /// Lets Go preempt a goroutine that spins. Call it while waiting for quiescence. Returns whether it woke a thread.
+    pub(crate) fn allow_preemption(&self) -> crate::Result<bool> {
+        match self {
+            Process::Preloaded(_) => Ok(false),
+            Process::Traced(tracer) => tracer.allow_preemption(),
+        }
+    }
+
+    pub(crate) fn kill_descendants(&self) {
+        for process in &Tree::of(self.id()).processes[1..] {
+            let _ = kill(*process, Signal::SIGKILL); // It may have ended.
+        }
+    }
+}
+
+impl Drop for Process {
+    fn drop(&mut self) {
+        if let Ok(None) = self.try_wait() {
+            self.kill_descendants();
+        }
+        let _ = killpg(self.id(), Signal::SIGKILL);
+        if let Process::Preloaded(child) = self {
+            let _ = child.wait();
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! The system calls that the tracer intercepts, and its answers to those that do not wait.
+
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
+
+use nix::libc;
+use nix::sys::signal::Signal;
+use seccompiler::{BpfProgram, SeccompAction, SeccompCmpOp};
+
+use super::events::{Action, State};
+use super::page::SECOND;
+use super::tracee::{Call, Format, Outcome, Tracee, int};
+use super::waits::TIMED_CALLS;
+use crate::simulation::clock::filter;
+
+/// `/dev/random` and `/dev/urandom`.
+const RANDOM_DEVICES: [u64; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
+/// A longer request gets a short read, as from the kernel.
+const MOST_RANDOM_BYTES: u64 = 32 << 20;
+/// Where `itimerval` and `itimerspec` have the first expiry, after the interval.
+const VALUE: u64 = 16;
+
+pub(super) fn filter() -> BpfProgram {
+    let always = [
+        libc::SYS_clock_gettime,
+        libc::SYS_gettimeofday,
+        libc::SYS_time,
+        libc::SYS_alarm,
+        libc::SYS_setitimer,
+        libc::SYS_timer_settime,
+        libc::SYS_timerfd_settime,
+        libc::SYS_getrandom,
+        libc::SYS_connect,
+        libc::SYS_setsockopt,
+        libc::SYS_getsockopt,
+        libc::SYS_read,
+        libc::SYS_readv,
+        libc::SYS_recvfrom,
+        libc::SYS_recvmsg,
+        libc::SYS_restart_syscall,
+    ];
+    let timed = TIMED_CALLS
+        .iter()
+        .map(|it| (it.number, Some((it.argument, SeccompCmpOp::Ne, 0))));
+    let rules = always.into_iter().map(|it| (it, None)).chain(timed);
+    filter::compile(rules.collect(), SeccompAction::Trace(0))
+}
+
+pub(super) fn is_processor_clock(clock: libc::clockid_t) -> bool {
+    matches!(
+        clock,
+        ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID
+    )
+}
+
+impl State {
+    pub(super) fn on_call(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
+        let [first, second, third, ..] = call.arguments;
+        match call.number {
+            libc::SYS_clock_gettime if is_processor_clock(int(first)) => Ok(Action::Run),
+            libc::SYS_clock_gettime => {
+                tracee.write_time(second, Format::Timespec, self.reading(tracee, int(first))?)?;
+                Ok(Action::Answer(0))
+            }
+            libc::SYS_gettimeofday => {
+                let time = self.reading(tracee, libc::CLOCK_REALTIME)?;
+                tracee.write_time(first, Format::Timeval, time)?;
+                tracee.write_optional(second, &[0; 8])?;
+                Ok(Action::Answer(0))
+            }
+            libc::SYS_time => {
+                let seconds = self.reading(tracee, libc::CLOCK_REALTIME)? / SECOND;
+                tracee.write_optional(first, &seconds.to_ne_bytes())?;
+                Ok(Action::Answer(seconds))
+            }
+            libc::SYS_alarm => {
+                let left =
+                    self.set_alarm(tracee, i64::from(int(first).cast_unsigned()) * SECOND)?;
+                Ok(Action::Answer((left + SECOND - 1) / SECOND))
+            }
+            libc::SYS_setitimer if int(first) == libc::ITIMER_REAL && second != 0 => {
+                self.set_interval_timer(tracee, second, third)
+            }
+            libc::SYS_timer_settime | libc::SYS_timerfd_settime => {
+                let [_, _, value @ ..] = tracee.read_words::<4>(third)?;
+                self.clock.note_real_timer(call.number, value != [0, 0])?;
+                Ok(Action::Run)
+            }
+            libc::SYS_getrandom => self.fill_randomly(tracee, first, second),
+            libc::SYS_connect => self.on_connect(tracee, call),
+            libc::SYS_setsockopt | libc::SYS_getsockopt => self.on_socket_option(tracee, call),
+            libc::SYS_read | libc::SYS_readv | libc::SYS_recvfrom | libc::SYS_recvmsg => {
+                self.on_input(tracee, call)
+            }
+            libc::SYS_restart_syscall => self.restart_wait(tracee, call),
+            _ => self.on_timed_call(tracee, call),
+        }
+    }
+
+    fn reading(&mut self, tracee: Tracee, clock: libc::clockid_t) -> Outcome<i64> {
+        let earliest = self.thread(tracee).take_earliest_reading();
+        Ok(self.clock.origin(clock)? + self.clock.now()?.max(earliest))
+    }
+
+    /// Returns what was left of the previous alarm.
+    fn set_alarm(&self, tracee: Tracee, duration: i64) -> Outcome<i64> {
+        let (process, now) = (tracee.process()?, self.clock.now()?);
+        let previous = self.clock.stop_timer(process, Signal::SIGALRM)?;
+        if duration > 0 {
+            self.clock
+                .start_timer(process, Signal::SIGALRM, now + duration)?;
+        }
+        Ok(previous.map_or(0, |it| (it - now).max(0)))
+    }
+
+    /// One that repeats is only noted, which stops the test.
+    fn set_interval_timer(&self, tracee: Tracee, new: u64, old: u64) -> Outcome<Action> {
+        let interval = tracee.read_time(new, Format::Timeval)?;
+        let duration = tracee.read_time(new + VALUE, Format::Timeval)?;
+        self.clock
+            .note_real_timer(libc::SYS_setitimer, interval > 0 && duration > 0)?;
+        let left = self.set_alarm(tracee, duration)?;
+        if old != 0 {
+            tracee.write_time(old, Format::Timeval, 0)?;
+            tracee.write_time(old + VALUE, Format::Timeval, left)?;
+        }
+        Ok(Action::Answer(0))
+    }
+
+    pub(super) fn fill_randomly(
+        &self,
+        tracee: Tracee,
+        address: u64,
+        length: u64,
+    ) -> Outcome<Action> {
+        let length = length.min(MOST_RANDOM_BYTES);
+        let Some(bytes) = self.clock.random_bytes(length)? else {
+            return Ok(Action::Run);
+        };
+        tracee.write(address, &bytes)?;
+        Ok(Action::Answer(length.cast_signed()))
+    }
+
+    fn on_input(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
+        let [descriptor, buffer, length, ..] = call.arguments;
+        let Some(file) = tracee.file(descriptor) else {
+            return Ok(Action::Run);
+        };
+        let kind = file.file_type();
+        if call.number == libc::SYS_read
+            && kind.is_char_device()
+            && RANDOM_DEVICES.contains(&file.rdev())
+        {
+            return self.fill_randomly(tracee, buffer, length);
+        }
+        match self.receive_timeouts.get(&file.ino()) {
+            Some(&duration @ 1..) if kind.is_socket() => {
+                self.wait_for_input(tracee, call, duration)
+            }
+            _ => Ok(Action::Run),
+        }
+    }
+}

@@ -1,0 +1,113 @@
+//! Keeps Go's scheduler working while the clock stands still.
+//!
+//! Go preempts a goroutine when its monitor thread, sysmon, has seen it run for 10 ms. The garbage collector repeats a
+//! request to stop after 100 µs. If a process keeps computing at one instant, this ends those two waits, and shows only
+//! their callers a later time. The constants are those of `runtime/proc.go`.
+
+use std::path::Path;
+use std::time::Duration;
+
+use nix::libc;
+use nix::unistd::Pid;
+
+use super::WAKE_SIGNAL;
+use super::events::{State, Thread};
+use super::page::{MICROSECOND, MILLISECOND};
+use super::tracee::{Outcome, Tracee};
+use crate::error::Result;
+use crate::simulation::clock::mechanism::Linking;
+use crate::simulation::clock::sys::tracing::signal_thread;
+use crate::simulation::quiescence::processor_time;
+
+const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
+const TIME_SLICE: i64 = 10 * MILLISECOND;
+const COLLECTOR_WAIT: i64 = 100 * MICROSECOND;
+/// A process spins if it has used this much processor time at one instant.
+const PATIENCE: Duration = Duration::from_millis(100);
+
+/// The monitor thread of a process.
+pub(super) struct Monitor {
+    process: Pid,
+    /// The time that it sees, until the clock has caught up.
+    time: i64,
+    /// An instant, and the processor time from which the process counts as spinning then.
+    limit: Option<(i64, Duration)>,
+}
+
+impl Monitor {
+    fn sees_spinning(&mut self, now: i64) -> bool {
+        let used = processor_time(self.process);
+        let limit = self.limit.filter(|it| it.0 == now).map(|it| it.1);
+        let is_spinning = limit.is_some_and(|it| used > it);
+        if is_spinning || limit.is_none() {
+            self.limit = Some((now, used + PATIENCE));
+        }
+        is_spinning
+    }
+}
+
+impl Thread {
+    pub(super) fn runs_go(&mut self, tracee: Tracee) -> bool {
+        *self.is_go.get_or_insert_with(|| {
+            Linking::of(Path::new(&format!("/proc/{}/exe", tracee.0))) == Some(Linking::Go)
+        })
+    }
+
+    pub(super) fn take_earliest_reading(&mut self) -> i64 {
+        match &self.monitor {
+            Some(monitor) => monitor.time,
+            None => std::mem::take(&mut self.next_reading),
+        }
+    }
+}
+
+impl State {
+    /// Recognises the monitor. Returns whether the sleep is one of the scheduler's shorter ones, which only yield.
+    pub(super) fn on_go_sleep(&mut self, tracee: Tracee, duration: i64) -> Outcome<bool> {
+        let thread = self.thread(tracee);
+        if duration == MONITOR_FIRST_SLEEP && thread.monitor.is_none() {
+            thread.monitor = Some(Monitor {
+                process: tracee.process()?,
+                time: 0,
+                limit: None,
+            });
+        }
+        Ok(duration < MONITOR_FIRST_SLEEP)
+    }
+
+    /// Returns whether it woke a thread.
+    pub(super) fn allow_preemption(&mut self) -> Result<bool> {
+        let now = self.clock.now()?;
+        let monitors = self
+            .threads
+            .values_mut()
+            .filter_map(|it| it.monitor.as_mut());
+        let spinning: Vec<_> = monitors
+            .filter_map(|it| it.sees_spinning(now).then_some(it.process))
+            .collect();
+        if spinning.is_empty() {
+            return Ok(false);
+        }
+        let mut has_woken = false;
+        for (id, thread) in &mut self.threads {
+            let is_affected = Tracee(*id).process().is_ok_and(|it| spinning.contains(&it));
+            let Some(wait) = thread.wait.filter(|_| is_affected) else {
+                continue;
+            };
+            let is_futex = wait.call.number == libc::SYS_futex;
+            match &mut thread.monitor {
+                // In an idle process, the monitor waits on a futex for the next timer.
+                Some(monitor) if !is_futex || wait.deadline <= now => {
+                    monitor.time = monitor.time.max(now) + TIME_SLICE;
+                }
+                None if is_futex && wait.duration == COLLECTOR_WAIT => {
+                    thread.next_reading = wait.deadline;
+                }
+                _ => continue,
+            }
+            self.clock.stop_timer(*id, WAKE_SIGNAL)?;
+            has_woken |= signal_thread(*id, WAKE_SIGNAL).is_ok();
+        }
+        Ok(has_woken)
+    }
+}

@@ -1,0 +1,115 @@
+//! The virtual clock at the level of system calls, for programs that cannot preload the library.
+//!
+//! A thread of the harness starts the command and traces it and its descendants. A seccomp filter stops only the
+//! [`calls`] that concern time, randomness and [`sockets`]. The tracer keeps the same [`page`] as the library, so the
+//! rest of the harness cannot tell them apart.
+
+mod calls;
+mod events;
+mod go;
+mod page;
+mod sockets;
+mod tracee;
+mod waits;
+
+use std::io;
+use std::process::{Command, ExitStatus};
+use std::sync::{Arc, LazyLock, Mutex, MutexGuard, mpsc};
+use std::thread::JoinHandle;
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+
+use self::events::State;
+use super::{Clock, Mechanism, filter, sys};
+use crate::error::Result;
+
+/// Interrupts a wait. No thread can block it, and the tracer never delivers it.
+const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
+
+/// Why this machine does not let us trace.
+pub(super) fn obstacle() -> Option<&'static str> {
+    static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
+        // A child that gets as far as looking for this program has been traced and filtered.
+        let error = confined(Command::new("/dev/null/none")).status().err()?;
+        (error.kind() != io::ErrorKind::NotADirectory).then(|| {
+            format!(
+                "tracing is forbidden here: {error}. It needs `ptrace` and `seccomp`, \
+             kernel.yama.ptrace_scope below 2, and no debugger that follows children"
+            )
+        })
+    });
+    OBSTACLE.as_deref()
+}
+
+fn confined(mut command: Command) -> Command {
+    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter()];
+    sys::confine(&mut command, Mechanism::Tracer, filters);
+    command
+}
+
+/// A traced command. Its descendants end with it, and dropping this kills it.
+pub(crate) struct Tracer {
+    root: Pid,
+    state: Arc<Mutex<State>>,
+    thread: Option<JoinHandle<Result<ExitStatus>>>,
+    outcome: Option<Result<ExitStatus>>,
+}
+
+impl Tracer {
+    pub(super) fn spawn(command: Command, clock: &Clock) -> io::Result<Tracer> {
+        let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
+        let (sender, receiver) = mpsc::channel();
+        let shared = Arc::clone(&state);
+        let thread = std::thread::Builder::new().spawn(move || {
+            let root = Pid::from_raw(confined(command).spawn()?.id().cast_signed());
+            sender.send(root).expect("the caller waits");
+            events::trace(root, &shared)
+        })?;
+        match receiver.recv() {
+            Ok(root) => Ok(Tracer {
+                root,
+                state,
+                thread: Some(thread),
+                outcome: None,
+            }),
+            Err(_) => Err(io::Error::other(
+                join(thread).expect_err("the command did not start"),
+            )),
+        }
+    }
+
+    pub(super) fn root(&self) -> Pid {
+        self.root
+    }
+
+    pub(super) fn try_wait(&mut self) -> Result<Option<ExitStatus>> {
+        let has_ended =
+            |thread: &mut JoinHandle<_>| thread.is_finished() || kill(self.root, None).is_err();
+        if let Some(thread) = self.thread.take_if(has_ended) {
+            self.outcome = Some(join(thread));
+        }
+        self.outcome.clone().transpose()
+    }
+
+    pub(super) fn allow_preemption(&self) -> Result<bool> {
+        lock(&self.state).allow_preemption()
+    }
+}
+
+impl Drop for Tracer {
+    fn drop(&mut self) {
+        if let Some(thread) = self.thread.take() {
+            let _ = kill(self.root, Signal::SIGKILL); // It may have ended.
+            let _ = thread.join();
+        }
+    }
+}
+
+fn join(thread: JoinHandle<Result<ExitStatus>>) -> Result<ExitStatus> {
+    thread.join().expect("the tracer does not panic")
+}
+
+fn lock(state: &Mutex<State>) -> MutexGuard<'_, State> {
+    state.lock().expect("the tracer does not panic")
+}
