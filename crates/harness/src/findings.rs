@@ -94,8 +94,8 @@ pub(crate) struct Findings {
     pub(crate) diverged: Vec<Schedule>,
     /// Schedules that reached the limit of steps before their horizon.
     pub(crate) cut_short: Vec<Schedule>,
-    /// Workers that ended without holding, although nothing failed.
-    pub(crate) gave_up: BTreeSet<usize>,
+    /// Workers that gave up without a fault of their own and without a long holder, each with the first such schedule.
+    pub(crate) gave_up: BTreeMap<usize, Schedule>,
     /// Whether a timeout or Ctrl-C ended the search.
     pub(crate) was_stopped: bool,
     pub(crate) single_run: Option<SingleRun>,

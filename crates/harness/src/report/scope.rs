@@ -37,10 +37,10 @@ impl Report {
                 count(findings.diverged.len(), "schedule")
             )
         });
-        let gave_up = findings.gave_up.iter().map(|worker| {
+        let gave_up = findings.gave_up.iter().map(|(worker, schedule)| {
             format!(
-                "Warning: worker {} ends without holding when it has a rival and nothing fails. Let it \
-                 wait or retry, or a takeover is never tested.",
+                "Warning: worker {} gives up in {schedule}, without a fault of its own. Let it \
+                 wait or retry, or takeovers and stuck locks are not fully tested.",
                 worker_name(*worker)
             )
         });

@@ -106,6 +106,8 @@ pub(super) struct Write {
 pub(super) struct Conduct {
     /// Whether it has stopped asking for the lock before its last round.
     pub(super) has_given_up: bool,
+    /// When it began to linger, if its timers show that.
+    pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
     /// When a lock server executed a request of it, or sent it something.
     pub(super) contacts: Vec<Moment>,
@@ -235,6 +237,13 @@ impl Record {
     /// When and how the grant of a hold has ended.
     pub(super) fn end_of_grant(&self, hold: &Hold) -> Option<(Moment, End)> {
         self.grants[hold.grant?].end
+    }
+
+    /// When a worker stopped asking for the lock with a round left, if that is known.
+    pub(super) fn gave_up_at(&self, worker: usize, rounds: usize) -> Option<Moment> {
+        let conduct = &self.workers[worker];
+        let at = conduct.lingers_since.or(conduct.exit.map(|it| it.0));
+        at.filter(|_| self.holds_of(worker).count() < rounds)
     }
 
     /// Whether a worker is alive, does not hold, and has a round left.

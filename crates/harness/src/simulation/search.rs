@@ -104,12 +104,23 @@ impl Search<'_, '_> {
         findings
             .cut_short
             .extend(record.is_cut_short.then(|| schedule.clone()));
-        if schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short) {
-            let has_given_up =
-                |it: &usize| record.last_hold(*it).is_none() && !record.is_waiting(*it, 1);
-            findings
-                .gave_up
-                .extend((0..schedule.workload.0.len()).filter(has_given_up));
+        let is_easy =
+            schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short);
+        for worker in 0..schedule.workload.0.len() {
+            let is_spared = schedule
+                .faults
+                .iter()
+                .all(|it| it.worker != worker && !it.kind.strikes_server());
+            let was_free = record
+                .gave_up_at(worker, 1)
+                .is_some_and(|at| !record.holds.iter().any(|it| it.includes(at)));
+            let has_given_up = record.last_hold(worker).is_none() && !record.is_waiting(worker, 1);
+            if has_given_up && (is_easy || is_spared && was_free) {
+                findings
+                    .gave_up
+                    .entry(worker)
+                    .or_insert_with(|| schedule.clone());
+            }
         }
     }
 

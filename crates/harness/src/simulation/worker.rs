@@ -70,6 +70,7 @@ pub(super) struct Worker<'a> {
     unread: Vec<u8>,
     pub(super) status: Option<ExitStatus>,
     pub(super) next_timer: Option<Timer>,
+    pub(super) last_timer: Option<Timer>,
     /// Whether each step checks that the worker has loaded the preloaded library.
     pub(super) is_examined: bool,
 }
@@ -100,6 +101,7 @@ impl<'a> Worker<'a> {
             unread: Vec::new(),
             status: None,
             next_timer: None,
+            last_timer: None,
             is_examined: false,
         })
     }
@@ -207,6 +209,7 @@ impl<'a> Worker<'a> {
             return Ok(());
         };
         let timers = self.clock.timers(&tree.threads)?;
+        self.last_timer = timers.iter().copied().max();
         if self.status.is_some() {
             return Ok(());
         }

@@ -18,12 +18,21 @@ fn delays_data(applied: &Applied) -> bool {
 impl Judge<'_> {
     /// The cause of a violation by these holds.
     pub(super) fn cause(&self, is_excused: bool, holds: &[&Hold], at: Moment) -> Cause {
-        let mut faults = self.record.applied.iter();
+        let faults = || {
+            self.record
+                .applied
+                .iter()
+                .filter(|it| it.from <= at)
+                .map(|it| it.fault.kind)
+        };
         if is_excused {
             Cause::Lease
-        } else if faults.any(|it| it.fault.kind.breaks_server() && it.from <= at) {
+        } else if faults().any(Kind::breaks_server) {
             Cause::Server
-        } else if !self.sees_grants() && holds.iter().any(|it| self.expiry(it, at).is_some()) {
+        } else if !self.sees_grants()
+            && faults().any(|it| it != Kind::Yield)
+            && holds.iter().any(|it| self.expiry(it, at).is_some())
+        {
             Cause::Unknown
         } else {
             Cause::Library
@@ -32,7 +41,7 @@ impl Judge<'_> {
 
     /// Whether the holder had lost the lock by then, and could not know.
     pub(super) fn is_excused(&self, hold: &Hold, by: Moment) -> bool {
-        self.was_stalled(hold, by)
+        self.was_stalled(hold, by) && self.stops_soon_after_stall(hold)
             || self.outlasts_fixed_lease(hold, by)
             || self.stopped_after_disconnection(hold, by)
     }
@@ -79,6 +88,23 @@ impl Judge<'_> {
         })
     }
 
+    /// Once it runs again, it has a lease to ask the lock server, and a quarter of one to act on the answer.
+    fn stops_soon_after_stall(&self, hold: &Hold) -> bool {
+        let (resumed, lease) = (self.resumption(hold), self.options.lease);
+        let mut contacts = self.record.workers[hold.worker].contacts.iter();
+        let answer = contacts.find(|it| **it > hold.from && it.time >= resumed);
+        let end = self.end(hold).time;
+        self.traits.has_fixed_lease
+            || end <= resumed + lease && answer.is_none_or(|it| end <= it.time + lease / 4)
+    }
+
+    /// The end of its last stall, or else its start.
+    fn resumption(&self, hold: &Hold) -> Millis {
+        self.stalls(hold, self.end(hold))
+            .map(|it| it.until)
+            .fold(hold.from.time, Millis::max)
+    }
+
     /// Whether its library leaves the lease alone, and its work is longer. With a token, a late start counts as work.
     pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
         // An expectations file of format 1 lists a late start only as `hold-after-expiry`.
@@ -112,12 +138,7 @@ impl Judge<'_> {
     /// Whether it stopped within a lease of that, not counting a stall.
     pub(super) fn stopped_after_disconnection(&self, hold: &Hold, by: Moment) -> bool {
         self.disconnection(hold, by).is_some_and(|at| {
-            let end = self.end(hold);
-            let resumed = self
-                .stalls(hold, end)
-                .map(|it| it.until)
-                .fold(at.time, Millis::max);
-            end.time <= resumed + self.options.lease
+            self.end(hold).time <= self.resumption(hold).max(at.time) + self.options.lease
         })
     }
 

@@ -87,7 +87,9 @@ impl Judge<'_> {
                 "{name} still waits after {} leases without a fault, and {free}",
                 self.options.horizon
             ),
-            None => self.leaked_grant()?,
+            None => self
+                .leaked_grant()
+                .or_else(|| self.workers().find_map(|it| self.futile_wait(it)))?,
         };
         Some(Violation::new(
             Property::StuckLock,
@@ -115,6 +117,41 @@ impl Judge<'_> {
         Some(format!(
             "{rival} has given up, and {owner} has kept the lock unused for {leases} leases"
         ))
+    }
+
+    /// Nor must it hide a lock that stays unavailable for two leases and a third of the horizon, while nobody holds and nothing fails.
+    fn futile_wait(&self, worker: usize) -> Option<String> {
+        let record = self.record;
+        let at = record
+            .gave_up_at(worker, self.options.rounds())
+            .filter(|_| self.faults_of(worker).next().is_none())?;
+        let last_drop = record.holds_of(worker).next_back().and_then(|it| it.until);
+        let asked = record.workers[worker]
+            .contacts
+            .iter()
+            .find(|it| last_drop.is_none_or(|drop| it.time > drop.time))?;
+        let holds = record
+            .holds
+            .iter()
+            .filter(|it| it.from <= at)
+            .map(|it| self.end(it).time);
+        let faults = record.applied.iter().map(|it| {
+            if it.fault.kind == Kind::Isolate {
+                it.from.time
+            } else {
+                it.until
+            }
+        });
+        let leases = at
+            .time
+            .checked_sub(holds.chain(faults).fold(asked.time, u64::max))?
+            / self.options.lease;
+        (leases >= (self.options.horizon / 3).max(2)).then(|| {
+            format!(
+                "{} gives up after {leases} leases in which nobody holds",
+                worker_name(worker)
+            )
+        })
     }
 
     /// A worker that no fault has touched, and whose work fits in a lease, must get its write done once it holds.

@@ -279,3 +279,23 @@ fn a_worker_must_survive_a_fault_on_a_minority() {
     assert_finds("unobserved --nodes=3", &steps("reset"), "");
     assert_finds("unobserved", &steps("lose-request"), "");
 }
+
+#[test]
+fn a_pause_stops_being_an_excuse_once_the_holder_could_know() {
+    for (after, cause) in [
+        ("5000 A asks; 5500 A drops", "lease"),
+        ("5000 A asks; 5501 A drops", "library"),
+        ("7000 A drops", "lease"),
+        ("7001 A drops", "library"),
+    ] {
+        let steps = format!("{A_HOLDS}; 0 A pause 5000; {B_TAKES_OVER}; {after}");
+        assert_finds("", &steps, &format!("belief-overlap:{cause}"));
+    }
+}
+
+#[test]
+fn a_waiter_that_gives_up_does_not_hide_a_stuck_lock() {
+    let steps = |drop| format!("0 A asks; 0 A holds; 0 B asks; {drop} A drops; 6000 B fails");
+    assert_finds("unobserved", &steps(600), "stuck-lock:library");
+    assert_finds("unobserved", &steps(3000), "");
+}

@@ -1,6 +1,6 @@
 //! Waits for a worker or a server after a step, and records what it has done.
 
-use super::Run;
+use super::{LINGER, Run};
 use crate::error::Result;
 use crate::schedule::{Trigger, Work};
 use crate::simulation::ledger::Origin;
@@ -27,6 +27,14 @@ impl Run<'_, '_> {
             self.record.digest_fact((worker, status.code()));
             self.record.workers[worker].exit = Some((self.record.moment(), status));
             self.ledger.observe_drop(worker, &mut self.record);
+        }
+        let lingers = process
+            .last_timer
+            .is_some_and(|it| it.deadline.abs_diff(self.record.now + LINGER) <= 1);
+        if lingers && self.record.is_waiting(worker, self.setup.rounds) {
+            self.record.note(Some(worker), "gives up");
+            self.record.workers[worker].lingers_since = Some(self.record.moment());
+            self.record.workers[worker].has_given_up = true;
         }
         for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
             while let Ok((stream, _)) = listener.accept() {

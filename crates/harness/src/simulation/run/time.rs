@@ -97,7 +97,8 @@ impl Run<'_, '_> {
         Ok(true)
     }
 
-    /// A worker that has given up and lingers looks like one that waits. But it exits once its clock skips ahead.
+    /// An event loop shows only its next timer, so a worker that has given up and lingers can look like one that waits.
+    /// But it exits once its clock skips ahead.
     pub(super) fn find_lingering_workers(&mut self) -> Result<()> {
         let later = self.record.now + LINGER + 1;
         for &worker in &self.workers {
