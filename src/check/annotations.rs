@@ -4,9 +4,10 @@
 use std::sync::Arc;
 
 use fencepost_loader::Model;
+use fencepost_oracle::Witness;
 use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property, PropertyId};
+use fencepost_semantics::property::{Level, Property, PropertyId, belief_change};
 
 use super::search::{Query, Search};
 
@@ -35,13 +36,37 @@ pub(crate) fn is_progress(id: PropertyId) -> bool {
 
 /// Whether the verdict may be due to an annotation that the format of the model's file did not need.
 pub(super) fn may_lack_annotation(model: &Model, id: PropertyId, verdict: &Verdict) -> bool {
-    model.format.predates_annotations()
-        && match verdict {
-            Verdict::Unknown(Undecided::Unconfirmed | Undecided::UnlistedRates) => is_progress(id),
-            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => true,
-            Verdict::Violated(_) => is_progress(id) || id == Property::ForeignRelease.into(),
-            _ => false,
+    if id.is_leak(&model.program) || !model.format.predates_contenders() {
+        return false;
+    }
+    let (annotations, is_older) = (
+        model.program.annotations(),
+        model.format.predates_annotations(),
+    );
+    match verdict {
+        Verdict::Unknown(Undecided::Unconfirmed | Undecided::UnlistedRates) => {
+            is_progress(id) && (is_older || !annotations.indefinitely.is_empty())
         }
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder))
+            if is_older =>
+        {
+            true
+        }
+        Verdict::Unknown(Undecided::Cutoff(
+            Cutoff::Nesting
+            | Cutoff::InstantSection
+            | Cutoff::UnclearHolder
+            | Cutoff::UnderWithoutGrant,
+        )) => true,
+        Verdict::Violated(_) => {
+            !annotations.contenders.is_empty()
+                || is_progress(id)
+                || is_older && id == Property::ForeignRelease.into()
+                || id == Property::LostUpdate.into()
+                    && model.program.data.iter().any(|it| it.server > Some(0))
+        }
+        _ => false,
+    }
 }
 
 impl Query {
@@ -53,7 +78,11 @@ impl Query {
         };
         let applies = model.program.timing.is_some()
             && model.with_assumed_annotations().is_some_and(has_marks)
-            && self.properties.iter().copied().any(is_progress);
+            && self
+                .properties
+                .iter()
+                .copied()
+                .any(|it| is_progress(it) || it.is_leak(&model.program));
         applies.then(|| {
             let mut query = self.clone();
             Arc::make_mut(&mut query.model.program)
@@ -70,6 +99,7 @@ impl Search {
     pub(super) fn explains_unconfirmed_loops(&self) -> bool {
         let is_open = |id: &PropertyId| {
             self.query.carrier(*id).is_about_loops()
+                && !id.is_leak(&self.query.model.program)
                 && matches!(
                     self.verdict(*id),
                     Verdict::Unknown(Undecided::Unconfirmed | Undecided::UnlistedRates)
@@ -88,6 +118,10 @@ impl Search {
         let written = &self.query.model;
         let mut properties: Vec<PropertyId> = self.properties().collect();
         properties.retain(|id| may_lack_annotation(written, *id, &self.verdict(*id)));
+        // The verdict on a stuck or leaked lock is not final.
+        properties.retain(|id| {
+            *id != Property::StuckLock.into() || !written.program.annotations().includes_leaks
+        });
         let assumed = properties
             .first()
             .and_then(|_| written.with_assumed_annotations());
@@ -96,7 +130,13 @@ impl Search {
         };
         let stands = |id, verdict: &Verdict| match verdict {
             Verdict::Violated(found) => {
-                let events = self.trace(found).steps.into_iter().map(|it| it.event);
+                let events = self
+                    .earlier_with(id)
+                    .map_or(self, Arc::as_ref)
+                    .trace(found)
+                    .steps
+                    .into_iter()
+                    .map(|it| it.event);
                 let property = self.query.carrier(id);
                 fencepost_oracle::witness(
                     &model.program,
@@ -106,10 +146,15 @@ impl Search {
                 )
                 .is_ok()
             }
-            // The first search has assumed every `want` already.
+            // No further annotation is assumed for these.
             _ => matches!(
                 verdict,
-                Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant))
+                Verdict::Unknown(Undecided::Cutoff(
+                    Cutoff::MissingWant
+                        | Cutoff::InstantSection
+                        | Cutoff::UnclearHolder
+                        | Cutoff::UnderWithoutGrant
+                ))
             ),
         };
         properties.retain(|id| !stands(*id, &self.verdict(*id)));
@@ -119,6 +164,37 @@ impl Search {
         Query::new(model, properties)
             .search_as_written(&Local(engine), limits)
             .map(Some)
+    }
+
+    /// Whether the counterexample to `belief-without-end` in an older file has a belief that ends in each round.
+    pub(super) fn has_belief_with_gaps(&self, id: PropertyId) -> bool {
+        let applies = id == Property::BeliefWithoutEnd.into()
+            && self.query.model.format.predates_contenders();
+        let Some(found) = self
+            .findings
+            .violations
+            .get(&Property::BeliefWithoutEnd)
+            .filter(|_| applies)
+        else {
+            return false;
+        };
+        let trace = self.trace(found);
+        let events = trace.steps.iter().map(|it| it.event.clone()).collect();
+        let witness = fencepost_oracle::witness(
+            &self.query.model.program,
+            Property::BeliefWithoutEnd,
+            events,
+            found.loop_from,
+        );
+        let Ok(Witness::BeliefWithoutEnd(belief)) = witness else {
+            return false;
+        };
+        let mut repeated = found
+            .loop_from
+            .iter()
+            .flat_map(|it| &trace.steps[*it..])
+            .flat_map(|it| &it.seen);
+        repeated.any(|it| belief_change(it) == Some((belief.client, belief.lock, false)))
     }
 
     /// The verdict with the assumed annotations, if the property needed them.

@@ -14,7 +14,7 @@ use super::budget::Answer;
 use super::clients::{AbstractionFailure, ClientFamily, ClientScope};
 use super::plan::CheckPlan;
 use super::result::{CheckResult, PropertyResult};
-use super::search::{Method, Query};
+use super::search::{Method, Query, Search};
 use crate::report::coverage::place;
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
@@ -28,6 +28,8 @@ const MOST_ZONES: usize = 300_000;
 #[derive(Debug, Default)]
 pub(crate) struct AnyClients {
     pub views: ViewFindings,
+    /// The ordinary searches, each with its number of clients.
+    pub searches: Vec<(usize, Arc<Search>)>,
     /// The sum over the abstraction and the ordinary searches.
     pub statistics: Statistics,
     /// The user's limit, if it stopped one of them.
@@ -72,6 +74,21 @@ pub(super) fn extend<E>(
         id.built_in()
             .is_some_and(|it| views::PROPERTIES.contains(&it))
     };
+    for row in check.properties.values_mut() {
+        if plan.asked_by_name
+            && !plan.checks_expectations()
+            && !in_scope(row.id)
+            && row.verdict.is_proof()
+        {
+            row.verdict = Verdict::Unknown(Undecided::AnyClients);
+            row.status = row.plan.status(row.id, &row.verdict, None);
+            row.clients = Some(ClientScope::Undecided {
+                proved: vec![configured],
+                abstraction: AbstractionFailure::Unsupported("this property".to_owned(), None),
+                stopped: None,
+            });
+        }
+    }
     let asked = check
         .rows()
         .filter(|it| in_scope(it.id) && it.verdict.is_proof());
@@ -84,14 +101,15 @@ pub(super) fn extend<E>(
         method: Method::Views(Arc::clone(family)),
         ..Query::new(plan.model.clone(), asked.clone())
     };
-    let is_uniform = same.is_ok();
+    let reused = family.reused_count(&plan.model);
+    let is_uniform = same.is_ok() && reused.is_none();
     if is_uniform && let Ok(found) = search(&query, None)? {
         all.statistics = found.findings.statistics;
         all.limit = found.findings.limit();
         all.views = found.views.unwrap_or_default();
     }
     let failure = match same {
-        Ok(_) => abstraction_failure(&plan, &all),
+        Ok(_) => reused.unwrap_or_else(|| abstraction_failure(&plan, &all)),
         Err(error) => {
             let place = error.origin().zip(error.line_and_column());
             let place = place.map(|(file, (line, _))| format!("{file}:{line}"));
@@ -189,7 +207,10 @@ fn search_with<E>(
     all.statistics = all.statistics.plus(found.findings.statistics);
     let limit = found.findings.limit();
     all.limit = all.limit.or(limit.filter(|it| *it != Limit::States(most)));
-    for (id, row) in CheckResult::new(&plan, vec![found]).properties {
+    let result = CheckResult::new(&plan, vec![found]);
+    all.searches
+        .extend(result.searches.into_iter().map(|it| (count, it)));
+    for (id, row) in result.properties {
         match &row.verdict {
             Verdict::Proved | Verdict::ProvedWithin(_) => {
                 open[&id].proved.push(count);

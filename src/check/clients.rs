@@ -61,6 +61,17 @@ impl ClientFamily {
             })
     }
 
+    /// Why more clients would be more than further copies of the same one.
+    pub(super) fn reused_count(&self, model: &Model) -> Option<AbstractionFailure> {
+        let (name, place) =
+            self.file
+                .reused_count(self.variant.as_deref(), &self.overrides, model)?;
+        Some(AbstractionFailure::Unsupported(
+            format!("another use of `{name}`, the parameter behind `copies`"),
+            Some(place),
+        ))
+    }
+
     /// The count comes last, as `--clients` does.
     fn overrides(&self, count: usize) -> Vec<Override> {
         let count = Override::new(CLIENT_COUNT, &count.to_string());

@@ -11,6 +11,7 @@ mod any_clients;
 mod budget;
 mod clients;
 mod decided;
+mod leaks;
 mod plan;
 mod plan_error;
 mod released;

@@ -83,7 +83,10 @@ impl CheckPlan {
     /// The number of [`queries`](CheckPlan::queries), without specialising the model for each. Any number of
     /// clients counts as one more.
     pub(super) fn search_count(&self) -> usize {
-        let others = self.properties.iter().filter(|it| it.built_in().is_none());
+        let others = self
+            .properties
+            .iter()
+            .filter(|it| !Query::is_in_first(&self.model, &self.properties, **it));
         let others = others.count();
         others
             + usize::from(others == 0 || others < self.properties.len())

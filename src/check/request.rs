@@ -135,6 +135,7 @@ impl<'a> Request<'a> {
                 .filter(|it| it.built_in().is_some())
                 .collect(),
         };
+        all.extend(Some(PropertyId::LEAKED_LOCK).filter(|it| it.is_leak(&model.program)));
         all.push(PropertyId::Starvation);
         all.extend(PropertyId::stated_in(&model.program));
         let checked = all

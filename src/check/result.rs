@@ -39,6 +39,8 @@ pub struct PropertyResult {
     pub(crate) search: Arc<Search>,
     /// Present if the plan asks for any number of clients.
     pub(crate) clients: Option<ClientScope>,
+    /// Whether it is a leak beside a stuck lock, which needs no warning of its own.
+    pub(crate) is_redundant: bool,
 }
 
 /// A sort key that puts damaged data and repeated effects before the violations that lead to them.
@@ -51,14 +53,27 @@ impl CheckResult {
         let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
         let results = searches.iter().flat_map(|search| {
             search.properties().map(move |id| {
+                let is_redundant = id == PropertyId::LEAKED_LOCK
+                    && search.query.includes_leaks()
+                    && search
+                        .verdict(Property::StuckLock.into())
+                        .counterexample()
+                        .is_some();
+                let search = search.part_with(id).unwrap_or(search);
                 let verdict = search.verdict(id);
+                let status = match plan.status(id, &verdict, search.assumed_verdict(id).as_ref()) {
+                    // The expectation was right when the file was written.
+                    Status::Unexpected(_) if search.has_belief_with_gaps(id) => Status::Note,
+                    status => status,
+                };
                 let result = PropertyResult {
                     id,
-                    status: plan.status(id, &verdict, search.assumed_verdict(id).as_ref()),
+                    status,
                     verdict,
                     plan: Arc::clone(plan),
                     search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
                     clients: None,
+                    is_redundant,
                 };
                 (id, result)
             })
@@ -227,7 +242,17 @@ impl PropertyResult {
 
     /// Whether it would fail the check, but the format of the model file is too old for that.
     pub(crate) fn is_warning(&self) -> bool {
-        self.plan.only_warns(self.id, &self.verdict) || self.only_lacks_annotation()
+        self.plan.only_warns(self.id, &self.verdict) && !self.is_redundant
+            || self.only_lacks_annotation()
+            || self.expects_older_belief()
+    }
+
+    /// Whether an older file expects no belief without end, and has one that ends in each round.
+    pub(crate) fn expects_older_belief(&self) -> bool {
+        self.status == Status::Note
+            && self.plan.checks_expectations()
+            && self.plan.expected.contains(&self.id)
+            && self.search.has_belief_with_gaps(self.id)
     }
 
     /// Whether it would fail the check, but only asks for an annotation that the format of its file did not need.

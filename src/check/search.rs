@@ -55,8 +55,9 @@ impl Query {
     /// One query for the built-in properties, then one for each other property that the model has. Without any
     /// property there is one empty query.
     pub(crate) fn all(model: &Model, properties: &[PropertyId]) -> Vec<Query> {
-        let (built_in, others): (Vec<_>, Vec<_>) =
-            properties.iter().partition(|it| it.built_in().is_some());
+        let (built_in, others): (Vec<_>, Vec<_>) = properties
+            .iter()
+            .partition(|it| Query::is_in_first(model, properties, **it));
         let first = (!built_in.is_empty() || others.is_empty())
             .then(|| Query::new(model.clone(), built_in));
         let others = others
@@ -65,10 +66,17 @@ impl Query {
         first.into_iter().chain(others).collect()
     }
 
+    /// Whether one of these properties is searched with the built-in ones.
+    pub(super) fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
+        id.built_in().is_some()
+            || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
+    }
+
     /// The property that stands for this one in engines and traces.
     #[must_use]
     pub fn carrier(&self, id: PropertyId) -> Property {
         let carrier = id.built_in().or_else(|| carrier::of(&self.model.program));
+        let carrier = carrier.or((id == PropertyId::LEAKED_LOCK).then_some(Property::StuckLock));
         carrier.expect("the program is specialised for a property that is not built in")
     }
 
@@ -87,6 +95,9 @@ impl Query {
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
+        if self.includes_leaks() {
+            return self.search_with_leaks(engine, limits);
+        }
         let engine = match &self.method {
             Method::Ordinary | Method::Refuting(_) => engine,
             Method::Local => &Local(engine),
@@ -116,13 +127,8 @@ impl Query {
     }
 
     fn search_both_ways(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
-        let search = self.search_as_written(engine, limits)?;
-        Ok(Search {
-            assumed: search
-                .with_assumed_annotations(engine, limits)?
-                .map(Arc::new),
-            ..search
-        })
+        self.search_as_written(engine, limits)?
+            .with_assumed_search(engine, limits)
     }
 
     pub(super) fn search_as_written(
@@ -187,6 +193,8 @@ pub struct Search {
     pub findings: Findings,
     /// See [`Checked::earlier`].
     pub(crate) earlier: Vec<Arc<Search>>,
+    /// The searches that decide single properties in place of this one.
+    pub(crate) parts: Vec<Arc<Search>>,
     /// For an older file, the search with the annotations that it is assumed to mean.
     pub(crate) assumed: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
@@ -199,6 +207,7 @@ impl Search {
             query,
             findings,
             earlier: Vec::new(),
+            parts: Vec::new(),
             assumed: None,
             views: None,
         }
@@ -208,7 +217,28 @@ impl Search {
     pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
         let program = &self.query.model.program;
         let asked = self.query.task().asked.iter();
-        asked.map(|it| PropertyInfo::of(program, it).id)
+        let leaks = self
+            .query
+            .includes_leaks()
+            .then_some(PropertyId::LEAKED_LOCK);
+        asked
+            .map(|it| PropertyInfo::of(program, it).id)
+            .chain(leaks)
+    }
+
+    pub(super) fn with_assumed_search(
+        self,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Search, Failure> {
+        let assumed = self.with_assumed_annotations(engine, limits)?.map(Arc::new);
+        Ok(Search { assumed, ..self })
+    }
+
+    pub(super) fn part_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
+        self.parts
+            .iter()
+            .find(|it| it.query.properties.contains(&id))
     }
 
     pub(crate) fn info(&self, id: PropertyId) -> PropertyInfo<'_> {
@@ -223,6 +253,9 @@ impl Search {
     }
 
     pub(crate) fn verdict(&self, id: PropertyId) -> Verdict {
+        if let Some(part) = self.part_with(id) {
+            return part.verdict(id);
+        }
         let findings = self
             .earlier_with(id)
             .map_or(&self.findings, |it| &it.findings);

@@ -77,6 +77,7 @@ impl CheckPlan {
     ) -> Status {
         let is_accepted = self.checks_expectations() && self.expected_unknown.contains(&id);
         match verdict {
+            Verdict::Unknown(_) if self.is_optional_leak(id) => return Status::Note,
             // A cutoff can be accepted, but not a limit.
             Verdict::Unknown(Undecided::Limit(_) | Undecided::NotRebuilt) => {}
             Verdict::Unknown(_) if is_accepted => return Status::Good,
@@ -96,9 +97,13 @@ impl CheckPlan {
             {
                 strict
             }
-            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => {
-                Status::Note
-            }
+            Verdict::Unknown(Undecided::Cutoff(
+                Cutoff::MissingWant
+                | Cutoff::MissingUnder
+                | Cutoff::InstantSection
+                | Cutoff::UnclearHolder
+                | Cutoff::UnderWithoutGrant,
+            )) => Status::Note,
             _ if assumed.is_none() => strict,
             assumed if assumed.is_proof() => Status::Note,
             assumed => match self.status(id, assumed, None) {
@@ -108,6 +113,14 @@ impl CheckPlan {
                 _ => strict,
             },
         }
+    }
+
+    /// Whether the property is `leaked-lock`, and neither the file nor the command asks for it.
+    fn is_optional_leak(&self, id: PropertyId) -> bool {
+        id.is_leak(&self.model.program)
+            && self.model.is_note(id)
+            && !self.asked_by_name
+            && self.expectation(id).is_none()
     }
 
     /// Whether the property is a note, and so needs no verdict. Older files need one for every property.
@@ -128,7 +141,9 @@ impl CheckPlan {
     /// Whether the verdict would fail the check, but its property is newer than the format of the model file.
     pub(super) fn only_warns(&self, id: PropertyId, verdict: &Verdict) -> bool {
         let Some(property) = id.built_in() else {
-            return false;
+            return self.is_optional_leak(id)
+                && self.model.listed_requirements().is_empty()
+                && matches!(verdict, Verdict::Violated(_));
         };
         let is_unrequested = match self.strict_status(id, verdict) {
             Status::NoExpectation => true,
@@ -177,6 +192,9 @@ impl CheckPlan {
             (_, Some(expected)) => return Status::Unexpected(expected),
             // `starvation` needs no expectation, so without one it must hold.
             _ if id == PropertyId::Starvation && !self.expected_unknown.contains(&id) => true,
+            _ if id.is_leak(&self.model.program) && !self.expected_unknown.contains(&id) => {
+                !self.is_optional_leak(id)
+            }
             _ => return Status::NoExpectation,
         };
         let violated = match decides {

@@ -135,7 +135,10 @@ impl Content {
 
     /// `None` if there is no search.
     pub(super) fn of(check: &CheckResult) -> Option<Content> {
-        let searches = check.searches.iter();
+        let searches = check
+            .searches
+            .iter()
+            .flat_map(|it| [it].into_iter().chain(&it.parts));
         let searches = searches.flat_map(|it| [it].into_iter().chain(&it.earlier));
         let mut listed = searches.map(|search| {
             let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));
@@ -151,11 +154,15 @@ impl Content {
         });
         let first = listed.next()?;
         let model = &check.plan.model;
+        let mut content = Content::new(model.line(), first, &listed.collect::<Vec<_>>());
+        content
+            .findings
+            .sort_by_key(|entry| check.rows().position(|it| it.name() == entry.property));
         Some(Content {
             name: configuration_name(check),
             code: source::blocks(model),
             sources: Arc::clone(&model.sources),
-            ..Content::new(model.line(), first, &listed.collect::<Vec<_>>())
+            ..content
         })
     }
 

@@ -1,8 +1,10 @@
 //! Names the line at which a model lacks `want`, `under` or `indefinitely`.
 
-use fencepost_language::program::{CodeId, LockId, Pc, Program};
+use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
 use fencepost_loader::Model;
+use fencepost_oracle::Witness;
 use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
@@ -32,9 +34,14 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
                 statement(model, code, pc)
             )
         }),
-        Undecided::Unconfirmed | Undecided::UnlistedRates if row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
+        Undecided::Cutoff(cutoff) => site(program, cutoff).map(|(code, pc, _)| format!("at {}, {}", statement(model, code, pc), cutoff.reason())),
+        Undecided::Unconfirmed | Undecided::UnlistedRates if model.format.predates_annotations() && row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
             let assumed = &row.search.assumed.as_ref()?.query.model.program;
-            let marks = assumed.annotations().indefinitely.iter();
+            let is_endless = |code: CodeId, pc: Pc| {
+                let line = &assumed.codes[usize::from(code)].lines[usize::from(pc)];
+                !matches!(line, Instruction::Call(_) | Instruction::NextTick | Instruction::Wait { most: Some(_), .. })
+            };
+            let marks = assumed.annotations().indefinitely.iter().filter(|it| is_endless(it.0, it.1));
             let places: IndexSet<String> = marks.map(|it| statement(model, it.0, it.1)).collect();
             Some(format!(
                 "a holder seems to keep the lock for ever. If it may, mark where it stays with `indefinitely`: {}",
@@ -46,8 +53,103 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
     located.or_else(|| row.obstacle().map(str::to_owned))
 }
 
+/// The line that causes a cutoff.
+fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
+    let annotations = program.annotations();
+    match cutoff {
+        Cutoff::InstantSection => program.instant_section(),
+        Cutoff::UnclearHolder => program.unclear_holder(),
+        Cutoff::UnderWithoutGrant => annotations
+            .under
+            .iter()
+            .find_map(|it| program.delegation(it.0, it.2)),
+        Cutoff::Nesting => annotations.contenders.keys().find_map(|&(code, lock)| {
+            Some((
+                code,
+                *program.codes[usize::from(code)].inner_wants(lock).last()?,
+                lock,
+            ))
+        }),
+        _ => None,
+    }
+}
+
+/// What to write if a counterexample only shows that the model has not stated its intent. Has no full stop.
+pub(super) fn advice(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+    shared_hold(model, trace, property)
+        .or_else(|| missing_mark(model, trace, property))
+        .or_else(|| of_witness(model, trace, property))
+}
+
+fn witness(program: &Program, trace: &Trace, property: Property) -> Option<Witness> {
+    let events = trace.steps.iter().map(|it| it.event.clone());
+    fencepost_oracle::witness(program, property, events.collect(), trace.loop_from).ok()
+}
+
+/// For a violation that is none if threads share their holds and do not nest them.
+fn shared_hold(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+    let program = &model.program;
+    program.annotations().contenders.first_key_value()?;
+    witness(program, trace, property)?;
+    if witness(&model.with_shared_holds().program, trace, property).is_some() {
+        return None;
+    }
+    let nests = site(program, Cutoff::Nesting).map(|(code, pc, lock)| format!(
+"A `want` and `hold` by a holder nest, and need a `drop` of their own. If {} only acquires the lock again, add `{}` after it",
+statement(model, code, pc), annotation("under", program, lock)));
+    let mut rivals = program
+        .annotations()
+        .contenders
+        .iter()
+        .filter(|it| it.1.has_rivals);
+    let shares = rivals.next().and_then(|(&(code, lock), _)| {
+let (pc, _) = (0..).zip(&program.codes[usize::from(code)].lines).find(|it| *it.1 == Instruction::Want(lock))?;
+Some(format!("Each thread with a {} holds the lock for itself. If threads share one hold on purpose, add `{}` where a thread joins it",
+statement(model, code, pc), annotation("under", program, lock)))
+});
+    Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
+}
+
+fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+    const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or leave `work-done` out of `require`";
+    let program = &model.program;
+    if !property.is_about_loops() && property != Property::LostUpdate {
+        return None;
+    }
+    let mut repeated = trace
+        .loop_from
+        .iter()
+        .flat_map(|it| &trace.steps[*it..])
+        .flat_map(|it| &it.seen);
+    match witness(program, trace, property)? {
+        Witness::Diverged(..) => {
+            Some("If the servers keep unrelated data, make each a service of its own".to_owned())
+        }
+        Witness::FailingLeader(_) => Some(NO_WORK.to_owned()),
+        Witness::NoWorkDone(_)
+            if repeated
+                .clone()
+                .any(|it| matches!(it, Observation::Held { .. }))
+                && !repeated.any(|it| matches!(it, Observation::WriteRefused(..))) =>
+        {
+            Some(NO_WORK.to_owned())
+        }
+        Witness::StuckLock(it) | Witness::NoWorkDone(it) | Witness::LeakedLock(it)
+            if !it.holders.is_empty() =>
+        {
+            let (code, pc, _) = program.unnamed_mark()?;
+            Some(format!(
+                "A mark is for one lock. If the holder may keep several at {}, name each, as in `{}`",
+                statement(model, code, pc),
+                annotation("indefinitely", program, it.holders[0].lock)
+            ))
+        }
+        _ => None,
+    }
+}
+
 /// For a lasso with a holder that no mark makes healthy, where that holder stays. Has no full stop.
-pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+fn missing_mark(model: &Model, trace: &Trace, property: Property) -> Option<String> {
     let program = &model.program;
     let places = fencepost_trace::explanation::unmarked_holders(trace, property)
         .into_iter()
@@ -73,7 +175,7 @@ pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> 
     let places: Vec<String> = places.collect();
     (!places.is_empty()).then(|| {
         format!(
-            "{}. If a holder may do that for ever, mark the statement, or its `loop`, with `indefinitely`",
+            "{}. If a holder may do that for ever, mark the statement where it stays, or the `loop` that it repeats, with `indefinitely`",
             places.join(", and ")
         )
     })
@@ -83,8 +185,10 @@ pub(super) fn missing_mark(model: &Model, trace: &Trace, property: Property) -> 
 pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
     match row.verdict {
         Verdict::Unknown(_) => obstacle(row),
-        _ if row.id == Property::ForeignRelease.into() => late_release(row),
-        _ => missing_mark(row.model(), &row.trace()?, row.marker()),
+        _ if row.id == Property::ForeignRelease.into() => {
+            shared_hold(row.model(), &row.trace()?, row.marker()).or_else(|| late_release(row))
+        }
+        _ => advice(row.model(), &row.trace()?, row.marker()),
     }
 }
 

@@ -1,17 +1,17 @@
-//! A trace's explanation, with the source location of a user property's condition or of a missing mark.
+//! A trace's explanation, with the source location of a user property's condition or of a missing annotation.
 
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
 use fencepost_trace::escape::printable;
 
-use super::annotations::missing_mark;
+use super::annotations::advice;
 
 pub(crate) fn explain(model: &Model, trace: &Trace, property: Property) -> String {
     let text = fencepost_trace::explanation::explain(trace, property);
     match condition(model, trace) {
         Some((file, line, _)) => format!("{text} The condition is at {}:{line}.", printable(file)),
-        None => match missing_mark(model, trace, property) {
+        None => match advice(model, trace, property) {
             Some(advice) => format!("{text} {advice}."),
             None => text,
         },

@@ -20,6 +20,7 @@ mod released;
 mod remedies;
 pub mod sanitise;
 pub mod schedule;
+mod searches;
 mod semantic_rules;
 pub(crate) mod trace_format;
 mod variant_table;

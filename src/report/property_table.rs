@@ -102,7 +102,9 @@ fn not_asked(check: &CheckResult, columns: Columns, verbose: bool) -> String {
     let model = &check.plan.model;
     let is_listed = |id: &PropertyId| model.listed_requirements().contains(id);
     let (mut text, mut names) = (String::new(), Vec::new());
-    for id in PropertyId::predefined().filter(|id| id.built_in().is_some() || is_listed(id)) {
+    for id in PropertyId::predefined()
+        .filter(|id| id.built_in().is_some() || *id == PropertyId::LEAKED_LOCK || is_listed(id))
+    {
         match model.why_inapplicable(id) {
             Some(reason) if is_listed(&id) => {
                 text += &columns.line(

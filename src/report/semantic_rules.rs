@@ -5,7 +5,7 @@ use fencepost_language::program::{
 };
 use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
-use indexmap::IndexSet;
+use indexmap::{IndexMap, IndexSet};
 
 /// One phrase for each rule that applies. Those of the instant network are stated with the message delays.
 pub(super) fn rules(model: &Model) -> Vec<String> {
@@ -59,7 +59,46 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
     let rules = applying(rules).into_iter().map(str::to_string);
     let rules = rules.chain(of_writes(program).into_iter().map(str::to_string));
     let rules = start_of_tick(program).into_iter().chain(rules);
-    rules.chain(unassigned_locals(model)).collect()
+    rules
+        .chain(marks(model))
+        .chain(unassigned_locals(model))
+        .collect()
+}
+
+/// The lines with `indefinitely`, and the locks that they name.
+fn marks(model: &Model) -> IndexSet<String> {
+    let (program, mut lines) = (&model.program, IndexMap::<_, IndexSet<_>>::new());
+    for mark @ (code, pc) in &program.annotations().indefinitely {
+        let named = program
+            .annotations()
+            .marked_locks
+            .get(mark)
+            .into_iter()
+            .flatten();
+        let name = |locks: &Vec<u8>| {
+            Vec::from_iter(
+                locks
+                    .iter()
+                    .map(|it| format!("`{}`", program.locks[usize::from(*it)].name)),
+            )
+            .join(" or ")
+        };
+        let code = &program.codes[usize::from(*code)];
+        let (line, _) =
+            model.sources[usize::from(code.source)].line_and_column(&code.spans[usize::from(*pc)]);
+        lines
+            .entry(Vec::from_iter(named.map(name)).join(" and "))
+            .or_default()
+            .insert(line.to_string());
+    }
+    let phrase = |(locks, lines): (String, IndexSet<String>)| {
+        let locks = if locks.is_empty() { "its lock" } else { &locks };
+        format!(
+            "a holder may keep {locks} indefinitely at line {}",
+            Vec::from_iter(lines).join(" or ")
+        )
+    };
+    lines.into_iter().map(phrase).collect()
 }
 
 fn unassigned_locals(model: &Model) -> IndexSet<String> {

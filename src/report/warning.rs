@@ -25,6 +25,12 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
                 .unwrap_or_else(|| "end a thread that gives up its attempt with `stop`".to_owned())
         ));
     }
+    if row.expects_older_belief() {
+        return Some(format!(
+            "{0} is violated: since format 5 it covers acting as holder again and again; change its line to {0} = \"violated\"",
+            row.name()
+        ));
+    }
     if row.plan.expectation(row.id).is_some() {
         return Some(format!(
             "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",

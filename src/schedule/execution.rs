@@ -43,7 +43,7 @@ impl Execution {
         Ok(execution)
     }
 
-    /// The same path once for each user property and for `starvation`. Only a loop can violate a liveness property.
+    /// The same path once for each user property, `leaked-lock` and `starvation`. Only a loop can violate a liveness property.
     pub(crate) fn user_properties(&self) -> Result<Vec<Execution>, Obstacle> {
         let loop_from = self.trace.loop_from;
         let program = &self.model.program;
@@ -53,9 +53,12 @@ impl Execution {
             .iter()
             .map(|step| step.event.clone())
             .collect();
+        let leaks = Some(PropertyId::LEAKED_LOCK)
+            .filter(|it| it.is_leak(program) && it.not_asked(program).is_none());
         let starvation = Some(PropertyId::Starvation).filter(|it| it.not_asked(program).is_none());
         PropertyId::stated_in(program)
             .into_iter()
+            .chain(leaks)
             .chain(starvation)
             .filter(|id| loop_from.is_some() || !id.is_liveness(program))
             .filter_map(|id| self.model.select(id))

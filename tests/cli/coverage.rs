@@ -224,7 +224,7 @@ fn an_expected_proof_without_accepted_writes_is_marked_vacuous() {
     let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
-        text.contains("    proved: grant-overlap, double-grant, belief-without-end, stuck-lock\n"),
+        text.contains("    proved: grant-overlap, double-grant, belief-without-end, stuck-lock,\n      leaked-lock\n"),
         "{text}"
     );
     let vacuous =

@@ -26,6 +26,7 @@ mod durations;
 mod empty_checks;
 mod encodings;
 mod explore;
+mod format_5;
 mod informational;
 mod limits;
 mod lsp;

@@ -9,6 +9,7 @@ use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Location, SpecError};
 
 use super::short;
+use crate::Source;
 
 /// The key that `--clients` sets. `clients` means the same, unless a parameter has that name.
 pub const CLIENT_COUNT: &str = "client.count";
@@ -119,4 +120,63 @@ fn settings(client: &Node) -> Vec<(&str, String)> {
 fn not_identical(place: &Location, label: impl Into<String>) -> SpecError {
     SpecError::at(place, "the clients are not identical", label)
         .note("a number of clients applies to one kind of identical client")
+}
+
+/// A parameter from which `copies` is computed and on which something else depends, with the place of that use.
+pub(super) fn reused_parameter(root: &Node, sources: &[Source]) -> Option<(String, Location)> {
+    let parameters = &root.entry("parameter")?.node.table()?.entries;
+    let kinds = root.entry("client")?.node.table()?.entries.iter();
+    let mut counts: Vec<&Node> = kinds
+        .filter_map(|it| Some(&it.node.entry("copies")?.node))
+        .collect();
+    let mut names: Vec<&str> = Vec::new();
+    while let Some(next) = parameters.iter().find(|it| {
+        !names.contains(&it.key.as_str())
+            && counts.iter().any(|count| {
+                count
+                    .text()
+                    .and_then(|text| mention(text, &it.key))
+                    .is_some()
+            })
+    }) {
+        names.push(&next.key);
+        counts.push(&next.node);
+    }
+    names.into_iter().find_map(|name| {
+        let in_code = sources
+            .iter()
+            .find_map(|it| mention(it.code(), name).map(|at| it.place(&(at..at + name.len()))));
+        Some((
+            name.to_owned(),
+            in_code.or_else(|| setting_with(root, name, &counts))?,
+        ))
+    })
+}
+
+/// A setting other than the `counts` whose value has a name in it.
+fn setting_with(node: &Node, name: &str, counts: &[&Node]) -> Option<Location> {
+    let is_setting = |entry: &&Entry| match entry.key.as_str() {
+        "name" | "summary" | "source" | "file" | "use" => entry.node.text().is_none(),
+        key => key != "variant",
+    };
+    if node.text().and_then(|it| mention(it, name)).is_some()
+        && !counts.iter().any(|it| std::ptr::eq(*it, node))
+    {
+        return Some(node.place.clone());
+    }
+    let entries = node.table().into_iter().flat_map(|it| &it.entries);
+    let values = entries.filter(is_setting).map(|it| &it.node);
+    values
+        .chain(node.list().into_iter().flatten())
+        .find_map(|it| setting_with(it, name, counts))
+}
+
+/// Where a text has a name as a word, outside comments.
+fn mention(text: &str, name: &str) -> Option<usize> {
+    text.match_indices(name).map(|it| it.0).find(|at| {
+        let before = text[..*at].rsplit('\n').next().unwrap_or_default();
+        !before.contains('#')
+            && !before.ends_with(char::is_alphanumeric)
+            && !text[at + name.len()..].starts_with(char::is_alphanumeric)
+    })
 }

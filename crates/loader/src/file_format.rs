@@ -38,7 +38,13 @@ pub struct FileFormat {
 
 impl FileFormat {
     /// The format that `new` writes.
-    pub const CURRENT: u16 = 4;
+    pub const CURRENT: u16 = 5;
+
+    /// Whether the format is older than `leaked-lock`, the holds of threads, and marks that name their lock.
+    #[must_use]
+    pub fn predates_contenders(self) -> bool {
+        self.number < 5
+    }
 
     /// Whether the format is older than `indefinitely` and `under`, and than the need for `want`.
     #[must_use]

@@ -120,6 +120,31 @@ impl Model {
         })
     }
 
+    /// Since format 5, a mark names its lock if its client can hold several.
+    fn check_marks(&self) -> Result<(), SpecError> {
+        let unnamed = self
+            .program
+            .unnamed_mark()
+            .filter(|_| !self.format.predates_contenders());
+        let Some((code, pc, lock)) = unnamed else {
+            return Ok(());
+        };
+        let (code, lock) = (
+            &self.program.codes[usize::from(code)],
+            &self.program.locks[usize::from(lock)],
+        );
+        let place = self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]);
+        let error = SpecError::at(
+            &place,
+            "which lock may it keep `indefinitely`?",
+            "its client can hold several",
+        );
+        Err(error.help([format!(
+            "name the lock, as in `indefinitely {}`; separate several with commas",
+            lock.name
+        )]))
+    }
+
     /// The pause rules with a non-zero budget.
     fn pauses(&self) -> impl Iterator<Item = &PauseRule> {
         let rules = self.program.adversary.pauses.iter();
@@ -150,6 +175,7 @@ impl ModelBuilder {
             true => self.long(root, self.directory.as_ref(), as_written)?,
             false => self.short(root)?,
         };
+        model.check_marks().map_err(|error| vec![error])?;
         model.with_requirements(root).map_err(|error| vec![error])
     }
 

@@ -165,6 +165,22 @@ impl ModelFile {
         Ok(Settings::of(&self.changed(variant, overrides)?))
     }
 
+    /// A parameter behind `copies` that has another use, with the place of that. `--clients` does not change it.
+    #[must_use]
+    pub fn reused_count(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+        model: &Model,
+    ) -> Option<(String, String)> {
+        let document = self.changed(variant, overrides).ok()?;
+        let (name, place) = client_count::reused_parameter(&document, &model.sources)?;
+        Some((
+            name,
+            format!("{}:{}", place.text().origin, place.line_and_column().0),
+        ))
+    }
+
     /// Whether the override sets the number of clients, or `any`.
     #[must_use]
     pub fn counts_clients(&self, change: &Override) -> bool {

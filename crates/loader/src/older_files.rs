@@ -1,4 +1,4 @@
-//! Guesses the annotations that a file of format 3 or older could not or did not have to write.
+//! Guesses the annotations that a file of format 4 or older could not or did not have to write.
 //!
 //! No guess supports a proof. An assumed `want` can lead to a counterexample, and otherwise leaves progress *unknown*.
 //! The other guesses only decide whether an outcome that asks for an annotation fails the check or is a warning.
@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use fencepost_language::analysis::missing_annotations::Site;
+use fencepost_language::program::annotations::Annotations;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};
 use fencepost_language::program::{
@@ -166,8 +167,50 @@ impl Model {
     /// than those rules.
     #[must_use]
     pub fn with_assumed_annotations(&self) -> Option<Model> {
-        self.format.predates_annotations().then_some(())?;
+        self.format.predates_contenders().then_some(())?;
         let mut annotations = self.program.annotations().clone();
+        if self.format.predates_annotations() {
+            self.assume_format_4(&mut annotations);
+        }
+        self.assume_format_5(&mut annotations);
+        Some(self.annotated(annotations))
+    }
+
+    /// The model in which threads share their holds, and acquire again without nesting, wherever they may mean to.
+    #[must_use]
+    pub fn with_shared_holds(&self) -> Model {
+        let mut annotations = self.program.annotations().clone();
+        annotations.under.extend(shared_holds(&self.program));
+        self.annotated(annotations)
+    }
+
+    fn annotated(&self, annotations: Annotations) -> Model {
+        let mut model = self.clone();
+        Arc::make_mut(&mut model.program).properties.annotations = annotations;
+        model
+    }
+
+    fn assume_format_5(&self, annotations: &mut Annotations) {
+        let program = &self.program;
+        annotations.under.extend(shared_holds(program));
+        for mark in &annotations.indefinitely {
+            let each_lock = || (0..).take(program.locks.len()).map(|it| vec![it]).collect();
+            annotations
+                .marked_locks
+                .entry(*mark)
+                .or_insert_with(each_lock);
+        }
+        annotations.assumes_idle_leaders = true;
+        let mut operations = program.services.iter().flat_map(|it| &it.operations);
+        let forwards = |line: &Instruction| {
+            line.request()
+                .is_some_and(|it| !program.callee(it).can_write.is_empty())
+        };
+        annotations.assumes_unrelated_replicas = !operations
+            .any(|it| !it.can_write.is_empty() && lines(program, it.code).iter().any(forwards));
+    }
+
+    fn assume_format_4(&self, annotations: &mut Annotations) {
         for client in clients(&self.program) {
             annotations
                 .indefinitely
@@ -189,71 +232,76 @@ impl Model {
         }
         annotations.under.extend(shared_releases(&self.program));
         annotations.may_lack_marks = false;
-        let mut program = Program::clone(&self.program);
-        program.properties.annotations = annotations;
-        let mut model = self.clone();
-        model.program = Arc::new(program);
-        Some(model)
     }
 }
 
-/// The loops and waits of the threads that do a holder's work, or else of those that hold. A `retry`, a call and a
-/// wait for another thread are hangs.
+/// Where a contender may mean to act for its client: at a `hold`, where it consults a variable of its client, at a `drop`
+/// that needs no `want`, and after a `want` as holder.
+fn shared_holds(program: &Program) -> Vec<Site> {
+    let mut sites = Vec::new();
+    for (&(code, lock), contender) in &program.annotations().contenders {
+        let lines = lines(program, code);
+        let wants = program.codes[usize::from(code)].inner_wants(lock);
+        sites.extend(wants.into_iter().map(|pc| (code, pc + 1, lock)));
+        if contender.has_rivals {
+            let is_idle = reach_from(lines, vec![0], &|it| lines[it] == Instruction::Want(lock));
+            let shares = |(_, (line, is_idle)): &(Pc, (&Instruction, bool))| {
+                line.holds(lock) || *is_idle && **line == Instruction::Drop(lock)
+            };
+            let own = (0..)
+                .zip(lines.iter().zip(is_idle))
+                .filter(shares)
+                .map(|it| it.0);
+            sites.extend(
+                own.chain(decisions(program, code))
+                    .map(|pc| (code, pc, lock)),
+            );
+        }
+    }
+    sites
+}
+
+/// Every loop and wait at which a holder may mean to stay. Two things are defects whatever the marks: a call of the resource that
+/// hangs or is retried for ever, and a helper that keeps the lock for a thread which does that.
 fn marks(program: &Program, client: ClientId) -> Vec<(CodeId, Pc)> {
     let threads = program.clients[usize::from(client)].threads.clone();
-    let threads: Vec<CodeId> = threads
-        .map(|it| program.threads[usize::from(it)].code)
-        .collect();
-    let having = |is_kind: fn(&Instruction) -> bool| -> Vec<CodeId> {
-        let has = |code: &CodeId| {
-            program
-                .with_callees([*code].into())
-                .iter()
-                .flat_map(|it| lines(program, *it))
-                .any(is_kind)
-        };
-        threads.iter().copied().filter(has).collect()
-    };
-    let workers = having(|line| {
-        matches!(
-            line,
-            Instruction::Read(_)
-                | Instruction::Write(..)
-                | Instruction::Serve(_)
-                | Instruction::Effect(..)
-        )
-    });
-    let holders = having(|line| matches!(line, Instruction::Hold { .. }));
-    let main = [&workers, &holders]
-        .into_iter()
-        .find(|it| !it.is_empty())
-        .unwrap_or(&threads);
-    let mut marks = Vec::new();
-    for code in threads.iter().copied() {
+    let threads = threads.map(|it| program.threads[usize::from(it)].code);
+    let has_no_end = |code, pc: Pc| {
         let lines = lines(program, code);
-        for (pc, line) in (0..).zip(lines) {
-            let is_marked = match line {
-                // A leader without work may watch its lock from a thread of its own.
-                Instruction::Call(call) => {
-                    workers.is_empty()
-                        && !holders.contains(&code)
-                        && program.callee(call).waits
-                        && program.locks.iter().any(|it| it.service == call.service)
-                }
-                _ if !main.contains(&code) => false,
-                Instruction::Jump(to) => *to <= pc && !is_retry(lines, pc, *to),
-                // A loop that ends in an `if` branches back. One that only makes a call is a retry.
-                Instruction::Branch(_, to) if *to <= pc => {
-                    let body = &lines[usize::from(*to)..usize::from(pc)];
-                    body.iter().filter(|it| it.request().is_some()).count() > 1
-                }
-                Instruction::WaitUntil(_) => !line
-                    .expressions()
-                    .any(|it| matches!(it, Expr::IsStopped(_))),
-                Instruction::Wait { most, .. } => most.is_none(),
-                line => matches!(line, Instruction::WaitAny | Instruction::Await { .. }),
-            };
-            marks.extend(is_marked.then_some((code, pc)));
+        let works = |line: &Instruction| {
+            line.request().is_some_and(|call| {
+                let it = program.callee(call);
+                let has_data = !(it.can_read.is_empty() && it.can_write.is_empty());
+                has_data && program.granted_by(it.code).is_empty()
+                    || program.locks.iter().all(|it| it.service != call.service)
+            })
+        };
+        let is_retried = (0..).zip(lines).any(|(jump, line)| {
+matches!(*line, Instruction::Jump(to) | Instruction::Branch(_, to)
+    if (to..=jump).contains(&pc) && is_retry(lines, jump, to) && lines[usize::from(to)..usize::from(jump)].iter().any(works))
+});
+        let line = &lines[usize::from(pc)];
+        is_retried
+            || works(line)
+                && matches!(line, Instruction::Call(it) if program.callee(it).waits && it.within.is_none())
+    };
+    let can_hang = |code: &CodeId| {
+        (0..)
+            .take(lines(program, *code).len())
+            .any(|pc| has_no_end(*code, pc))
+    };
+    // A thread without a `drop` may end and leave the lock to its helpers.
+    let drops = |code: CodeId| {
+        lines(program, code)
+            .iter()
+            .any(|it| matches!(it, Instruction::Drop(_)))
+    };
+    let has_worker = threads.clone().any(|it| can_hang(&it) && drops(it));
+    let mut marks = Vec::new();
+    for code in threads.filter(|it| !has_worker || can_hang(it)) {
+        for (pc, line) in (0..).zip(lines(program, code)) {
+            let can_stay = line.can_wait() || line.targets().any(|to| to <= pc);
+            marks.extend((can_stay && !has_no_end(code, pc)).then_some((code, pc)));
         }
     }
     marks
@@ -266,6 +314,7 @@ fn is_retry(lines: &[Instruction], jump: Pc, to: Pc) -> bool {
         .filter(|it| **it != Instruction::Step);
     let exits = |to: &Pc| *to > jump;
     match body.collect::<Vec<_>>()[..] {
+        [Instruction::Call(_)] => matches!(lines[usize::from(jump)], Instruction::Branch(..)),
         [Instruction::Call(_), Instruction::Branch(_, to)] => exits(to),
         [
             Instruction::Call(_),

@@ -48,6 +48,7 @@ impl Model {
     ///
     /// With `require`, that is so for every property that it leaves out. Otherwise it is so for `unlocked-write`, and
     /// for `belief-overlap` where its harm is checked. Before format 4, `belief-overlap` needed a fencing rule.
+    /// Before format 5, `leaked-lock` is a note.
     #[must_use]
     pub fn is_note(&self, id: PropertyId) -> bool {
         match (&self.required, id.built_in()) {
@@ -55,9 +56,13 @@ impl Model {
             (Required::Default(rule), Some(Property::BeliefOverlap)) => {
                 match self.format.predates_require() {
                     true => rule.is_some(),
-                    false => self.checks_harm(),
+                    false => {
+                        self.checks_harm()
+                            && (self.format.predates_contenders() || !self.has_unchecked_overlap())
+                    }
                 }
             }
+            _ if id.is_leak(&self.program) => self.format.predates_contenders(),
             (_, property) => property.is_some_and(Property::is_note),
         }
     }
@@ -104,9 +109,29 @@ impl Model {
         Model::HARM.iter().any(|it| self.not_asked(*it).is_none())
     }
 
+    /// Whether an overlap can do harm that no property shows: one of several locks guards no data, or all writes are
+    /// blind and none is ever refused.
+    fn has_unchecked_overlap(&self) -> bool {
+        let program = &self.program;
+        let guards = |lock| program.data.iter().any(|it| it.guard == Some(lock));
+        let is_idle = |lock| {
+            program.reachable_lines().any(|it| it.holds(lock))
+                && !program.sharing.family(lock).any(guards)
+        };
+        let mut checks = Model::HARM
+            .into_iter()
+            .filter(|it| *it != Property::StaleOverwrite)
+            .chain([Property::FalseRejection]);
+        program.locks.len() > 1 && (0..).take(program.locks.len()).any(is_idle)
+            || checks.all(|it| self.not_asked(it).is_some())
+    }
+
     /// The `require` list that keeps the meaning of a short form when it is expanded; empty if none is needed.
     pub(super) fn requirements_when_expanded(&self) -> Vec<PropertyId> {
-        let built_in = Property::ALL.map(PropertyId::from).into_iter();
+        let built_in = Property::ALL
+            .map(PropertyId::from)
+            .into_iter()
+            .chain([PropertyId::LEAKED_LOCK]);
         let asked =
             built_in.filter(|id| self.why_inapplicable(*id).is_none() && !self.is_note(*id));
         let (required, tolerated): (Vec<_>, Vec<_>) = asked.partition(|id| self.requires(*id));

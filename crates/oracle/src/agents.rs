@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine};
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::grants::Grants;
 use super::history::{History, Position, What};
+use super::rivals::Party;
 
 /// A value for each agent and lock, with the positions at which it changes.
 struct Timeline<T>(BTreeMap<(Agent, LockId, Position), T>);
@@ -25,7 +26,7 @@ pub(super) struct Agents<'a> {
     attempts: Timeline<bool>,
     grants: Timeline<Option<Position>>,
     /// Where a client gets a lock.
-    pub(super) gets: Vec<(Position, ClientId, LockId)>,
+    pub(super) gets: Vec<(Position, Party, LockId)>,
 }
 
 impl<'a> Agents<'a> {
@@ -75,10 +76,17 @@ impl<'a> Agents<'a> {
                     .seen()
                     .any(|it| is_between(it.0) && *it.1 == Observation::Dropped(client, lock))
         });
+        let rival = |agent: Agent| agent.rival(history.program, lock);
+        let is_of_rival = history
+            .issuer(at)
+            .and_then(rival)
+            .is_some_and(|it| history.program.client_of(it) == client);
         for agent in Agent::all_of(history.program, client) {
+            let stays =
+                is_of_rival && rival(agent).is_some_and(|it| !history.role(it, lock, at).shares);
             if history.issuer(at) == Some(agent)
                 || self.has_attempt(agent, lock, at)
-                || continued.is_some() && self.grant(agent, lock, at) == continued
+                || continued.is_some() && !stays && self.grant(agent, lock, at) == continued
             {
                 self.take(agent, lock, at, Some(at));
             }
@@ -99,13 +107,17 @@ impl<'a> Agents<'a> {
                 lock: held,
                 now: true,
                 ..
-            } if held == lock => self.get(client, lock, at),
+            } if held == lock => self.get_by_hold(client, lock, at),
             Observation::Believes {
                 client,
                 lock: held,
                 now: true,
-            } if held == lock && grants.holds(lock, client, at + 1) => self.get(client, lock, at),
-            Observation::TookNotice(client, _) => self.get_by_answer(grants, client, lock, at),
+            } if held == lock && grants.holds(lock, client, at + 1) => {
+                self.get_by_hold(client, lock, at);
+            }
+            Observation::TookNotice(client, _) => {
+                self.get_by_answer(grants, client, None, lock, at);
+            }
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
                 for client in program.inhabitants(node) {
@@ -134,8 +146,17 @@ impl<'a> Agents<'a> {
                     .0
                     .insert((Agent::Thread(thread), lock, at), false);
             }
+            Signal::Holds(thread, it) if it == lock => {
+                self.get((program.client_of(thread), Some(thread)), lock, at);
+            }
+            Signal::Acts(thread, it, true) if it == lock => {
+                let client = program.client_of(thread);
+                if program.sharing.is_implicit() || grants.holds(lock, client, at) {
+                    self.get((client, Some(thread)), lock, at);
+                }
+            }
             Signal::Answered(agent, true) => {
-                self.get_by_answer(grants, agent.client(program), lock, at);
+                self.get_by_answer(grants, agent.client(program), agent.thread(), lock, at);
             }
             Signal::TakesGrant(agent, it) if it == lock => {
                 let client = agent.client(program);
@@ -160,22 +181,45 @@ impl<'a> Agents<'a> {
         }
     }
 
-    fn get_by_answer(&mut self, grants: &Grants<'_>, client: ClientId, lock: LockId, at: Position) {
+    fn get_by_answer(
+        &mut self,
+        grants: &Grants<'_>,
+        client: ClientId,
+        thread: Option<ThreadId>,
+        lock: LockId,
+        at: Position,
+    ) {
         if !has_hold(self.history, client, lock) && grants.holds(lock, client, at) {
-            self.get(client, lock, at);
+            for party in self.history.parties(client, lock) {
+                if party.1.is_none() || thread.is_none() || party.1 == thread {
+                    self.get(party, lock, at);
+                }
+            }
         }
     }
 
-    fn get(&mut self, client: ClientId, lock: LockId, at: Position) {
-        let program = self.history.program;
+    fn get_by_hold(&mut self, client: ClientId, lock: LockId, at: Position) {
+        for party in self.history.parties(client, lock) {
+            if party.1.is_none() || !self.history.any_rival_acts(client, lock, at) {
+                self.get(party, lock, at);
+            }
+        }
+    }
+
+    fn get(&mut self, party: Party, lock: LockId, at: Position) {
+        let (history, program) = (self.history, self.history.program);
+        let agents =
+            || Agent::all_of(program, party.0).filter(|it| history.party(*it, lock) == party);
         let mut assumed = program.annotations().assumed_wants.iter();
-        if Agent::all_of(program, client).any(|it| self.has_attempt(it, lock, at))
-            || assumed.any(|it| it.2 == lock && program.codes_of(client).any(|code| code == it.0))
+        if agents().any(|it| self.has_attempt(it, lock, at))
+            || party.1.is_none()
+                && assumed
+                    .any(|it| it.2 == lock && program.codes_of(party.0).any(|code| code == it.0))
         {
-            self.gets.push((at, client, lock));
+            self.gets.push((at, party, lock));
             self.attempts
                 .0
-                .extend(Agent::all_of(program, client).map(|it| ((it, lock, at), false)));
+                .extend(agents().map(|it| ((it, lock, at), false)));
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::agents::Agents;
@@ -147,6 +148,9 @@ impl<'a> Grants<'a> {
                 fields.remove(&field(lock, server, client));
                 let is_own = by == ClearedBy::Client(client)
                     && !self.is_late(agents, lock, server, client, at);
+                if is_own && self.foreign_release.is_none() {
+                    self.foreign_release = self.rival_release(lock, server, client, at);
+                }
                 if is_own || by == ClearedBy::Contract {
                     self.release(lock, server, client, at);
                 } else if let ClearedBy::Client(by) = by
@@ -166,6 +170,66 @@ impl<'a> Grants<'a> {
             }
             _ => {}
         }
+    }
+
+    /// A thread clears a promise that its rival has obtained or used, although it has done neither. Or that rival has
+    /// obtained it, and still acts as holder.
+    fn rival_release(
+        &self,
+        lock: LockId,
+        server: ServerId,
+        client: ClientId,
+        at: Position,
+    ) -> Option<Witness> {
+        let (history, program) = (self.history, self.history.program);
+        let caller = history
+            .calling_rival(lock, at)
+            .filter(|_| program.can_miss_grants(client, lock))?;
+        let lease = self.lease(lock, server, client, at)?;
+        let everywhere = self.is_replicated(lock);
+        let is_here = |l, s, c| (l, c) == (lock, client) && (everywhere || s == server);
+        let promises = || {
+            self.leases
+                .iter()
+                .filter(|it| is_here(it.lock, it.server, it.client) && !it.is_copy)
+                .map(|it| it.from)
+        };
+        let began = promises().rfind(|at| {
+            !self
+                .running(lock, client, *at)
+                .any(|it| is_here(lock, it.server, client))
+        });
+        let cleared = history.seen().rfind(|it| it.0 < at && matches!(*it.1, Observation::Cleared { lock, server, client, .. } if is_here(lock, server, client)));
+        let since = began
+            .max(cleared.map(|it| it.0))
+            .unwrap_or(0)
+            .max(history.last_boot(caller, at));
+        let has_obtained = |thread| {
+            promises().any(|it| it >= since && history.calling_rival(lock, it) == Some(thread))
+        };
+        let has_part = |thread| {
+            let takes = Signal::TakesGrant(Agent::Thread(thread), lock);
+            has_obtained(thread)
+                || history
+                    .signals()
+                    .any(|it| (since..at).contains(&it.0) && *it.1 == takes)
+        };
+        let role = |thread| history.role(thread, lock, at);
+        let rival = program
+            .rivals(client, lock)
+            .filter(|it| *it != caller)
+            .find(|it| {
+                has_part(*it) && !has_part(caller)
+                    || has_obtained(*it) && role(*it).since.is_some() && !role(caller).shares
+            })?;
+        Some(Witness::RivalRelease(
+            caller,
+            history.action(client, at),
+            Claim {
+                rival: Some(rival),
+                ..lease
+            },
+        ))
     }
 
     fn add(&mut self, lease: Lease, is_new: bool) {

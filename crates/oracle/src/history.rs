@@ -195,6 +195,21 @@ impl<'a> History<'a> {
         last.is_some_and(|(_, believes)| *believes)
     }
 
+    /// The latest belief that a client has begun before a position.
+    pub(super) fn last_belief(
+        &self,
+        client: ClientId,
+        lock: LockId,
+        at: Position,
+    ) -> Option<Claim> {
+        let (at, _) = self
+            .beliefs
+            .get(&(client, lock))?
+            .range(..at)
+            .rfind(|it| *it.1)?;
+        self.belief(client, lock, at + 1)
+    }
+
     /// The belief that a client has just before a position.
     pub(super) fn belief(&self, client: ClientId, lock: LockId, at: Position) -> Option<Claim> {
         let changes = self.beliefs.get(&(client, lock))?.range(..at).rev();
@@ -233,7 +248,7 @@ impl<'a> History<'a> {
     }
 
     /// The step that contains a record.
-    fn step(&self, at: Position) -> usize {
+    pub(super) fn step(&self, at: Position) -> usize {
         self.ends.partition_point(|end| *end <= at)
     }
 
@@ -241,6 +256,7 @@ impl<'a> History<'a> {
         Claim {
             client,
             lock,
+            rival: None,
             step: self.step(at),
         }
     }

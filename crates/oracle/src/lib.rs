@@ -8,6 +8,7 @@ mod data;
 mod grants;
 mod history;
 mod progress;
+mod rivals;
 #[cfg(test)]
 mod tests;
 mod user;
@@ -46,7 +47,9 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         Property::DoubleGrant => grants.quorums_overlap(),
         Property::TokenOrder => grants.tokens_out_of_order(),
         Property::ForeignRelease => grants.foreign_release.clone(),
-        Property::BeliefOverlap => history.beliefs_overlap(),
+        Property::BeliefOverlap => history
+            .beliefs_overlap()
+            .or_else(|| history.rivals_overlap()),
         Property::StaleOverwrite => data::stale_overwrite(history, grants),
         Property::LostUpdate => versions::lost_update(history),
         Property::StaleRead => versions::stale_read(history),
@@ -57,7 +60,17 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         Property::StuckLock if history.program.checks_starvation() => {
             cycle.as_ref().and_then(Cycle::starvation)
         }
-        Property::WorkDone if history.program.checks_starvation() => None,
+        Property::StuckLock if history.program.checks_leaks() => {
+            cycle.as_ref().and_then(Cycle::leaked_lock)
+        }
+        Property::StuckLock if history.program.annotations().includes_leaks => cycle
+            .as_ref()
+            .and_then(|it| it.stuck_lock().or_else(|| it.leaked_lock())),
+        Property::WorkDone
+            if history.program.checks_starvation() || history.program.checks_leaks() =>
+        {
+            None
+        }
         Property::StuckLock => cycle.as_ref().and_then(Cycle::stuck_lock),
         Property::WorkDone => cycle.as_ref().and_then(Cycle::no_work_done),
     };

@@ -2,7 +2,7 @@
 
 mod starvation;
 
-use fencepost_language::program::{ClientId, CodeId, DataField, Instruction, LockId, Pc, ThreadId};
+use fencepost_language::program::{ClientId, DataField, DataId, Instruction, LockId, Pc, ThreadId};
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{Event, Observation};
@@ -10,6 +10,7 @@ use fencepost_semantics::interpreter::{Event, Observation};
 use super::agents::has_hold;
 use super::grants::Grants;
 use super::history::{History, Position};
+use super::rivals::Party;
 use super::witness::{Claim, Contention, Witness};
 
 /// The repeating part of an execution.
@@ -61,19 +62,18 @@ impl<'a> Cycle<'a> {
         is_fair.then_some(cycle)
     }
 
-    /// A running client acts as holder for ever without a quorum.
+    /// A running client acts as holder again and again, and never has a quorum.
     pub(super) fn belief_without_end(&self) -> Option<Witness> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
-                let mut ends = self.ends.iter();
-                ends.all(|at| {
-                    self.history.believes(*client, lock, *at)
-                        && !self.grants.holds(lock, *client, *at)
-                })
-            })?;
-            let belief = |at| self.history.belief(client, lock, at);
+                let lacks_quorum = |at: &Position| !self.grants.holds(lock, *client, *at);
+let holds = self.history.seen().filter(|it| it.0 >= self.begin && matches!(*it.1, Observation::Held { client: c, lock: l, now: true, .. } if (c, l) == (*client, lock)));
+let mut instants = holds.map(|it| it.0 + 1).chain(self.ends.iter().copied());
+self.ends.iter().all(lacks_quorum) && instants.any(|at| lacks_quorum(&at) && self.history.believes(*client, lock, at))
+})?;
+let belief = |at| self.history.last_belief(client, lock, at);
             belief(self.begin)
-                .or_else(|| belief(self.ends[0]))
+                .or_else(|| belief(self.history.records.len()))
                 .map(Witness::BeliefWithoutEnd)
         })
     }
@@ -90,37 +90,110 @@ impl<'a> Cycle<'a> {
     pub(super) fn no_work_done(&self) -> Option<Witness> {
         let program = self.history.program;
         let is_idle = |lock: &LockId| {
-            let guards = |data: &DataField| self.family(*lock).any(|it| data.guard == Some(it));
-            let counts =
-                |data| guards(&program.data[usize::from(data)]) || !program.data.iter().any(guards);
             let mut seen = self.steps.iter().flat_map(|step| &step.seen);
             !program.sharing.is_read_lock(*lock)
-                && !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if counts(*data)))
+                && !seen.any(|it| matches!(it, Observation::Wrote { data, .. } if self.is_work(*lock, *data)))
         };
-        self.locks()
-            .filter(is_idle)
-            .find_map(|it| self.contention(it))
-            .map(Witness::NoWorkDone)
+        self.locks().filter(is_idle).find_map(|it| {
+            self.contention(it)
+                .map(Witness::NoWorkDone)
+                .or_else(|| self.failing_leader(it))
+        })
+    }
+
+    fn is_work(&self, lock: LockId, data: DataId) -> bool {
+        let all = &self.history.program.data;
+        let guards = |data: &DataField| self.family(lock).any(|it| data.guard == Some(it));
+        guards(&all[usize::from(data)]) || !all.iter().any(guards)
+    }
+
+    /// A holder stays at a mark, and one issues a write or waits for it.
+    fn failing_leader(&self, lock: LockId) -> Option<Witness> {
+        let (history, program) = (self.history, self.history.program);
+        let stays = history
+            .clients()
+            .any(|it| self.at_mark(it, lock).next().is_some());
+        if !stays || program.annotations().assumes_idle_leaders {
+            return None;
+        }
+        let values = (0..)
+            .take(program.data.len())
+            .filter(|it| self.is_work(lock, *it));
+        let operations: Vec<_> = values.flat_map(|it| program.operations_with(it)).collect();
+        let writes = |service, operation| operations.contains(&((service, operation), true));
+        let client = history.clients().find(|client| {
+let issues = self.signals().filter(|it| matches!(*it.1, Signal::Calls(agent, service, operation) if agent.client(program) == *client && writes(service, operation)));
+let waits = self.suspensions(*client).filter(|it| {
+let line = program.thread_code(it.1).lines.get(usize::from(it.2));
+matches!(line, Some(Instruction::Call(call)) if writes(call.service, call.operation))
+});
+let mut instants = issues.map(|it| it.0).chain(waits.map(|it| it.0));
+instants.any(|at| history.believes(*client, lock, at) && self.grants.holds(lock, *client, at))
+})?;
+        history
+            .last_belief(client, lock, self.begin)
+            .map(Witness::FailingLeader)
+    }
+
+    /// A client keeps its grant and is no healthy holder, and nobody else is granted an exclusive lock.
+    pub(super) fn leaked_lock(&self) -> Option<Witness> {
+        let sharing = &self.history.program.sharing;
+        let holder = self.locks().flat_map(|it| self.keepers(it)).find(|it| {
+            let mut grants = self
+                .grants
+                .begun
+                .iter()
+                .filter(|new| new.0 >= self.begin && new.1 == it.lock);
+            grants.all(|new| sharing.is_shared(it.lock) && new.2 != it.client)
+                && !self.is_healthy_holder(it.client, it.lock)
+        })?;
+        let Claim { client, lock, .. } = holder;
+        let lacks_mark = self
+            .ends
+            .iter()
+            .all(|at| self.history.believes(client, lock, *at))
+            && self.at_mark(client, lock).next().is_none();
+        let threads = self
+            .threads(client)
+            .filter(|it| lacks_mark && self.history.takes_part(*it, lock, self.begin));
+        Some(Witness::LeakedLock(Contention {
+            lock,
+            waiters: Vec::new(),
+            holders: vec![holder],
+            unmarked: threads.filter_map(|it| self.stays_at(it)).collect(),
+        }))
+    }
+
+    /// The grants of the clients that have a quorum throughout the loop.
+    fn keepers(&self, lock: LockId) -> impl Iterator<Item = Claim> {
+        let live = self
+            .history
+            .clients()
+            .filter_map(move |it| self.grants.live(lock, it, self.begin));
+        live.filter(|it| {
+            self.ends
+                .iter()
+                .all(|at| self.grants.holds(it.lock, it.client, *at))
+        })
     }
 
     /// Who waits for a lock and who has it, unless the waiting is excused.
     fn contention(&self, lock: LockId) -> Option<Contention> {
         let clients = || self.history.clients();
         let waiters: Vec<ClientId> = clients()
-            .filter(|it| self.keeps_asking(*it, lock))
-            .collect();
-        let holders: Vec<Claim> = self
-            .family(lock)
-            .flat_map(|lock| clients().filter_map(move |it| self.grants.live(lock, it, self.begin)))
             .filter(|it| {
-                self.ends
-                    .iter()
-                    .all(|at| self.grants.holds(it.lock, it.client, *at))
+                self.history
+                    .parties(*it, lock)
+                    .any(|it| self.keeps_asking(it, lock))
             })
             .collect();
+        let holders: Vec<Claim> = self.family(lock).flat_map(|it| self.keepers(it)).collect();
         let is_waiter = |client| {
             self.family(lock).any(|it| {
-                self.keeps_asking(client, it) || self.attempts(client, it).next().is_some()
+                self.history
+                    .parties(client, it)
+                    .any(|party| self.keeps_asking(party, it))
+                    || self.attempts(client, it).next().is_some()
             })
         };
         let is_in_order = holders
@@ -139,13 +212,19 @@ impl<'a> Cycle<'a> {
         let unmarked = clients().filter(|it| {
             believes(it)
                 && self.winners(lock).next().is_none()
-                && !self.asks_in_vain(*it)
-                && !self.is_at_mark(*it, lock)
+                && self
+                    .history
+                    .parties(*it, lock)
+                    .any(|it| !self.asks_in_vain(it))
+                && self
+                    .family(lock)
+                    .all(|lock| self.at_mark(*it, lock).next().is_none())
         });
         (!waiters.is_empty() && !is_excused).then(|| Contention {
             lock,
             unmarked: unmarked
                 .flat_map(|it| self.threads(it))
+                .filter(|it| !self.asks_in_vain(self.history.party(Agent::Thread(*it), lock)))
                 .filter_map(|it| self.stays_at(it))
                 .collect(),
             waiters,
@@ -177,42 +256,70 @@ impl<'a> Cycle<'a> {
     }
 
     /// Who gets the lock, or one that conflicts with it, in the loop.
-    fn winners(&self, lock: LockId) -> impl Iterator<Item = (ClientId, LockId)> {
+    fn winners(&self, lock: LockId) -> impl Iterator<Item = (Party, LockId)> {
         let gets = self.grants.agents.gets.iter();
         gets.filter(move |it| it.0 >= self.begin && self.family(lock).any(|lock| lock == it.2))
             .map(|it| (it.1, it.2))
     }
 
     fn is_healthy(&self, client: ClientId, lock: LockId) -> bool {
-        self.is_at_mark(client, lock) && !self.asks_in_vain(client)
+        self.family(lock)
+            .any(|it| self.is_healthy_holder(client, it))
     }
 
-    fn asks_in_vain(&self, client: ClientId) -> bool {
+    fn is_healthy_holder(&self, client: ClientId, lock: LockId) -> bool {
+        self.at_mark(client, lock).any(|it| !self.asks_in_vain(it))
+    }
+
+    /// Whether a client keeps asking for a lock that it never gets. For a thread, its rivals do not count.
+    fn asks_in_vain(&self, (client, rival): Party) -> bool {
         self.locks().any(|lock| {
-            self.keeps_asking(client, lock) && self.winners(lock).all(|it| it != (client, lock))
-        })
-    }
-
-    /// Whether a client acts as holder with a quorum while one of its threads is at, or passes, a marked statement.
-    fn is_at_mark(&self, client: ClientId, lock: LockId) -> bool {
-        let annotations = self.history.program.annotations();
-        let passes = self
-            .signals()
-            .filter(|it| *it.1 == Signal::PassesMark(client))
-            .map(|it| it.0);
-        let stays = self
-            .suspensions(client)
-            .filter(|it| annotations.is_marked(it.1, it.2))
-            .map(|it| it.0);
-        passes.chain(stays).any(|at| {
-            self.family(lock).any(|it| {
-                self.history.believes(client, it, at) && self.grants.holds(it, client, at)
+            let mut own = self
+                .history
+                .parties(client, lock)
+                .filter(|it| rival.is_none() || it.1.is_none() || it.1 == rival);
+            own.any(|party| {
+                self.keeps_asking(party, lock) && self.winners(lock).all(|it| it != (party, lock))
             })
         })
     }
 
+    /// The parties of a client that act as holder with a quorum while a thread other than a rival is at, or passes, a
+    /// statement that is marked for this lock.
+    fn at_mark(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = Party> {
+        let (history, program) = (self.history, self.history.program);
+        history.parties(client, lock).filter(move |(_, rival)| {
+            let passes = self.signals().filter_map(|(at, signal)| match *signal {
+                Signal::PassesMark(thread, pc) if program.client_of(thread) == client => {
+                    Some((at, thread, pc))
+                }
+                _ => None,
+            });
+            passes
+                .chain(self.suspensions(client))
+                .any(|(at, thread, pc)| {
+                    let names = program.marked_locks(program.threads[usize::from(thread)].code, pc);
+                    let means_lock = |name: Vec<LockId>| {
+                        name.contains(&lock)
+                            && name
+                                .into_iter()
+                                .all(|it| history.takes_part(thread, it, at) == (it == lock))
+                    };
+                    names.into_iter().any(means_lock)
+                        && self.grants.holds(lock, client, at)
+                        && match *rival {
+                            Some(rival) => {
+                                history.takes_part(rival, lock, at)
+                                    && (rival == thread || !program.is_rival(thread, lock))
+                            }
+                            None => program.rivals(client, lock).next().is_none(),
+                        }
+                })
+        })
+    }
+
     /// After each step, where the running threads of a client are that are not paused.
-    fn suspensions(&self, client: ClientId) -> impl Iterator<Item = (Position, CodeId, Pc)> {
+    fn suspensions(&self, client: ClientId) -> impl Iterator<Item = (Position, ThreadId, Pc)> {
         self.steps
             .iter()
             .zip(self.ends)
@@ -220,33 +327,34 @@ impl<'a> Cycle<'a> {
                 self.threads(client)
                     .filter(|it| !self.is_paused(*it))
                     .filter_map(|thread| {
-                        let (state, known) = (
-                            &step.after.threads[usize::from(thread)],
-                            &self.history.program.threads[usize::from(thread)],
-                        );
-                        state.running.then_some((*at, known.code, state.pc))
+                        let state = &step.after.threads[usize::from(thread)];
+                        state.running.then_some((*at, thread, state.pc))
                     })
             })
     }
 
-    fn keeps_asking(&self, client: ClientId, lock: LockId) -> bool {
+    fn keeps_asking(&self, party @ (client, rival): Party, lock: LockId) -> bool {
         let is_awake = |agent| match agent {
             Agent::Thread(thread) => !self.is_paused(thread),
             Agent::Handler(_) => self.running().any(|it| it == client),
         };
         let assumed = &self.history.program.annotations().assumed_wants;
-        self.says_want(client, lock)
-            || self.attempts(client, lock).any(is_awake)
-            || self.suspensions(client).any(|(at, code, pc)| {
-                assumed.contains(&(code, pc, lock)) && !self.history.believes(client, lock, at)
-            })
+        self.says_want(party, lock)
+            || self
+                .attempts(client, lock)
+                .any(|it| self.history.party(it, lock) == party && is_awake(it))
+            || rival.is_none()
+                && self.suspensions(client).any(|(at, thread, pc)| {
+                    let code = self.history.program.threads[usize::from(thread)].code;
+                    assumed.contains(&(code, pc, lock)) && !self.history.believes(client, lock, at)
+                })
     }
 
-    fn says_want(&self, client: ClientId, lock: LockId) -> bool {
+    fn says_want(&self, party: Party, lock: LockId) -> bool {
         self.signals().any(|(at, signal)| match *signal {
-            Signal::Wants(agent, it) => (agent.client(self.history.program), it) == (client, lock),
+            Signal::Wants(agent, it) => (self.history.party(agent, it), it) == (party, lock),
             Signal::AssumedWant(c, l) => {
-                (c, l) == (client, lock) && !self.history.believes(client, lock, at)
+                ((c, None), l) == (party, lock) && !self.history.believes(c, lock, at)
             }
             _ => false,
         })
@@ -279,7 +387,12 @@ impl<'a> Cycle<'a> {
                     .is_empty();
                 self.grants.agents.has_attempt(*agent, lock, *at)
                     && (has_handlers
-                        || running.any(|it| Agent::Thread(it) == *agent || can_get(it)))
+                        || running.any(|it| {
+                            Agent::Thread(it) == *agent
+                                || can_get(it)
+                                    && !(agent.rival(program, lock).is_some()
+                                        && program.is_rival(it, lock))
+                        }))
             })
         })
     }

@@ -3,17 +3,35 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, DataId, ThreadId};
-use fencepost_semantics::interpreter::signal::{Agent, Signal, SnapshotOf};
+use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
 use fencepost_semantics::interpreter::{Observation, Provenance};
 
 use super::history::{History, Position, What};
 use super::witness::{OutdatedUse, Witness};
 
-/// An accepted write replaces a version that it does not descend from.
+/// An accepted write replaces a version that it does not descend from, or two acknowledged writes diverge.
 pub(super) fn lost_update(history: &History<'_>) -> Option<Witness> {
     outdated_uses(history)
         .find(|(seen, _)| matches!(seen, Observation::Wrote { .. }))
         .map(|(_, it)| Witness::LostUpdate(it))
+        .or_else(|| divergences(history).next().map(|it| it.1))
+}
+
+/// The steps that acknowledge a write which lacks the previous acknowledged one.
+pub(super) fn divergences<'a>(history: &'a History<'a>) -> impl Iterator<Item = (usize, Witness)> {
+    let program = history.program;
+    let values = (0..)
+        .take(program.data.len())
+        .filter(|_| !program.annotations().assumes_unrelated_replicas);
+    let replicated =
+        values.filter(|it| matches!(program.replicas(*it)[..], [first, _, ..] if first == *it));
+    replicated.flat_map(move |data| {
+        let mut versions = Versions::new(history, program.replicas(data));
+        (0..history.records.len()).filter_map(move |at| {
+            versions.follow(at);
+            Some((history.step(at), versions.divergence.take()?))
+        })
+    })
 }
 
 /// A client serves a version that lacks the current one of some server.
@@ -35,16 +53,7 @@ pub(super) fn outdated_uses<'a>(
         } else {
             0
         };
-        let mut versions = Versions {
-            history,
-            applied: vec![Vec::new(); replicas.len()],
-            replicas,
-            bases: BTreeMap::new(),
-            requests: BTreeMap::new(),
-            handler: None,
-            answers: Vec::new(),
-            source: None,
-        };
+        let mut versions = Versions::new(history, replicas);
         (0..records).filter_map(move |at| versions.follow(at))
     })
 }
@@ -104,9 +113,102 @@ struct Versions<'a> {
     answers: Vec<Basis>,
     /// What the next write is from, if that is `none` or a snapshot of a replica.
     source: Option<Basis>,
+    /// The call whose answers are being taken.
+    answered: Option<CallNumber>,
+    /// The latest acknowledged write, with the calls that it descends from.
+    acknowledged: Option<(CallNumber, BTreeSet<CallNumber>)>,
+    divergence: Option<Witness>,
 }
 
 impl<'a> Versions<'a> {
+    fn new(history: &'a History<'a>, replicas: Vec<DataId>) -> Versions<'a> {
+        Versions {
+            history,
+            applied: vec![Vec::new(); replicas.len()],
+            replicas,
+            bases: BTreeMap::new(),
+            requests: BTreeMap::new(),
+            handler: None,
+            answers: Vec::new(),
+            source: None,
+            answered: None,
+            acknowledged: None,
+            divergence: None,
+        }
+    }
+
+    /// Compares the write whose answers are being taken, if it is one, with the latest acknowledged write.
+    fn acknowledge(&mut self, invocation: Invocation) -> Option<()> {
+        let (history, call) = (self.history, self.answered?);
+        let ancestors = self
+            .answers
+            .iter()
+            .cloned()
+            .reduce(|a, b| self.newer(a, b))?
+            .inherited;
+        let action = |call| {
+            let (at, _) = self
+                .applied
+                .iter()
+                .flatten()
+                .filter(|it| it.1 == call)
+                .min()?;
+            Some(history.action(history.issuer(*at)?.client(history.program), *at))
+        };
+        if !ancestors.contains(&call)
+            || self
+                .acknowledged
+                .as_ref()
+                .is_some_and(|it| it.1.contains(&call))
+        {
+            return None;
+        }
+        if let Some((latest, _)) = self.acknowledged
+            && !ancestors.contains(&latest)
+            && history
+                .program
+                .computes_write(invocation.service, invocation.operation)
+        {
+            self.divergence = Some(Witness::Diverged(
+                self.replicas[0],
+                [action(latest)?, action(call)?],
+            ));
+        }
+        self.acknowledged = Some((call, ancestors));
+        Some(())
+    }
+
+    /// Whether two calls are the same, or the thread has only repeated the earlier one since it failed.
+    fn is_repeated(&self, a: CallNumber, b: CallNumber) -> bool {
+        let (history, program, first) = (self.history, self.history.program, a.min(b));
+        let [
+            What::Signal(Signal::CallBegins(call)),
+            What::Signal(Signal::CallBegins(other)),
+        ] = [a, b].map(|it| history.records[it].what)
+        else {
+            return false;
+        };
+        let number = |what| match what {
+            What::Signal(&Signal::Issues(thread, number)) if thread == call.thread => Some(number),
+            _ => None,
+        };
+        let own = history.records[..first]
+            .iter()
+            .rev()
+            .find_map(|it| number(it.what));
+        let ends_it = |what| match what {
+            What::Signal(Signal::Acknowledged(it)) => it == call,
+            What::Seen(Observation::Stopped(it)) => *it == call.thread,
+            What::Seen(Observation::Restarted(it)) => *it == program.home(call.thread),
+            _ => number(what).is_some_and(|it| it == 0 || Some(it) != own),
+        };
+        call == other
+            && own.is_some()
+            && !history.records[first..a.max(b)]
+                .iter()
+                .any(|it| ends_it(it.what))
+    }
+
     /// Follows one record, and returns it if it uses an outdated version.
     fn follow(&mut self, at: Position) -> Option<(&'a Observation, OutdatedUse)> {
         let message = self.history.records[at].message.map(Holder::Message);
@@ -146,7 +248,10 @@ impl<'a> Versions<'a> {
                 self.requests.insert(to, request);
                 self.bases.insert(to, self.basis(from));
             }
-            Observation::Heard { .. } => self.take_answer(message?),
+            Observation::Heard { .. } => {
+                self.answered = self.requests.get(&message?).map(|it| it.call);
+                self.take_answer(message?);
+            }
             // Only a crash does this in a concrete execution.
             Observation::Forgot(thread, _) => {
                 self.bases.remove(&Holder::Agent(Some(thread)));
@@ -169,6 +274,7 @@ impl<'a> Versions<'a> {
             }
             Signal::ReplyArrives(call, server) => {
                 let runner = self.runner(call.thread);
+                self.answered = self.requests.get(&Holder::Call(runner)).map(|it| it.call);
                 let service = self.history.program.data[usize::from(self.replicas[0])].service;
                 if self.replicas.len() > 1 && call.service == service {
                     let answer = self.bases.get(&Holder::Answer(runner, server.into()));
@@ -178,7 +284,11 @@ impl<'a> Versions<'a> {
                 }
             }
             Signal::ReplyCarries(_, snapshot) => self.answers.extend(self.carried(snapshot)),
+            Signal::Acknowledged(call) if self.replicas.len() > 1 => {
+                self.acknowledge(call);
+            }
             Signal::CallEnds(call) => {
+                self.answered = None;
                 let (runner, answers) =
                     (self.runner(call.thread), std::mem::take(&mut self.answers));
                 if let Some(newest) = answers.into_iter().reduce(|a, b| self.newer(a, b)) {
@@ -267,7 +377,7 @@ impl<'a> Versions<'a> {
     fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
         let mut basis = self.basis(Holder::Replica(replica));
         if !is_current {
-            basis.inherited.clear();
+            basis.inherited = self.acknowledged.iter().map(|it| it.0).collect();
             basis.versions = self.applied.iter().flatten().map(|it| it.0).collect();
             if let Some((current, _)) = self.applied[replica].last() {
                 basis.versions.remove(current);
@@ -330,7 +440,11 @@ impl<'a> Versions<'a> {
             (Provenance::Nothing, None) if arrives_later => own,
             (Provenance::Nothing, None) => replaced,
         };
-        let lost = !is_blind && self.lacks(&basis, replica);
+        let is_copy = matches!(from, Provenance::Kept(_))
+            && self.applied[replica]
+                .last()
+                .is_some_and(|it| self.is_repeated(it.1, call));
+        let lost = !is_blind && !is_copy && self.lacks(&basis, replica);
         let lost = lost.then(|| self.missed(basis.clone(), replica));
 
         for (holder, other) in &mut self.bases {

@@ -8,6 +8,8 @@ use fencepost_language::program::{ClientId, DataId, LockId, Pc, ServerId, Thread
 pub struct Claim {
     /// The client.
     pub client: ClientId,
+    /// The thread whose own it is, if it competes with others of its client.
+    pub rival: Option<ThreadId>,
     /// The lock.
     pub lock: LockId,
     /// The step in which it began.
@@ -75,6 +77,8 @@ pub struct Contention {
 pub struct Starvation {
     /// The client.
     pub client: ClientId,
+    /// Its thread, if that competes with others of the client.
+    pub rival: Option<ThreadId>,
     /// The lock that it requests.
     pub lock: LockId,
     /// The other clients that get that lock, or a conflicting one, in the loop.
@@ -120,6 +124,14 @@ pub enum Witness {
     UserProperty,
     /// The lock is granted again and again, but never to one waiter.
     Starvation(Starvation),
+    /// A client keeps a grant for ever, and is no healthy holder. There need not be any waiters.
+    LeakedLock(Contention),
+    /// The writes of a holder fail or hang for ever.
+    FailingLeader(Claim),
+    /// The call of a thread, and the lease of its rival that it cleared.
+    RivalRelease(ThreadId, Action, Claim),
+    /// Two acknowledged writes of a replicated value, in order, of which neither descends from the other.
+    Diverged(DataId, [Action; 2]),
 }
 
 impl Witness {
@@ -129,9 +141,12 @@ impl Witness {
         match self {
             Self::TokenOrder(holds) => holds.iter().map(|it| it.0).collect(),
             Self::ForeignRelease(it, _)
+            | Self::RivalRelease(_, it, _)
             | Self::FalseRejection(_, it)
             | Self::UnlockedWrite(_, it) => vec![*it],
-            Self::StaleOverwrite(_, both) | Self::DuplicateEffect(_, both) => both.to_vec(),
+            Self::StaleOverwrite(_, both)
+            | Self::Diverged(_, both)
+            | Self::DuplicateEffect(_, both) => both.to_vec(),
             Self::LostUpdate(it) | Self::StaleRead(it) => {
                 [it.basis.as_slice(), &it.missed, &[it.used]].concat()
             }
@@ -146,8 +161,11 @@ impl Witness {
             Self::GrantOverlap(_, it) | Self::DoubleGrant(it) | Self::BeliefOverlap(it) => {
                 [&it.others[..], &[it.new]].concat()
             }
-            Self::ForeignRelease(_, it) | Self::BeliefWithoutEnd(it) => vec![*it],
-            Self::StuckLock(it) | Self::NoWorkDone(it) => it.holders.clone(),
+            Self::ForeignRelease(_, it)
+            | Self::RivalRelease(_, _, it)
+            | Self::FailingLeader(it)
+            | Self::BeliefWithoutEnd(it) => vec![*it],
+            Self::StuckLock(it) | Self::LeakedLock(it) | Self::NoWorkDone(it) => it.holders.clone(),
             _ => self.actions().iter().filter_map(|it| it.grant).collect(),
         }
     }

@@ -8,6 +8,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 use crate::failure::Failure;
 use crate::findings::Findings;
 use crate::limits::Limits;
+use crate::log::Log;
 use crate::zones::Hints;
 
 /// A program and the properties to check.
@@ -41,6 +42,10 @@ pub struct Pass {
     pub is_local: bool,
     /// What connects the search to those of similar timed programs.
     pub hints: Hints,
+    /// Why the search is needed.
+    pub reason: &'static str,
+    /// Where the driver lists it.
+    pub log: Log,
 }
 
 impl Pass {
@@ -57,6 +62,8 @@ impl Pass {
             renames_clients: true,
             is_local: false,
             hints: Hints::default(),
+            reason: "first search",
+            log: Log::default(),
         }
     }
 
@@ -119,6 +126,20 @@ pub enum Restart {
     MergedNotices,
     /// A client may have used a grant that was assumed to be dead.
     ForgottenGrant,
+}
+
+impl Restart {
+    /// The reason of the next search.
+    pub(crate) fn reason(self) -> &'static str {
+        match self {
+            Restart::UnderivedPromise => "again, because a promise differed from its grant",
+            Restart::AsymmetricCycle => "again, because a cycle may depend on client symmetry",
+            Restart::TooManyIds => "again in the interpreter, because too many ids were live",
+            Restart::InexactRanks(_) => "again, because the ranks of counters were inexact",
+            Restart::MergedNotices => "again, because a proof may depend on merged notices",
+            Restart::ForgottenGrant => "again, because a grant was used after `want`",
+        }
+    }
 }
 
 /// Why a search has no findings.

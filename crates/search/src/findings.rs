@@ -12,6 +12,7 @@ use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
 use fencepost_semantics::vacuity;
 
 use crate::limits::Limit;
+use crate::log::Log;
 use crate::zones::{LongestPause, Sketch};
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
@@ -45,6 +46,8 @@ pub struct Findings {
     pub without_subject: PropertySet,
     /// The size of the search.
     pub statistics: Statistics,
+    /// The searches of the driver.
+    pub log: Log,
 }
 
 /// A path from the initial state that violates a property.
@@ -219,6 +222,7 @@ impl Findings {
             coverage,
             without_subject,
             statistics,
+            log: _,
         } = other;
         self.asked = self.asked.union(asked);
         for (property, counterexample) in violations {

@@ -15,6 +15,7 @@ pub mod fast;
 mod findings;
 pub mod lasso;
 mod limits;
+pub mod log;
 pub mod memory;
 pub mod parallel;
 mod reductions;

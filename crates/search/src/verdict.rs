@@ -101,7 +101,12 @@ impl Findings {
                 property.is_about_loops() || self.unreached_trigger(property).is_some()
             }
             Cutoff::MissingWant => matches!(property, Property::StuckLock | Property::WorkDone),
-            Cutoff::MissingUnder => matches!(
+            Cutoff::InstantSection => property == Property::BeliefOverlap,
+            Cutoff::UnclearHolder => matches!(
+                property,
+                Property::BeliefOverlap | Property::StuckLock | Property::WorkDone
+            ),
+            Cutoff::MissingUnder | Cutoff::UnderWithoutGrant => matches!(
                 property,
                 Property::StaleOverwrite | Property::FalseRejection
             ),

@@ -30,6 +30,11 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
                 (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
                     && program.missing_want().is_some(),
             ),
+            (
+                Cutoff::InstantSection,
+                asked.contains(Property::BeliefOverlap) && program.instant_section().is_some(),
+            ),
+            (Cutoff::UnclearHolder, program.unclear_holder().is_some()),
             (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
             (Cutoff::Jobs, Property::has_untracked_jobs(program)),
             (

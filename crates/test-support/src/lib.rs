@@ -12,6 +12,7 @@ pub mod random_model;
 pub mod random_property;
 pub mod random_sharing;
 pub mod random_stamps;
+pub mod random_threads;
 pub mod rng;
 
 // Tests and benchmarks use the command's allocator, with which the interpreter is about a quarter faster.

@@ -147,6 +147,7 @@ impl Run {
             plan: Arc::new(self.job.plan()),
             search: Arc::new(search),
             clients: None,
+            is_redundant: false,
         }
     }
 }

@@ -196,6 +196,7 @@ fn property_view<'a>(
                 Level::Progress => "progress",
             },
             PropertyId::Starvation => "progress",
+            id if id.is_leak(&row.model().program) => "progress",
             _ => "user",
         },
         verdict: row.word(),

@@ -19,7 +19,7 @@ use crate::check::{
 };
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
-use crate::report::{clients, coverage, property_table, variant_table, verdict, warning};
+use crate::report::{clients, coverage, property_table, searches, variant_table, verdict, warning};
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
@@ -211,6 +211,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
             "assumptions: {}",
             Assumptions::of_configuration(check)
         ));
+        lines.extend(searches::lines(check));
         lines.extend(coverage::lines(check));
     }
     if let Some(limit) = check.cut_off() {
@@ -291,6 +292,11 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) 
     let _ = writeln!(text, "\n{}", wrapped(&search_summary(check), "", ""));
     text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
     if verbose {
+        text.extend(
+            searches::lines(check)
+                .iter()
+                .map(|it| wrapped(it, "  ", "    ") + "\n"),
+        );
         let model = format!("Model: {}.", check.plan.model.line());
         let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
     }

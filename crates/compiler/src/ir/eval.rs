@@ -321,6 +321,7 @@ impl<'a> Evaluator<'a> {
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
                 self.kind.marks |= output.marks;
+                self.violate(output.violated);
                 output
                     .cutoffs()
                     .for_each(|it| self.findings.cutoffs.note(it));

@@ -211,18 +211,24 @@ impl Allocator<'_> {
             }
         }
         for (lock, timers) in by_lock {
-            let name = format!(
-                "{}: belief timer for {}",
-                program.clients[usize::from(client)].name,
-                program.locks[usize::from(lock)].name
-            );
-            let slot = self.slot(name, to_u16(timers.len()), owner);
-            self.layout.beliefs.push(Belief {
-                client,
-                lock,
-                slot,
-                timers,
-            });
+            let contenders = program.contenders(client, lock).map(|it| Some(it.0));
+            for thread in [None].into_iter().chain(contenders) {
+                let of = thread.map(|it| format!(" in {}", program.thread_code(it).name));
+                let name = format!(
+                    "{}: belief timer for {}{}",
+                    program.clients[usize::from(client)].name,
+                    program.locks[usize::from(lock)].name,
+                    of.unwrap_or_default()
+                );
+                let slot = self.slot(name, to_u16(timers.len()), owner);
+                self.layout.beliefs.push(Belief {
+                    thread,
+                    client,
+                    lock,
+                    slot,
+                    timers: timers.clone(),
+                });
+            }
         }
         Ok(())
     }

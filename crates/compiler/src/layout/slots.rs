@@ -290,6 +290,8 @@ pub(crate) mod mailbox {
 
 /// A client's `hold … while` statements for one lock.
 pub(crate) struct Belief {
+    /// The contender whose belief it is, unless it is the client's.
+    pub(crate) thread: Option<ThreadId>,
     pub(crate) client: ClientId,
     pub(crate) lock: LockId,
     /// The 1-based index of the timer that currently limits the belief, or 0.

@@ -1,16 +1,13 @@
-//! Lowers the lock statements: a server's grants and releases, and a client's `hold` and `drop`.
+//! Lowers a server's grants and releases.
 //!
-//! Each statement splits on the lock and the client, so that its observation is constant. A belief that
-//! depends on a timer is reported again at the end of any transition that starts or stops the timer.
-
-use std::sync::Arc;
+//! Each statement splits on the lock and the client, so that its observation is constant.
 
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Place, ServerId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
 
-use super::builder::{Builder, Key, Scratch};
+use super::builder::Builder;
 use super::scope::{Actor, Address, Scope};
-use crate::ir::{Event, Expr, FALSE, TRUE, sum};
+use crate::ir::{Event, Expr, FALSE, sum};
 use crate::layout::Shape;
 
 impl Builder<'_> {
@@ -146,75 +143,5 @@ impl Builder<'_> {
             }
         });
         (0..field.shape.size()).for_each(|cell| self.set(field.offset + cell, 0));
-    }
-
-    pub(super) fn hold(
-        &mut self,
-        scope: &Scope,
-        lock: LockId,
-        timer: Option<&Place>,
-        token: Option<&Source>,
-    ) {
-        let client = self.client(scope.actor);
-        let token = token.map_or((-1).into(), |it| self.token(scope, lock, it));
-        let timer = timer
-            .map(|it| self.address(scope, it))
-            .map(|it| self.cell(&it, 0));
-        let now = timer.as_ref().map_or(TRUE, |it| it.gt(0));
-        self.event(Event::Held {
-            client,
-            lock,
-            token,
-            now,
-        });
-        self.set_belief(client, lock, timer.as_ref());
-    }
-
-    pub(super) fn drop_belief(&mut self, client: ClientId, lock: LockId) {
-        self.set_belief(client, lock, None);
-        self.observe(Observation::Dropped(client, lock));
-    }
-
-    fn set_belief(&mut self, client: ClientId, lock: LockId, timer: Option<&Expr>) {
-        for belief in self
-            .layout
-            .beliefs
-            .iter()
-            .filter(|it| (it.client, it.lock) == (client, lock))
-        {
-            let index = belief
-                .timers
-                .iter()
-                .position(|it| Some(&self.get(*it)) == timer);
-            self.set(belief.slot, index.map_or(0, |it| it + 1));
-            let new = self.scratch(Scratch::NewBelief(belief.slot));
-            self.assign(
-                new,
-                timer
-                    .zip(index)
-                    .map_or(FALSE, |(timer, index)| timer.gt(0).plus(1 + 2 * index)),
-            );
-        }
-    }
-
-    /// Reports the beliefs whose timer has started or stopped since `hold`, or else since the source state.
-    pub(super) fn update_beliefs(&mut self) {
-        self.shared(&Key::UpdateBeliefs, |b| {
-            for belief in &b.layout.beliefs {
-                let (client, lock) = (belief.client, belief.lock);
-                let new = b.scratch(Scratch::NewBelief(belief.slot)).get();
-                for (index, timer) in belief.timers.iter().enumerate() {
-                    let running = b.get(*timer).gt(0);
-                    let is_old = new.is(0).and(b.get(belief.slot).is(index + 1));
-                    let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
-                    let since_hold = new.is(running.not().plus(1 + 2 * index));
-                    b.when(since_source.or(since_hold), |b| {
-                        b.switch(running, [false, true], |b, now| {
-                            b.observe(Observation::Believes { client, lock, now });
-                        });
-                    });
-                }
-            }
-        });
     }
 }

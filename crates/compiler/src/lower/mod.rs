@@ -11,6 +11,7 @@ mod crash;
 mod dead_variables;
 mod delivery;
 mod expression;
+mod holds;
 mod initial;
 mod link;
 mod lock;

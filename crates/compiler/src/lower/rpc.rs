@@ -239,6 +239,10 @@ impl<'a> Builder<'a> {
                 b.signal_snapshots(values, |it| Signal::ReplyCarries(invocation.thread, it));
             });
         }
+        let positive = sum(replies.iter().map(|it| it.status.is(status::YES)));
+        self.when(positive.lt(call.enough).not(), |b| {
+            b.signal(Signal::Acknowledged(invocation));
+        });
         self.signal(Signal::CallEnds(invocation));
     }
 

@@ -53,6 +53,7 @@ impl<'a> Builder<'a> {
             self.emit(Stmt::Line(scope.code, point.pc));
             if let Some(agent) = scope.actor.agent() {
                 self.signal_all(agent.signals_at(self.program, scope.code, point.pc));
+                self.share_holds(scope, point.pc);
             }
             lower(
                 self,
@@ -117,13 +118,13 @@ impl<'a> Builder<'a> {
                         pc,
                     );
                 }
-                self.effect(scope, line);
+                self.effect(scope, pc, line);
                 self.goto_line(pc + 1);
             }
         }
     }
 
-    fn effect(&mut self, scope: &Scope, line: &Instruction) {
+    fn effect(&mut self, scope: &Scope, pc: Pc, line: &Instruction) {
         let (actor, thread) = (scope.actor, scope.actor.thread(self.program));
         match line {
             Instruction::Step => {}
@@ -196,6 +197,7 @@ impl<'a> Builder<'a> {
             }
             Instruction::Want(lock) => {
                 let client = self.client(actor);
+                self.want(scope, *lock);
                 self.observe(Observation::Wanted(client, *lock));
                 self.signal_all(actor.agent().map(|it| Signal::Wants(it, *lock)));
             }
@@ -204,8 +206,7 @@ impl<'a> Builder<'a> {
                 self.signal_all(actor.agent().map(|it| Signal::TakesGrant(it, *lock)));
             }
             Instruction::Drop(lock) => {
-                let client = self.client(actor);
-                self.drop_belief(client, *lock);
+                self.drop_hold(scope, pc, *lock);
                 self.signal_all(actor.agent().map(|it| Signal::Drops(it, *lock)));
             }
             Instruction::StartThread(other) => {

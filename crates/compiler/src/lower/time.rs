@@ -4,7 +4,6 @@
 //! its clock is set back. A drifting clock is a cycle of phases, each of which advances it by whole ticks.
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_semantics::interpreter::observation::Observation;
 
 use super::builder::Builder;
 use super::command::Priority;
@@ -72,14 +71,9 @@ impl Builder<'_> {
             });
         }
         for belief in &layout.beliefs {
-            let ends = Observation::Believes {
-                client: belief.client,
-                lock: belief.lock,
-                now: false,
-            };
             update(&|b| {
                 b.switch(b.get(belief.slot).minus(1), &belief.timers, |b, timer| {
-                    b.when(b.get(*timer).is(0), |b| b.observe(ends.clone()));
+                    b.when(b.get(*timer).is(0), |b| b.report_belief(belief, false));
                 });
             });
         }

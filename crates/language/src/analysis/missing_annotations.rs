@@ -89,6 +89,15 @@ impl Program {
         })
     }
 
+    /// The first `under` for a lock in a routine that has no `want` for it.
+    pub fn delegation(&self, code: CodeId, lock: LockId) -> Option<Site> {
+        let asks = self.codes[usize::from(code)]
+            .lines
+            .contains(&Instruction::Want(lock));
+        let mut sites = self.annotations().under.iter().copied();
+        sites.find(|it| !asks && (it.0, it.2) == (code, lock))
+    }
+
     /// The calls that can write guarded data before their thread has taken a grant by `hold` or `under`.
     pub fn writes_without_under(&self) -> BTreeSet<Site> {
         let mut sites = BTreeSet::new();

@@ -3,6 +3,7 @@
 mod assumptions;
 pub(crate) mod capacity;
 mod comparisons;
+pub mod contenders;
 mod grants;
 mod holding;
 pub(crate) mod instant_flow;
@@ -12,6 +13,7 @@ mod protected_values;
 pub mod queries;
 mod reachable;
 mod released;
+mod repeated_writes;
 pub mod steps;
 mod threads;
 pub mod unassigned;

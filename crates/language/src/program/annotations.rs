@@ -1,7 +1,8 @@
 //! The annotations for the built-in properties that have no [`Instruction`] of their own.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::analysis::contenders::Contender;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
@@ -10,6 +11,19 @@ use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 pub struct Annotations {
     /// Where a holder may stay, or return, for ever.
     pub indefinitely: BTreeSet<(CodeId, Pc)>,
+    /// What the marks name: for each name, the locks that it can stand for. A mark without an entry names nothing.
+    pub marked_locks: BTreeMap<(CodeId, Pc), Vec<Vec<LockId>>>,
+    /// The threads that keep their own holds.
+    pub contenders: BTreeMap<(CodeId, LockId), Contender>,
+    /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
+    /// a write that repeats no other, and for a line that changes the arguments of one.
+    pub writes: BTreeMap<(CodeId, Pc), u16>,
+    /// Whether a leaked lock also violates `stuck-lock`, so that one search can prove both properties.
+    pub includes_leaks: bool,
+    /// In an older file, whether a leader is assumed to have no work if its writes fail.
+    pub assumes_idle_leaders: bool,
+    /// In an older file, whether the servers of a service are assumed to keep unrelated data.
+    pub assumes_unrelated_replicas: bool,
     /// Where a thread takes its client's newest grant. A written `under` is an `Either` with one target.
     pub under: BTreeSet<(CodeId, Pc, LockId)>,
     /// In an older file, the calls that are assumed to ask for a lock. They rule out a proof of progress.
@@ -60,6 +74,39 @@ impl Program {
     /// The annotations that are not instructions.
     pub fn annotations(&self) -> &Annotations {
         &self.properties.annotations
+    }
+
+    /// The locks that each name in the mark of an instruction can stand for. It stands for the one that its client
+    /// holds, if that is only one. No name is like one that can stand for any lock.
+    pub fn marked_locks(&self, code: CodeId, pc: Pc) -> Vec<Vec<LockId>> {
+        match self.annotations().marked_locks.get(&(code, pc)) {
+            Some(named) => named.clone(),
+            None if self.annotations().is_marked(code, pc) => {
+                vec![(0..).take(self.locks.len()).collect()]
+            }
+            None => Vec::new(),
+        }
+    }
+
+    /// A mark that names no lock although its client can hold several, with one of them.
+    pub fn unnamed_mark(&self) -> Option<(CodeId, Pc, LockId)> {
+        let annotations = self.annotations();
+        let mut unnamed = annotations
+            .indefinitely
+            .iter()
+            .filter(|it| !annotations.marked_locks.contains_key(it));
+        unnamed.find_map(|&(code, pc)| {
+            let client = self.threads.iter().find(|it| it.code == code)?.client;
+            let lines = || {
+                self.codes_of(client)
+                    .flat_map(|it| &self.codes[usize::from(it)].lines)
+            };
+            let mut held = (0..)
+                .take(self.locks.len())
+                .filter(|lock| lines().any(|it| it.holds(*lock)));
+            let first = held.next()?;
+            held.next().map(|_| (code, pc, first))
+        })
     }
 
     /// Whether a thread that executes this instruction gives up its attempts: at `wait any` and `stop`, but not

@@ -39,6 +39,8 @@ pub enum Selection {
     Assertions,
     /// An index into [`Properties::named`].
     Named(usize),
+    /// The built-in property `leaked-lock`.
+    LeakedLock,
 }
 
 /// A `[property.NAME]` table.
@@ -256,12 +258,18 @@ impl Program {
         self.properties.selected == Some(Selection::Starvation)
     }
 
+    /// Whether the selected property is `leaked-lock`.
+    #[must_use]
+    pub fn checks_leaks(&self) -> bool {
+        self.properties.selected == Some(Selection::LeakedLock)
+    }
+
     /// The selected property, if it is a named one.
     #[must_use]
     pub fn selected_property(&self) -> Option<&NamedProperty> {
         match self.properties.selected? {
             Selection::Named(index) => Some(&self.properties.named[index]),
-            Selection::Starvation | Selection::Assertions => None,
+            Selection::Starvation | Selection::Assertions | Selection::LeakedLock => None,
         }
     }
 }

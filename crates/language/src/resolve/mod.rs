@@ -134,6 +134,8 @@ fn resolve_once(
     if let Err(why) = program.make_links() {
         report.unlocated(why);
     }
+    program.add_contenders();
+    program.number_writes();
     size::check_state(&env, &program, &mut report);
     if durations.is_some() {
         thresholds::fill(&mut program, &mut report);

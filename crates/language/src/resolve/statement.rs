@@ -27,8 +27,8 @@ impl Lower<'_, '_> {
         self.depth += 1;
         let mut marked = Vec::new();
         for statement in block {
-            if annotations::is_mark(&statement.node) {
-                marked.push(&statement.span);
+            if let Some(locks) = annotations::as_mark(&statement.node) {
+                marked.push((&statement.span, locks));
                 continue;
             }
             self.report
@@ -39,11 +39,13 @@ impl Lower<'_, '_> {
             self.env.code_size += 1;
             let emitted = self.emit.len();
             with_stack(|| match &statement.node {
-                Stmt::Loop(body) => self.loop_(body, marked.first().copied(), &statement.span),
+                Stmt::Loop(body) => {
+                    self.loop_(body, marked.first().map(|it| it.0), &statement.span);
+                }
                 _ => self.statement(statement),
             });
-            for line in marked.drain(..) {
-                self.indefinitely(line, emitted);
+            for (line, locks) in marked.drain(..) {
+                self.indefinitely(line, locks, emitted);
             }
             if self.emit.len() == emitted {
                 self.omit(&statement.span);

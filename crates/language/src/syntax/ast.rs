@@ -568,6 +568,8 @@ pub enum Formula {
     CallWasRefused,
     /// `call timed out`.
     CallTimedOut,
+    /// Like [`Formula::Indefinitely`], with the locks that follow the word.
+    IndefinitelyFor(Vec<SpannedExpr>),
 }
 
 /// A quantifier.

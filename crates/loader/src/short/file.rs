@@ -7,7 +7,6 @@ use fencepost_semantics::property::PropertyId;
 use super::service::{self, Service};
 use super::shape::{ClientSetup, Expiry, Pauses, Reach, Short};
 use super::{bounds, client};
-use crate::FileFormat;
 use crate::library::ComponentParameter;
 
 struct Kind<'a> {
@@ -129,8 +128,8 @@ impl File {
     }
 
     fn front_matter(&mut self, root: &Node, bounds: &[String]) {
-        if root.entry("format").and_then(|it| it.node.whole()) == Some(FileFormat::CURRENT.into()) {
-            self.line(&format!("format  = {}", FileFormat::CURRENT));
+        if let Some(format @ 4..) = root.entry("format").and_then(|it| it.node.whole()) {
+            self.line(&format!("format  = {format}"));
         }
         for key in ["name", "summary", "source"] {
             let words = root.entry(key).and_then(|entry| entry.node.text());

@@ -14,7 +14,7 @@ use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::model;
 use crate::history::History;
-use crate::versions::outdated_uses;
+use crate::versions::{divergences, outdated_uses};
 
 fn asked() -> PropertySet {
     [Property::LostUpdate, Property::StaleRead]
@@ -42,6 +42,7 @@ fn compare_walk(program: &Arc<Program>, rng: &mut Rng) -> Result<[usize; 2], Str
         Observation::Wrote { .. } => (it.used.step, Property::LostUpdate),
         _ => (it.used.step, Property::StaleRead),
     }));
+    real.extend(divergences(&history).map(|it| (it.0, Property::LostUpdate)));
     real.sort_unstable();
     real.dedup();
     if real != monitored {

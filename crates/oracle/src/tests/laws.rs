@@ -2,6 +2,7 @@
 
 mod front_end;
 mod refactoring;
+mod threads;
 
 use std::sync::Arc;
 

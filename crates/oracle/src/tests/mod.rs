@@ -287,9 +287,7 @@ fn assert_most_were_compared(compared: &[bool]) {
 fn the_oracle_agrees_on_random_texts() {
     assert_most_were_compared(&each_seed(seeds(8, 200), |seed| {
         let text = text(seed);
-        let Ok(model) = model(&text) else {
-            return Ok(false);
-        };
+        let model = model(&text)?;
         Ok(compare(&model.program, effort())
             .map_err(|why| format!("{why}\n{text}"))?
             .is_some())

@@ -48,9 +48,7 @@ fn zones_agree_with_a_grid_and_with_the_oracle() {
             0 | 3 => in_seconds(&Protocol::new(seed).text()),
             _ => random_model::timed(seed),
         };
-        let Ok(model) = model(&text) else {
-            return Ok(false);
-        };
+        let model = model(&text)?;
         let effort = Effort {
             states: scale(300, 1_500),
             executions: 10,

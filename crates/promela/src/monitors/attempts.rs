@@ -5,14 +5,14 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine};
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::Property;
 
 use super::grants::Grants;
 use super::shared::Context;
-use crate::syntax::{Block, any, clear, set};
+use crate::syntax::{Block, any, clear, set, when};
 use crate::variables::Variables;
 
 pub(super) struct Attempts {
@@ -58,8 +58,26 @@ impl Attempts {
     }
 
     /// Ends all attempts of a client.
-    pub(super) fn end(&self, cx: &Context<'_>, client: ClientId) -> Block {
+    fn end(&self, cx: &Context<'_>, client: ClientId) -> Block {
         clear(Agent::all_of(cx.program, client).filter_map(|it| self.wants.get(&it)))
+    }
+
+    /// Ends the attempts of a client. That of a thread with rivals ends only on a condition.
+    pub(super) fn fulfil(
+        &self,
+        cx: &Context<'_>,
+        client: ClientId,
+        condition: impl Fn(ThreadId) -> String,
+    ) -> Block {
+        let end = |agent: Agent| match agent.rival(cx.program, self.lock) {
+            Some(thread) => when(&condition(thread), self.end_own(thread)),
+            None => clear(self.wants.get(&agent)),
+        };
+        Agent::all_of(cx.program, client).flat_map(end).collect()
+    }
+
+    pub(super) fn end_own(&self, thread: ThreadId) -> Block {
+        clear(self.wants.get(&Agent::Thread(thread)))
     }
 
     pub(super) fn observe(&self, cx: &Context<'_>, seen: &Observation) -> Block {
@@ -80,7 +98,8 @@ impl Attempts {
                 Vec::from_iter(self.wants.get(&agent).map(|it| set(it, 1)))
             }
             Signal::Drops(agent, lock) if lock == self.lock => clear(self.wants.get(&agent)),
-            Signal::GivesUp(thread) => clear(self.wants.get(&Agent::Thread(thread))),
+            Signal::Holds(thread, lock) if lock == self.lock => self.end_own(thread),
+            Signal::GivesUp(thread) => self.end_own(thread),
             _ => Vec::new(),
         }
     }

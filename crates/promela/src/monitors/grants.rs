@@ -15,6 +15,7 @@ use fencepost_semantics::property::{
 };
 
 use super::attempts::Attempts;
+use super::reads::Reads;
 
 use super::shared::{Context, follow_message};
 use crate::normalise::{Member, renumber};
@@ -219,6 +220,7 @@ impl Grants {
         &self,
         cx: &Context<'_>,
         attempts: &Attempts,
+        reads: &Reads,
         client: ClientId,
         caller: Option<ThreadId>,
     ) -> Block {
@@ -243,7 +245,16 @@ impl Grants {
                 Agent::Thread(_) => "1".to_owned(),
                 Agent::Handler(_) => or_zero(self.in_handler.get(&client)),
             };
+            let of_rival =
+                caller.filter(|it| cx.program.is_rival(cx.program.sender(*it), self.lock));
+            let stays = of_rival.zip(agent.thread()).map(|(id, it)| {
+                all([
+                    not(&self.is_handler(cx, id)),
+                    reads.is_separate(it, self.lock),
+                ])
+            });
             let follows = all([
+                not(&any(stays)),
                 continues.clone(),
                 format!("({} == {last})", self.of(Actor::Agent(agent))),
             ]);
@@ -385,7 +396,22 @@ impl Grants {
                 let has_none = not(&self.of(Actor::Agent(agent)));
                 match assuming(agent) {
                     Some(_) => unknown(&has_none, Cutoff::ForgottenGrant),
-                    None => unknown(&all([has_none, any(on_node(agent))]), Cutoff::MissingUnder),
+                    None => {
+                        let has_under = self
+                            .agents(agent.client(cx.program))
+                            .any(|it| it.agent == agent && it.has_under);
+                        let has_grant = any(on_node(agent));
+                        let finds_none = all([
+                            u8::from(has_under).to_string(),
+                            has_none.clone(),
+                            not(&has_grant),
+                        ]);
+                        [
+                            unknown(&all([has_none, has_grant]), Cutoff::MissingUnder),
+                            unknown(&finds_none, Cutoff::UnderWithoutGrant),
+                        ]
+                        .concat()
+                    }
                 }
             }
             _ => Vec::new(),

@@ -97,7 +97,7 @@ impl Leases {
     }
 
     /// Where a release at `server` counts.
-    fn scope(&self, server: Option<ServerId>) -> Option<ServerId> {
+    pub(super) fn scope(&self, server: Option<ServerId>) -> Option<ServerId> {
         server.filter(|_| !self.is_replicated)
     }
 

@@ -20,6 +20,7 @@ use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::{Event, Expr, System};
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::SlotType;
@@ -33,7 +34,7 @@ use self::leases::Leases;
 use self::reads::Reads;
 use self::shared::Context;
 use self::tokens::Tokens;
-use crate::syntax::{Block, all, any, not, set, sum, when};
+use crate::syntax::{Block, all, any, not, set, sum, ternary, when};
 use crate::variables::Variables;
 
 /// The name of a property, or of the selected one that it carries.
@@ -166,6 +167,8 @@ impl<'a> Monitors<'a> {
                     it.leases.is_live(Some(server), other)
                 });
                 block.extend(cx.violate(Property::GrantOverlap, &overlaps));
+                let runs = leases.is_live(leases.scope(Some(server)), client);
+                block.extend(self.reads.promise((lock, server, client), thread, runs));
                 block.extend(leases.grant(server, client, thread, length.as_deref()));
                 match (lease, length) {
                     (Some(Expr::Const(1..)), _) | (_, None) => block,
@@ -180,6 +183,7 @@ impl<'a> Monitors<'a> {
             } => {
                 let (token, now) = (print(token), print(now));
                 let check = self.check_belief(lock, client, &now);
+                let gets = self.get_by_hold(lock, client);
                 let lock = self.lock(lock);
                 let mut block = when(
                     &format!("({token} >= 0)"),
@@ -187,7 +191,7 @@ impl<'a> Monitors<'a> {
                 );
                 block.extend(check);
                 block.extend(lock.beliefs.believe(client, &now));
-                block.extend(when(&now, lock.attempts.end(cx, client)));
+                block.extend(when(&now, gets));
                 block
             }
             Event::Effect {
@@ -197,10 +201,20 @@ impl<'a> Monitors<'a> {
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
             Event::Signal(ref signal) => {
-                let mut block = self.reads.signal(signal);
-                if let Signal::Answered(agent, true) = *signal {
-                    block.extend(self.get_by_answer(agent.client(cx.program)));
-                }
+                let mut block = self.reads.signal(cx, signal);
+                block.extend(match *signal {
+                    Signal::Answered(agent, true) => {
+                        self.get_by_answer(agent.client(cx.program), agent.thread())
+                    }
+                    Signal::Acts(thread, lock, true) => when(
+                        &self.gets_by_timer(lock, cx.program.client_of(thread)),
+                        self.lock(lock).attempts.end_own(thread),
+                    ),
+                    Signal::NestsTooDeep => {
+                        vec![crate::syntax::print("unknown", Cutoff::Nesting.reason())]
+                    }
+                    _ => Vec::new(),
+                });
                 for lock in &self.locks {
                     block.extend(lock.grants.signal(cx, signal));
                     block.extend(lock.attempts.signal(signal));
@@ -236,18 +250,27 @@ impl<'a> Monitors<'a> {
                 client,
                 lock,
                 now: true,
+            } => [
+                self.check_belief(lock, client, "1"),
+                when(
+                    &self.gets_by_timer(lock, client),
+                    self.get_by_hold(lock, client),
+                ),
+            ]
+            .concat(),
+            Observation::TookNotice(client, _) => self.get_by_answer(client, None),
+            Observation::Cleared {
+                lock,
+                server,
+                client,
+                ..
             } => {
-                let has_quorum = any([
-                    u8::from(program.sharing.is_implicit()).to_string(),
-                    self.has_quorum(lock, client),
-                ]);
-                [
-                    self.check_belief(lock, client, "1"),
-                    when(&has_quorum, self.lock(lock).attempts.end(cx, client)),
-                ]
-                .concat()
+                let is_live = self.lock(lock).leases.is_live(Some(server), client);
+                cx.violate(
+                    Property::ForeignRelease,
+                    &all([self.reads.is_foreign(seen), is_live]),
+                )
             }
-            Observation::TookNotice(client, _) => self.get_by_answer(client),
             Observation::Wanted(client, lock) if self.lock(lock).grants.forgets_at_want(client) => {
                 when(
                     &not(&self.has_quorum(lock, client)),
@@ -314,14 +337,63 @@ impl<'a> Monitors<'a> {
 
     fn check_belief(&self, lock: LockId, client: ClientId, believes: &str) -> Block {
         let overlaps = self.is_full(lock, client, |it, other| it.beliefs.holds(other));
+        let overlaps = any([overlaps, self.rivals_overlap(lock, client)]);
         self.cx.violate(
             Property::BeliefOverlap,
             &all([believes.to_owned(), overlaps]),
         )
     }
 
+    /// Whether there are too many holders if each rival thread counts as one.
+    fn rivals_overlap(&self, lock: LockId, client: ClientId) -> String {
+        let (sharing, own) = (&self.cx.program.sharing, self.reads.holders(client, lock));
+        let mut reasons = Vec::new();
+        for (other, holds) in sharing
+            .conflicts(lock)
+            .flat_map(|it| self.reads.holders(client, it))
+        {
+            reasons.extend(
+                own.iter()
+                    .filter(|it| it.0 != other)
+                    .map(|it| all([it.1.clone(), holds.clone()])),
+            );
+        }
+        if self
+            .cx
+            .clients()
+            .any(|it| !self.reads.holders(it.0, lock).is_empty())
+        {
+            let counts = self.cx.clients().map(|(it, _)| {
+                let threads = || self.reads.holders(it, lock).into_iter().map(|it| it.1);
+                let count = ternary(&any(threads()), sum(threads()), 1);
+                if it == client {
+                    count
+                } else {
+                    ternary(&self.lock(lock).beliefs.holds(it), count, 0)
+                }
+            });
+            let permits = sharing.permits(lock).min(self.cx.program.threads.len());
+            reasons.push(format!("({} > {permits})", sum(counts)));
+        }
+        any(reasons)
+    }
+
+    /// Whether a client gets a lock if the timer of its `hold while` starts again.
+    fn gets_by_timer(&self, lock: LockId, client: ClientId) -> String {
+        any([
+            u8::from(self.cx.program.sharing.is_implicit()).to_string(),
+            self.has_quorum(lock, client),
+        ])
+    }
+
+    fn get_by_hold(&self, lock: LockId, client: ClientId) -> Block {
+        self.lock(lock).attempts.fulfil(&self.cx, client, |_| {
+            not(&self.reads.any_rival_acts(client, lock))
+        })
+    }
+
     /// Ends a client's attempts for the locks of which it has a quorum and no `hold`.
-    fn get_by_answer(&self, client: ClientId) -> Block {
+    fn get_by_answer(&self, client: ClientId, thread: Option<ThreadId>) -> Block {
         let locks = (0..)
             .zip(&self.locks)
             .filter(|it| !self.cx.uses.can_hold(client, it.0));
@@ -329,7 +401,9 @@ impl<'a> Monitors<'a> {
             .flat_map(|(_, it)| {
                 when(
                     &it.leases.has_quorum(client),
-                    it.attempts.end(&self.cx, client),
+                    it.attempts.fulfil(&self.cx, client, |rival| {
+                        u8::from(thread.is_none_or(|it| it == rival)).to_string()
+                    }),
                 )
             })
             .collect()
@@ -340,7 +414,8 @@ impl<'a> Monitors<'a> {
         let lock = self.lock(lock);
         [
             self.cx.violate(Property::DoubleGrant, &overlaps),
-            lock.grants.begin(&self.cx, &lock.attempts, client, caller),
+            lock.grants
+                .begin(&self.cx, &lock.attempts, &self.reads, client, caller),
             lock.tokens.begin(client),
         ]
         .concat()

@@ -1,11 +1,12 @@
-//! Checks `lost-update` and `stale-read`.
+//! Checks `lost-update` and `stale-read`, and tracks rival threads.
 //!
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
+use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
-use fencepost_semantics::property::Property;
 use fencepost_semantics::property::basis::{Bases, Store, Term};
+use fencepost_semantics::property::{Property, Rivals};
 
 use super::shared::Context;
 use crate::syntax::{Block, all, any, set, ternary};
@@ -13,6 +14,7 @@ use crate::variables::Variables;
 
 pub(super) struct Reads {
     bases: Bases,
+    rivals: Rivals,
     /// The variable for each slot.
     names: Vec<String>,
 }
@@ -71,11 +73,48 @@ impl Store for Printer<'_> {
 impl Reads {
     pub(super) fn new(cx: &Context<'_>, variables: &mut Variables) -> Reads {
         let mut names = Vec::new();
-        let bases = Bases::new(cx.program, &cx.uses, cx.asked, &mut |name, max, _| {
+        let mut allocate = |name: String, max: u16, _| {
             names.push(variables.number(&name, max.into()));
             u16::try_from(names.len() - 1).expect("a state has fewer slots than 65,536")
-        });
-        Reads { bases, names }
+        };
+        let bases = Bases::new(cx.program, &cx.uses, cx.asked, &mut allocate);
+        let rivals = Rivals::new(cx.program, &cx.uses, cx.asked, &mut allocate);
+        Reads {
+            bases,
+            rivals,
+            names,
+        }
+    }
+
+    pub(super) fn any_rival_acts(&self, client: ClientId, lock: LockId) -> String {
+        self.rivals.any_acts(&self.printer(), client, lock).0
+    }
+
+    pub(super) fn is_separate(&self, thread: ThreadId, lock: LockId) -> String {
+        self.rivals.is_separate(&self.printer(), thread, lock).0
+    }
+
+    pub(super) fn holders(&self, client: ClientId, lock: LockId) -> Vec<(ThreadId, String)> {
+        self.rivals
+            .holders(&self.printer(), client, lock)
+            .map(|it| (it.0, it.1.0))
+            .collect()
+    }
+
+    pub(super) fn is_foreign(&self, seen: &Observation) -> String {
+        self.rivals.is_foreign(&self.printer(), seen).0
+    }
+
+    pub(super) fn promise(
+        &self,
+        promise: (LockId, ServerId, ClientId),
+        caller: Option<ThreadId>,
+        runs: String,
+    ) -> Block {
+        let mut printer = self.printer();
+        self.rivals
+            .promise(&mut printer, promise, caller, &Expression(runs));
+        printer.block
     }
 
     fn printer(&self) -> Printer<'_> {
@@ -93,12 +132,18 @@ impl Reads {
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
         self.bases.record(&mut printer, seen);
+        self.rivals.record(&mut printer, seen);
         printer.block
     }
 
-    pub(super) fn signal(&self, signal: &Signal) -> Block {
+    pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
         let mut printer = self.printer();
+        printer.block = cx.violate(
+            Property::LostUpdate,
+            &self.bases.diverges(&printer, signal).0,
+        );
         self.bases.signal(&mut printer, signal);
+        self.rivals.signal(&mut printer, signal);
         printer.block
     }
 }

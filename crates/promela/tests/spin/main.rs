@@ -13,7 +13,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{
-    catalogue, random_data, random_model, random_property, random_sharing,
+    catalogue, random_data, random_model, random_property, random_sharing, random_threads,
 };
 
 use self::harness::{Spin, Summary, compare};
@@ -363,6 +363,15 @@ fn spin_agrees_on_random_user_properties() {
 fn spin_agrees_on_shared_grants() {
     assert_most_are_complete(&each_seed(seeds(0, 8), |seed| {
         let model = model(&random_sharing::text(seed));
+        compare(&model.program, safety(&model), &Reference, 5_000)
+    }));
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
+fn spin_agrees_on_rival_threads() {
+    assert_most_are_complete(&each_seed(seeds(0, 6), |seed| {
+        let model = model(&random_threads::text(seed));
         compare(&model.program, safety(&model), &Reference, 5_000)
     }));
 }

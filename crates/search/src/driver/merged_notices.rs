@@ -10,11 +10,12 @@ use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::property::PropertySet;
 
+use super::proofs::Proofs;
 use super::{Driver, in_flight};
 use crate::engine::{Abort, Pass, Restart, Until};
-use crate::failure::Cause;
 use crate::findings::{Findings, Stop, Undecided};
-use crate::limits::Limit;
+
+const REASON: &str = "a proof with repeated handlers";
 
 impl Driver<'_> {
     /// Searches the over-approximation first, so that a proof takes one complete search. Each violation in it is looked
@@ -36,6 +37,7 @@ impl Driver<'_> {
         };
         let pass = Pass {
             program: Arc::new(wider),
+            reason: REASON,
             until: Until::AnyViolated,
             builds_lassos: false,
             ..self.task.asking(asked)
@@ -43,22 +45,19 @@ impl Driver<'_> {
         let mut driver = Driver::new(self.engine, pass.clone(), &self.limits);
         let (mut all, mut open) = (Findings::default(), asked);
         loop {
-            let mut wider = match driver.search_or_split(&pass.asking(open)) {
-                // The merged program is smaller, so it may have a counterexample within these limits.
-                Ok(wider) if wider.limit().is_some_and(is_about_size) => return Ok(None),
-                Ok(wider) => wider,
-                Err(Abort::Failure(it)) if it.cause != Cause::Model => return Err(it.into()),
-                // Whatever the over-approximation finds may be spurious.
-                Err(_) => return Ok(None),
+            let wider = Proofs::of(driver.search_or_split(&pass.asking(open)))?;
+            let Some(mut wider) = wider.filter(|it| !it.is_too_large()) else {
+                return Ok(None);
             };
-            let is_suspected = |it: &_| match wider.stop {
-                Stop::Complete => !wider.unviolated.contains(*it),
-                _ => wider.violations.contains_key(it),
-            };
-            let suspected: PropertySet = open.iter().filter(is_suspected).collect();
+            let suspected = wider.suspected;
             let merged = match suspected.is_empty() {
                 true => Findings::default(),
-                false => self.all_passes(&self.task.asking(suspected))?,
+                false => self.all_passes(
+                    &self
+                        .task
+                        .asking(suspected)
+                        .because("a counterexample with merged notices"),
+                )?,
             };
             if !merged.unviolated.is_empty() {
                 return Ok(None);
@@ -72,13 +71,11 @@ impl Driver<'_> {
             if wider.stop != Stop::Answered {
                 all = self.qualify(all);
                 let is_exact = wider.cutoffs.is_subset(&all.cutoffs) && wider.bounds.is_empty();
-                wider.violations.clear();
-                wider.undecided.clear();
-                wider.may_be_suboptimal = false;
+
                 if let Some(coverage) = &mut wider.coverage {
                     translate(coverage, &pass.program, &self.task.program);
                 }
-                all.merge(wider);
+                all.merge(wider.into());
                 return Ok((is_exact || all.limit().is_some()).then_some(all));
             }
         }
@@ -93,22 +90,20 @@ impl Driver<'_> {
             let pass = Pass {
                 program: Arc::new(wider.ok_or(Restart::MergedNotices)?),
                 is_local: true,
+                reason: REASON,
                 ..self.task.asking(doubtful)
             };
-            let wider = match Driver::new(self.engine, pass, &self.limits).run() {
-                Ok(wider) => wider.findings,
-                Err(failure) if failure.cause != Cause::Model => return Err(failure.into()),
-                // Whatever the over-approximation finds may be spurious.
-                Err(_) => return Err(Restart::MergedNotices.into()),
-            };
-            let is_confirmed = doubtful.iter().all(|it| wider.unviolated.contains(it))
+            let wider = Driver::new(self.engine, pass, &self.limits).run();
+            let wider = Proofs::of(wider.map(|it| it.findings).map_err(Abort::from))?
+                .ok_or(Restart::MergedNotices)?;
+            let is_confirmed = doubtful.iter().all(|it| wider.proved.contains(it))
                 && wider
                     .bounds
                     .iter()
                     .all(|it| Some(it) == in_flight::bound(&self.task.program, &findings).as_ref())
                 && wider.cutoffs.is_subset(&findings.cutoffs);
             match wider.limit() {
-                Some(limit) if wider.violations.is_empty() => {
+                Some(limit) if wider.suspected.is_empty() => {
                     findings.merge(Findings::stopped(doubtful, limit));
                 }
                 None if is_confirmed => {}
@@ -120,10 +115,6 @@ impl Driver<'_> {
         undecided.retain(|_, it| *it != Undecided::MergedNotices);
         Ok(findings)
     }
-}
-
-pub(super) fn is_about_size(limit: Limit) -> bool {
-    !matches!(limit, Limit::Time(_) | Limit::Interrupted)
 }
 
 /// Renumbers the gaps in the coverage of `wider` for `merged`, whose handlers lack the first lines.

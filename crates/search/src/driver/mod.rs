@@ -7,6 +7,7 @@ mod in_flight;
 mod lassos;
 mod merged_notices;
 mod pauses;
+mod proofs;
 mod split;
 #[cfg(test)]
 mod tests;
@@ -26,9 +27,9 @@ use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Statistics, Undecided};
 use crate::limits::Limits;
+use crate::log::Log;
 use crate::reference::Reference;
-use crate::zones::{FIRST_PROBE, Hints};
-use clock_ranges::ZonesWithClockRanges;
+use crate::zones::{FIRST_PROBE, Hints, Zones};
 use lassos::lasso_passes;
 #[cfg(test)]
 pub(crate) use pauses::equals_any_pace;
@@ -94,11 +95,17 @@ fn check_with(
     hints: &Hints,
     limits: &Limits,
 ) -> Result<Checked, Failure> {
+    let log = Log::default();
     in_flight::with_enough_room(task, limits, |task, limits| {
         let pass = Pass {
+            log: log.clone(),
             until,
             hints: hints.clone(),
             ..Pass::new(task)
+        };
+        let pass = match log.entries().is_empty() {
+            true => pass,
+            false => pass.because("again, because a link or a queue of notices was full"),
         };
         Driver::new(engine, pass, limits).run()
     })
@@ -137,7 +144,7 @@ impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
         // The compiled model does not record which of several values a snapshot is of.
         let engine: &dyn Engine = match &task.program {
-            program if program.timing.is_some() => &ZonesWithClockRanges,
+            program if program.timing.is_some() => &Zones,
             program if program.has_ambiguous_snapshots() => &Reference,
             _ => engine,
         };
@@ -191,6 +198,7 @@ impl<'a> Driver<'a> {
             && all.statistics.states >= FIRST_PROBE;
         if all.limit().is_none() && !is_answered {
             all.finished = safety;
+            self.task.reason = "progress, after safety";
             let mut progress = self.stage(liveness)?;
             // The search for safety may have covered a relaxation.
             all.coverage = progress.coverage.take().or(all.coverage);
@@ -233,9 +241,19 @@ impl<'a> Driver<'a> {
                 .collect();
             // A cluster leaves every liveness property open, and a symbolic search may give up on one.
             are_suspected = first.statistics.is_reduced && !self.engine.is_distributed();
+            if task.program.annotations().includes_leaks && !self.engine.is_distributed() {
+                // Only a proof would say something about both properties.
+                open = open
+                    .iter()
+                    .filter(|it| *it != Property::StuckLock)
+                    .collect();
+            }
             all = Some(first);
         }
-        for pass in lasso_passes(&task.asking(open), are_suspected) {
+        for pass in lasso_passes(
+            &task.asking(open).because("a search for a loop"),
+            are_suspected,
+        ) {
             let next = self.search_or_split(&pass)?;
             match &mut all {
                 Some(all) => all.merge(next.uncounted()),
@@ -245,8 +263,20 @@ impl<'a> Driver<'a> {
         Ok(all.unwrap_or_default())
     }
 
-    /// The only call of an engine. It handles the restarts that concern just this pass.
+    /// Searches the current program, and keeps its counterexamples.
     fn search(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let findings = self.call_engine(pass, limits)?;
+        let findings = clock_ranges::cover(pass, findings, limits)?;
+        self.counterexamples.merge(Findings {
+            violations: findings.violations.clone(),
+            may_be_suboptimal: true,
+            ..Findings::default()
+        });
+        Ok(findings)
+    }
+
+    /// Calls the engine. It handles the restarts that concern just this pass.
+    fn call_engine(&mut self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         loop {
             if !self.engine.is_distributed()
@@ -255,21 +285,18 @@ impl<'a> Driver<'a> {
                 return Ok(Findings::stopped(pass.asked, limit));
             }
             pass.derives_promises = self.task.derives_promises;
-            match self.engine.search(&pass, limits) {
+            match pass.logged(|it| self.engine.search(it, limits)) {
                 Err(Abort::Restart(Restart::UnderivedPromise)) if pass.derives_promises => {
                     self.task.derives_promises = false;
+                    pass.reason = Restart::UnderivedPromise.reason();
                 }
                 Err(Abort::Restart(Restart::AsymmetricCycle)) if pass.renames_clients => {
                     (pass.renames_clients, pass.is_local) = (false, true);
+                    pass.reason = Restart::AsymmetricCycle.reason();
                 }
                 Err(abort) => return Err(abort),
                 Ok(findings) => {
                     self.largest = max_by_key(self.largest, findings.statistics, |it| it.states);
-                    self.counterexamples.merge(Findings {
-                        violations: findings.violations.clone(),
-                        may_be_suboptimal: true,
-                        ..Findings::default()
-                    });
                     return Ok(findings);
                 }
             }
@@ -278,6 +305,7 @@ impl<'a> Driver<'a> {
 
     /// Changes the engine or the program so that the reason cannot recur.
     fn restart(&mut self, reason: Restart) -> Result<(), Failure> {
+        self.task.reason = reason.reason();
         let program = match reason {
             Restart::TooManyIds => {
                 self.engine = &Reference;
@@ -364,6 +392,7 @@ impl<'a> Driver<'a> {
             !findings.asked.is_empty()
         });
         findings.statistics.time = self.begin.elapsed();
+        findings.log = self.task.log;
         Checked {
             program: self.task.program,
             findings,

@@ -10,10 +10,10 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::only_rules_can_stop_time;
 
 use super::Driver;
-use super::merged_notices::is_about_size;
+use super::proofs::Proofs;
 use super::split::{MANY_STATES, Probe};
+use crate::Stop;
 use crate::engine::{Abort, Pass};
-use crate::failure::Cause;
 use crate::findings::Findings;
 
 /// Each round of [`Driver::search_without_pauses`] allows this many times the states of the last.
@@ -40,31 +40,26 @@ impl Driver<'_> {
     pub(super) fn search_without_pauses(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let slow = Pass {
             program: Arc::new(pass.program.at_any_pace()),
+            reason: "a proof with slow clients in place of pauses",
             ..pass.clone()
         };
         let mut states = MANY_STATES;
         loop {
             states = states.saturating_mul(GROWTH);
-            let own = self.counterexamples.clone();
-            let found = self.probe(&slow, states.saturating_mul(4));
-            self.counterexamples = own;
-            match found {
-                Ok(Probe::Finished(it)) if stands(&it) => return Ok(it),
-                Ok(Probe::TooLarge(_)) => {}
-                Err(Abort::Failure(it)) if it.cause != Cause::Model => return Err(it.into()),
+            let probe = Pass {
+                enough_states: Some(states.saturating_mul(4)),
+                ..slow.clone()
+            };
+            let found = Proofs::of(self.call_engine(&probe, &self.limits.clone()))?;
+            match found.filter(|it| it.suspected.is_empty() && !it.is_too_large()) {
+                Some(unfinished) if unfinished.stop == Stop::Answered => {}
+                Some(proofs) => return Ok(proofs.into()),
                 // Only the program itself has the path to a violation or an error.
-                _ => return self.search(pass, &self.limits.clone()),
+                None => return self.search(pass, &self.limits.clone()),
             }
             if let Probe::Finished(findings) = self.probe(pass, states)? {
                 return Ok(findings);
             }
         }
     }
-}
-
-/// Whether a search of the program itself has nothing to add: these findings are a proof, or no time is left.
-fn stands(findings: &Findings) -> bool {
-    findings.violations.is_empty()
-        && findings.undecided.is_empty()
-        && !findings.limit().is_some_and(is_about_size)
 }

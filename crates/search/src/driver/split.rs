@@ -48,7 +48,10 @@ impl Driver<'_> {
             groups = vec![rest.asked];
         }
         for group in groups {
-            let next = self.dropping_violated(&pass.asking(group), group == pass.asked)?;
+            let next = self.dropping_violated(
+                &pass.asking(group).because("a part of a large search"),
+                group == pass.asked,
+            )?;
             if pass.until == Until::AnyViolated && next.stop == Stop::Answered {
                 return Ok(next);
             }
@@ -77,7 +80,12 @@ impl Driver<'_> {
     }
 
     fn is_small(&mut self, pass: &Pass) -> Result<bool, Abort> {
-        let bare = self.probe(&pass.asking(PropertySet::EMPTY), FEW_STATES)?;
+        let bare = self.probe(
+            &pass
+                .asking(PropertySet::EMPTY)
+                .because("the size of the model without monitors"),
+            FEW_STATES,
+        )?;
         Ok(matches!(bare, Probe::Finished(it) if it.stop == Stop::Complete))
     }
 
@@ -113,7 +121,11 @@ impl Driver<'_> {
             if !is_probed && let Probe::Finished(findings) = self.probe(&pass, MANY_STATES)? {
                 return Ok(findings);
             }
-            let proof = self.engine.prove_symbolically(&pass, &self.limits);
+            let proof = pass
+                .clone()
+                .because("a symbolic proof")
+                .logged(|it| self.engine.prove_symbolically(it, &self.limits).ok_or(()))
+                .ok();
             if let Some(it) = proof.filter(|it| !pass.builds_lassos || it.open().is_empty()) {
                 return Ok(it);
             }

@@ -3,6 +3,8 @@
 //! It alternates between expanding all new views, which also records the effects of their steps, and a round of joins.
 //! Each view is expanded once, and joined once with each pair of effects.
 
+use std::collections::BTreeMap;
+
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
 
@@ -27,6 +29,8 @@ pub(super) struct Closure {
     /// How many have been in a round of joins.
     joined: usize,
     rounds: usize,
+    /// The busy views from which time is not yet known to pass, with their successors without a fault.
+    busy: BTreeMap<usize, Vec<usize>>,
 }
 
 impl Closure {
@@ -44,6 +48,7 @@ impl Closure {
             expanded: 0,
             joined: 0,
             rounds: 0,
+            busy: BTreeMap::new(),
             pair,
         }
     }
@@ -58,10 +63,31 @@ impl Closure {
                 Ok(true)
             }
             None => {
+                self.check_time()?;
                 self.join_all()?;
                 Ok(self.expanded < self.views.all.len())
             }
         }
+    }
+
+    /// Time must be able to pass after every view, without the help of other clients.
+    fn check_time(&mut self) -> Result<(), Unsupported> {
+        while !self.busy.is_empty() {
+            let leaving = self
+                .busy
+                .iter()
+                .filter(|it| it.1.iter().any(|it| !self.busy.contains_key(it)));
+            let leaving: Vec<usize> = leaving.map(|it| *it.0).collect();
+            if leaving.is_empty() {
+                return Err(Unsupported::new(
+                    "rules or handlers that may repeat for ever within one tick",
+                ));
+            }
+            for view in leaving {
+                self.busy.remove(&view);
+            }
+        }
+        Ok(())
     }
 
     fn check_limits(&self, count: usize) {
@@ -84,6 +110,7 @@ impl Closure {
             let before = codec.decode(&source);
             let (single, width) = (view.singles[observer], codec.shape.single_width());
             let mut no_effect = None;
+            let is_busy = self.pair.instance.is_busy(&source);
             for step in self.pair.steps(&source, observer == 1)? {
                 self.violated = self.violated.union(step.violated);
                 // Most steps change only their actor.
@@ -95,7 +122,10 @@ impl Closure {
                 };
                 let after = self.views.single(&step.target, 1);
                 let target = self.views.view(&step.target, [(0, first), (1, after)]);
-                self.views.all.insert(target);
+                let (index, _) = self.views.all.insert_full(target);
+                if is_busy && !step.is_fault {
+                    self.busy.entry(self.expanded).or_default().push(index);
+                }
                 if let Some(group) = step.action {
                     let mut intern = || self.effects.intern(single, &before, &step.target);
                     let effect = if is_private {

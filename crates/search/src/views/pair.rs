@@ -63,6 +63,14 @@ impl Instance {
         needs.all(|(slot, value)| state[usize::from(*slot)] == *value)
     }
 
+    /// Whether something is urgent that can recur without a tick.
+    pub(super) fn is_busy(&self, state: &[u16]) -> bool {
+        self.model
+            .recurring_dues()
+            .into_iter()
+            .any(|it| self.model.is_due(it, state))
+    }
+
     /// The state after a tick, unless something is urgent.
     pub(super) fn tick(&self, state: &[u16]) -> Option<Vec<u16>> {
         self.model.can_tick(state).then(|| {
@@ -99,6 +107,7 @@ pub(super) struct Step {
     /// The abstract successor, before normalisation.
     pub(super) target: Vec<u16>,
     pub(super) violated: PropertySet,
+    pub(super) is_fault: bool,
 }
 
 /// The model of two clients among any number.
@@ -180,6 +189,7 @@ impl Pair {
             action,
             target: self.instance.codec.decode(target),
             violated: self.instance.violated(target),
+            is_fault: false,
         }
     }
 
@@ -191,9 +201,12 @@ impl Pair {
     ) -> Result<(), Unsupported> {
         let Instance { model, codec } = &self.instance;
         let mut has_duplicates = false;
-        let fired = model.fire(group.index, source, &mut |_, target| {
+        let fired = model.fire(group.index, source, &mut |label, target| {
             has_duplicates |= codec.queue.is_some_and(|it| it.has_duplicates(target));
-            steps.push(self.step(group.has_actor.then_some(group.index), target));
+            steps.push(Step {
+                is_fault: label.faults > 0,
+                ..self.step(group.has_actor.then_some(group.index), target)
+            });
         });
         if model.has_lagged() {
             return Err(self.inexact_counter());

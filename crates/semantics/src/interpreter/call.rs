@@ -119,6 +119,10 @@ impl Run<'_> {
                 );
             }
         }
+        let positive = outcomes.iter().filter(|it| matches!(it.1, Outcome::Yes(_)));
+        if positive.count() >= usize::from(call.enough) {
+            self.signal(Signal::Acknowledged(invocation));
+        }
         self.signal(Signal::CallEnds(invocation));
     }
 

@@ -41,13 +41,21 @@ pub enum Cutoff {
     ForgottenGrant,
     /// A bound has cut executions off, which a response property with a deadline needs.
     Deadline,
+    /// A thread opens more holds than are counted.
+    Nesting,
+    /// A critical section begins and ends in one step.
+    InstantSection,
+    /// Several threads of a client ask for a lock, and other code holds it for them.
+    UnclearHolder,
+    /// A thread writes guarded data although its `under` has found no grant.
+    UnderWithoutGrant,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 18] = [
+    pub const ALL: [Cutoff; 22] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -65,6 +73,10 @@ impl Cutoff {
         Cutoff::MissingUnder,
         Cutoff::ForgottenGrant,
         Cutoff::Deadline,
+        Cutoff::Nesting,
+        Cutoff::InstantSection,
+        Cutoff::UnclearHolder,
+        Cutoff::UnderWithoutGrant,
         Cutoff::LiveIds,
     ];
 
@@ -121,6 +133,18 @@ impl Cutoff {
             }
             Cutoff::Deadline => {
                 "a bound may cut executions off before the deadline; raise `under-way`, or bound the clients' attempts"
+            }
+            Cutoff::Nesting => {
+                "a thread keeps nesting holds in a loop; if it only takes the lock again, add `under` after its `want`"
+            }
+            Cutoff::InstantSection => {
+                "a critical section takes no time, so no overlap can be seen; put a label before its `drop`"
+            }
+            Cutoff::UnclearHolder => {
+                "several threads of a client ask for the lock, and nothing says which one gets it; give each its own `hold`"
+            }
+            Cutoff::UnderWithoutGrant => {
+                "a thread writes although its `under` finds no grant on its node; make the writer a thread of the holder, or put it on the holder's node"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -22,6 +22,7 @@ mod enabled;
 mod eval;
 pub mod event;
 mod evidence;
+mod holds;
 mod initial_state;
 mod instance;
 mod internal_action;

@@ -290,6 +290,7 @@ impl Product {
                 }
                 let output = self.monitors.observe_signal(&mut memory, signal);
                 marks |= output.marks;
+                violated = violated.union(output.violated);
                 output.cutoffs().for_each(|it| self.cutoffs.note(it));
             }
             let Some(observation) = seen.get(at) else {

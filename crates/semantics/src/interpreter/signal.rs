@@ -52,7 +52,19 @@ pub enum Signal {
     /// A thread reaches `wait any`, or a `stop` names it.
     GivesUp(ThreadId),
     /// A thread executes an instruction that is marked `indefinitely`.
-    PassesMark(ClientId),
+    PassesMark(ThreadId, Pc),
+    /// Whether a thread with rivals acts as holder from now on. What that means for its client is observed next.
+    Acts(ThreadId, LockId, bool),
+    /// Such a thread has executed `hold`, and acts as holder.
+    Holds(ThreadId, LockId),
+    /// Such a thread executes `under`.
+    Shares(ThreadId, LockId),
+    /// A thread opens more holds than are counted.
+    NestsTooDeep,
+    /// A thread is at a line with this [number](fencepost_language::program::annotations::Annotations::writes).
+    Issues(ThreadId, u16),
+    /// The answers that a thread has just taken are enough for its call.
+    Acknowledged(Invocation),
     /// A call or `send` of this service and operation is about to be issued.
     Calls(Agent, ServiceId, u8),
     /// A call is over, with enough positive answers or without.
@@ -115,6 +127,19 @@ impl Agent {
             .chain(has_handlers.then_some(Agent::Handler(client)))
     }
 
+    /// The thread that it is.
+    pub fn thread(self) -> Option<ThreadId> {
+        match self {
+            Agent::Thread(thread) => Some(thread),
+            Agent::Handler(_) => None,
+        }
+    }
+
+    /// The thread that it is, if that has rivals for a lock.
+    pub fn rival(self, program: &Program, lock: LockId) -> Option<ThreadId> {
+        self.thread().filter(|it| program.is_rival(*it, lock))
+    }
+
     /// Its client.
     pub fn client(self, program: &Program) -> ClientId {
         match self {
@@ -152,13 +177,17 @@ impl Agent {
         pc: Pc,
     ) -> impl Iterator<Item = Signal> {
         let annotations = program.annotations();
-        let passes = annotations
-            .is_marked(code, pc)
-            .then(|| Signal::PassesMark(self.client(program)));
+        let thread = self.thread();
+        let passes = thread
+            .filter(|_| annotations.is_marked(code, pc))
+            .map(|it| Signal::PassesMark(it, pc));
+        let issues = thread
+            .zip(annotations.writes.get(&(code, pc)))
+            .map(|(it, number)| Signal::Issues(it, *number));
         let takes = annotations
             .under_at(code, pc)
             .map(move |lock| Signal::TakesGrant(self, lock));
-        passes.into_iter().chain(takes)
+        passes.into_iter().chain(takes).chain(issues)
     }
 
     /// The signals that precede the request at an instruction.

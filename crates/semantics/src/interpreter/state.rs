@@ -67,7 +67,7 @@ pub struct ClientState {
     pub state: Vec<Value>,
     /// The pending notifications.
     pub notices: Vec<Option<PendingNotification>>,
-    /// For each lock, the `hold while` in force.
+    /// For each lock, and then for each contender, the `hold while` in force.
     pub holds: Vec<Option<TimedBelief>>,
 }
 
@@ -351,7 +351,7 @@ impl ClientState {
         ClientState {
             state: initials(program, &program.kinds[usize::from(client.kind)].state),
             notices: vec![None; program.notices.len()],
-            holds: vec![None; program.locks.len()],
+            holds: vec![None; program.locks.len() + program.annotations().contenders.len()],
         }
     }
 }

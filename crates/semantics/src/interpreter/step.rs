@@ -36,6 +36,7 @@ impl Run<'_> {
         loop {
             self.note_line(code, pc)?;
             self.signal_all(Agent::Thread(id).signals_at(self.program(), code, pc));
+            self.share_holds(id, code, pc);
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
             self.outdate_locals(&mut frame);

@@ -2,14 +2,14 @@
 //! reads, writes, notifications and beliefs.
 
 use fencepost_language::program::{
-    Base, Basis, CodeId, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
+    Basis, Expr, Instruction, LockId, Machine, Pc, Place, Snapshot, ThreadId, Type,
 };
 
 use super::cutoff::Cutoff;
 use super::eval::holder;
 use super::run::{Executor, Fallible, Frame, ModelError, Run};
 use super::signal::Signal;
-use super::state::{PendingNotification, TimedBelief, Value};
+use super::state::{PendingNotification, Value};
 use super::{ClearedBy, Observation, Provenance};
 
 impl Run<'_> {
@@ -64,6 +64,7 @@ impl Run<'_> {
             }
             Instruction::Want(lock) => {
                 if let Some(client) = self.client_of(frame.executor) {
+                    self.want(frame, client, *lock)?;
                     self.emit(Observation::Wanted(client, *lock));
                     self.signal_all(self.agent(frame).map(|it| Signal::Wants(it, *lock)));
                 }
@@ -74,8 +75,7 @@ impl Run<'_> {
             }
             Instruction::Drop(lock) => {
                 if let Some(client) = self.client_of(frame.executor) {
-                    self.state.clients[usize::from(client)].holds[usize::from(*lock)] = None;
-                    self.emit(Observation::Dropped(client, *lock));
+                    self.drop_hold(frame, pc, client, *lock)?;
                     self.signal_all(self.agent(frame).map(|it| Signal::Drops(it, *lock)));
                 }
             }
@@ -388,43 +388,6 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn hold(
-        &mut self,
-        frame: &mut Frame,
-        pc: Pc,
-        lock: LockId,
-        while_: Option<&Place>,
-        with: Option<&Expr>,
-    ) -> Fallible<()> {
-        let Some(client) = self.client_of(frame.executor) else {
-            return Ok(());
-        };
-        let token = match with {
-            Some(token) => match self.token(frame, lock, token)? {
-                Value::Counter(number) => Some(number),
-                Value::Number(number) => u16::try_from(number).ok(),
-                _ => None,
-            },
-            None => None,
-        };
-        let mut held = None;
-        if let (Some(timer), Some(thread)) = (while_, thread_of(frame.executor)) {
-            let timer = self.load(frame, timer)?;
-            let runs = matches!(timer, Value::Timer(left) if left > 0);
-            let (thread, at) = self.first_named(client, thread, (frame.code, pc));
-            held = Some(TimedBelief { thread, at, runs });
-        }
-        let now = held.as_ref().is_none_or(|held| held.runs);
-        self.state.clients[usize::from(client)].holds[usize::from(lock)] = held;
-        self.emit(Observation::Held {
-            client,
-            lock,
-            token,
-            now,
-        });
-        Ok(())
-    }
-
     fn sibling(&self, executor: Executor, number: u8) -> Option<ThreadId> {
         let client = self.client_of(executor)?;
         Some(self.program().clients[usize::from(client)].threads.start + number)
@@ -485,76 +448,6 @@ impl Run<'_> {
         lines
             .iter()
             .any(|line| matches!(line, Instruction::Want(_)))
-    }
-
-    /// Updates each `hold while` belief from its timer.
-    pub(super) fn follow_timers(&mut self) -> Fallible<()> {
-        for client in 0..self.state.clients.len() {
-            for lock in self.locks() {
-                let Some(held) = self.state.clients[client].holds[usize::from(lock)] else {
-                    continue;
-                };
-                let runs = self.timer_runs(held)?;
-                if runs != held.runs {
-                    let now = TimedBelief { runs, ..held };
-                    self.state.clients[client].holds[usize::from(lock)] = Some(now);
-                    let client = u8::try_from(client).unwrap_or(u8::MAX);
-                    self.emit(Observation::Believes {
-                        client,
-                        lock,
-                        now: runs,
-                    });
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// The client's first `hold` on the same timer, so that equivalent beliefs are equal states.
-    /// For a local or indexed timer only the same code is searched.
-    fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
-        let timer_of = |(code, pc): (CodeId, Pc)| match &self.program().codes[usize::from(code)]
-            .lines[usize::from(pc)]
-        {
-            Instruction::Hold { while_, .. } => while_.as_ref(),
-            _ => None,
-        };
-        let timer = timer_of(at);
-        let is_own =
-            timer.is_none_or(|it| matches!(it.base, Base::Local(_)) || !it.path.is_empty());
-        let client = &self.program().clients[usize::from(client)];
-        let kind = &self.program().kinds[usize::from(client.kind)];
-        let threads = kind.threads.iter().map(|thread| thread.code);
-        let handlers = kind.handlers.iter().map(|handler| handler.code);
-        let codes = threads
-            .chain(handlers)
-            .filter(|code| !is_own || *code == at.0);
-        let first = codes.into_iter().find_map(|code| {
-            let lines = 0..self.program().codes[usize::from(code)].lines.len();
-            let mut lines = lines.filter_map(|pc| Some((code, Pc::try_from(pc).ok()?)));
-            lines.find(|other| timer_of(*other) == timer)
-        });
-        let thread = if is_own { thread } else { client.threads.start };
-        (thread, first.unwrap_or(at))
-    }
-
-    fn timer_runs(&mut self, held: TimedBelief) -> Fallible<bool> {
-        let (code, pc) = held.at;
-        let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
-        let Instruction::Hold {
-            while_: Some(timer),
-            ..
-        } = line
-        else {
-            return Ok(true);
-        };
-        let locals = self.state.threads[usize::from(held.thread)].locals.clone();
-        let mut frame = Frame {
-            code,
-            locals,
-            executor: Executor::Thread(held.thread),
-        };
-        Ok(matches!(self.load(&mut frame, timer)?, Value::Timer(left) if left > 0))
     }
 }
 

@@ -1,17 +1,36 @@
 //! Ghost state: which threads and handlers have an open attempt for which lock, and when a client gets the lock.
 //!
-//! `want` opens an attempt. It lasts until the client gets the lock or crashes, or the thread drops it or gives up.
+//! `want` opens an attempt. It lasts until its [`Party`] gets the lock or crashes, or the thread drops it or gives up.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ServiceId};
+use fencepost_language::program::{
+    ClientId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
+};
 
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
 use super::ledger::Ledger;
+use super::rivals::Rivals;
 use super::uses::Uses;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
+
+/// Who asks for a lock and holds it: a thread with rivals, or else its client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Party {
+    pub(crate) client: ClientId,
+    pub(crate) rival: Option<ThreadId>,
+}
+
+impl From<ClientId> for Party {
+    fn from(client: ClientId) -> Party {
+        Party {
+            client,
+            rival: None,
+        }
+    }
+}
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Attempts {
@@ -25,7 +44,7 @@ pub(crate) struct Attempts {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attempt {
     pub(crate) agent: Agent,
-    pub(crate) client: ClientId,
+    pub(crate) party: Party,
     pub(crate) lock: LockId,
     node: u8,
     slot: SlotIndex,
@@ -33,7 +52,7 @@ pub(crate) struct Attempt {
 
 #[derive(Clone, Copy, Debug)]
 struct Asker {
-    client: ClientId,
+    party: Party,
     lock: LockId,
     has_hold: bool,
     /// An assumed `want` opens no attempt, so the client needs none to get the lock.
@@ -44,11 +63,11 @@ struct Asker {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Acquisition {
     /// A `hold` that leaves it acting as holder.
-    Hold(ClientId, LockId),
+    Hold(Party, LockId),
     /// The timer of a `hold while` starts again, which counts if the client has a quorum.
-    Timer(ClientId, LockId),
-    /// A positive answer or a notice, which counts for the locks that it has no `hold` for.
-    Answer(ClientId),
+    Timer(Party, LockId),
+    /// A positive answer or a notice, which counts for the locks that it has no `hold` for. An answer names its thread.
+    Answer(ClientId, Option<ThreadId>),
 }
 
 impl Acquisition {
@@ -59,13 +78,13 @@ impl Acquisition {
                 lock,
                 now: true,
                 ..
-            } => Some(Acquisition::Hold(client, lock)),
+            } => Some(Acquisition::Hold(client.into(), lock)),
             Observation::Believes {
                 client,
                 lock,
                 now: true,
-            } => Some(Acquisition::Timer(client, lock)),
-            Observation::TookNotice(client, _) => Some(Acquisition::Answer(client)),
+            } => Some(Acquisition::Timer(client.into(), lock)),
+            Observation::TookNotice(client, _) => Some(Acquisition::Answer(client, None)),
             _ => None,
         }
     }
@@ -106,7 +125,10 @@ impl Attempts {
                         let slot = layout.plain(name, 1, Owner::Client(client));
                         attempts.all.push(Attempt {
                             agent,
-                            client,
+                            party: Party {
+                                client,
+                                rival: agent.rival(program, lock),
+                            },
                             lock,
                             node: known.node,
                             slot,
@@ -116,15 +138,17 @@ impl Attempts {
                 let mut assumed = program.annotations().assumed_wants.iter();
                 let is_assumed = assumed
                     .any(|it| it.2 == lock && program.codes_of(client).any(|code| code == it.0));
-                if is_assumed || attempts.of(client, lock).next().is_some() {
-                    let has_hold = uses.can_hold(client, lock);
-                    attempts.askers.push(Asker {
-                        client,
+                let parties = attempts.of(client, lock).map(|it| it.party);
+                let parties: BTreeSet<Party> =
+                    parties.chain(is_assumed.then(|| client.into())).collect();
+                attempts
+                    .askers
+                    .extend(parties.into_iter().map(|party| Asker {
+                        party,
                         lock,
-                        has_hold,
-                        is_assumed,
-                    });
-                }
+                        has_hold: uses.can_hold(client, lock),
+                        is_assumed: is_assumed && party.rival.is_none(),
+                    }));
             }
         }
         attempts
@@ -159,14 +183,14 @@ impl Attempts {
     }
 
     /// The clients and the locks that they can ask for.
-    pub(crate) fn askers(&self) -> BTreeSet<(ClientId, LockId)> {
-        self.askers.iter().map(|it| (it.client, it.lock)).collect()
+    pub(crate) fn askers(&self) -> BTreeSet<(Party, LockId)> {
+        self.askers.iter().map(|it| (it.party, it.lock)).collect()
     }
 
     pub(crate) fn of(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = &Attempt> {
         self.all
             .iter()
-            .filter(move |it| (it.client, it.lock) == (client, lock))
+            .filter(move |it| (it.party.client, it.lock) == (client, lock))
     }
 
     pub(crate) fn of_agent(&self, agent: Agent) -> impl Iterator<Item = &Attempt> {
@@ -183,35 +207,46 @@ impl Attempts {
 
     fn affected_by(&self, acquisition: Acquisition) -> impl Iterator<Item = &Asker> {
         self.askers.iter().filter(move |it| match acquisition {
-            Acquisition::Hold(client, lock) | Acquisition::Timer(client, lock) => {
-                (it.client, it.lock) == (client, lock)
+            Acquisition::Hold(party, lock) | Acquisition::Timer(party, lock) => {
+                it.lock == lock && (party == it.party || party == it.party.client.into())
             }
-            Acquisition::Answer(client) => it.client == client && !it.has_hold,
+            Acquisition::Answer(client, thread) => {
+                it.party.client == client
+                    && !it.has_hold
+                    && it.party.rival.zip(thread).is_none_or(|it| it.0 == it.1)
+            }
         })
     }
 
-    /// Ends the attempts that an acquisition fulfils, and calls `gets` for each lock that the client gets.
+    /// Ends the attempts that an acquisition fulfils, and calls `gets` for each party that gets a lock.
     pub(crate) fn fulfil(
         &self,
         ledger: &Ledger,
+        rivals: &Rivals,
         memory: &mut [u16],
         acquisition: Acquisition,
-        mut gets: impl FnMut(ClientId, LockId),
+        mut gets: impl FnMut(Party, LockId),
     ) {
         for &Asker {
-            client,
+            party,
             lock,
             is_assumed,
             ..
         } in self.affected_by(acquisition)
         {
-            let asks = is_assumed || self.of(client, lock).any(|it| it.is_open(memory));
+            let own = || self.of(party.client, lock).filter(|it| it.party == party);
+            // A client's hold is for all of its threads only if it is not that of one of them.
+            let is_anothers = matches!(acquisition, Acquisition::Hold(by, _) | Acquisition::Timer(by, _) if by != party)
+                && rivals.any_acts(memory, party.client, lock) == 1;
+            let asks = is_assumed || own().any(|it| it.is_open(memory));
             if asks
+                && !is_anothers
                 && (matches!(acquisition, Acquisition::Hold(..))
-                    || ledger.holds_quorum(memory, lock, client))
+                    || matches!(acquisition, Acquisition::Timer(..)) && ledger.implicit.is_some()
+                    || ledger.holds_quorum(memory, lock, party.client))
             {
-                self.of(client, lock).for_each(|it| set(memory, it.slot, 0));
-                gets(client, lock);
+                own().for_each(|it| set(memory, it.slot, 0));
+                gets(party, lock);
             }
         }
     }
@@ -220,14 +255,16 @@ impl Attempts {
     pub(crate) fn add_acquisition(
         &self,
         ledger: &Ledger,
+        rivals: &Rivals,
         acquisition: Acquisition,
         footprint: &mut Footprint,
     ) -> bool {
         for asker in self.affected_by(acquisition) {
-            self.of(asker.client, asker.lock)
+            rivals.add_reads(asker.party.client, asker.lock, footprint);
+            self.of(asker.party.client, asker.lock)
                 .for_each(|it| footprint.change(it.slot));
             if !matches!(acquisition, Acquisition::Hold(..)) {
-                ledger.add_quorum_reads(asker.lock, asker.client, footprint);
+                ledger.add_quorum_reads(asker.lock, asker.party.client, footprint);
             }
         }
         self.affected_by(acquisition).next().is_some()

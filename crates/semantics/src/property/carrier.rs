@@ -13,7 +13,7 @@ use crate::next_state::AcceptanceCondition;
 pub fn of(program: &Program) -> Option<Property> {
     let kind = program.selected_property().map(|it| it.kind);
     Some(match (program.properties.selected?, kind) {
-        (Selection::Starvation, _) => Property::StuckLock,
+        (Selection::Starvation | Selection::LeakedLock, _) => Property::StuckLock,
         (_, Some(PropertyKind::Response(None))) => Property::BeliefWithoutEnd,
         _ => Property::GrantOverlap,
     })
@@ -26,7 +26,7 @@ pub fn asked(program: &Program) -> PropertySet {
 
 /// The carrier, if the selected property is one that the model states.
 pub fn of_user_property(program: &Program) -> Option<Property> {
-    of(program).filter(|_| program.properties.selected != Some(Selection::Starvation))
+    of(program).filter(|_| !program.checks_starvation() && !program.checks_leaks())
 }
 
 /// The asked properties that the built-in monitors check.

@@ -1,10 +1,12 @@
 //! The state predicates from which the liveness properties are built.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Pc, Program, ThreadId};
+use fencepost_language::program::{
+    ClientId, DataId, Instruction, LockId, Pc, Program, ServiceId, ThreadId,
+};
 
-use super::attempts::Attempt;
+use super::attempts::{Attempt, Party};
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use crate::interpreter::signal::{Activity, Agent};
@@ -12,7 +14,7 @@ use crate::interpreter::signal::{Activity, Agent};
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
 pub const MOST_FACTS: usize = 44;
 
-/// A predicate over one state, about one client and one lock.
+/// A predicate over one state, about one party and one lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fact {
     /// A thread that is not paused has an attempt open.
@@ -24,6 +26,9 @@ pub(crate) enum Fact {
     /// It acts as holder with a quorum, and a thread that is not paused is at a marked statement.
     StaysAtMark,
     HasQuorum,
+    LacksQuorum,
+    /// It acts as holder with a quorum, and a thread that is not paused waits for a write that counts as work.
+    AwaitsWrite,
     /// It has a quorum while another client has one, of this lock or a conflicting one.
     SharesQuorum,
     /// A quorum of servers could promise it the lock without an overlap.
@@ -35,7 +40,10 @@ pub(crate) enum Fact {
 /// What facts need to know about the code of a thread.
 #[derive(Clone, Debug)]
 pub(super) struct ThreadCode {
-    marked: BTreeSet<Pc>,
+    /// See [`Program::marked_locks`].
+    marked: BTreeMap<Pc, Vec<Vec<LockId>>>,
+    /// The calls that can do the work of a lock.
+    writes: BTreeSet<(Pc, LockId)>,
     assumed_wants: BTreeSet<(Pc, LockId)>,
     /// The locks that it can get for an attempt of another thread.
     can_get: BTreeSet<LockId>,
@@ -43,7 +51,7 @@ pub(super) struct ThreadCode {
 }
 
 impl ThreadCode {
-    pub(super) fn of(program: &Program, thread: ThreadId) -> ThreadCode {
+    pub(super) fn of(program: &Program, thread: ThreadId, work: &Work) -> ThreadCode {
         let known = &program.threads[usize::from(thread)];
         let annotations = program.annotations();
         let holds = |code, lock| {
@@ -63,12 +71,17 @@ impl ThreadCode {
                         _ => false,
                     })
         };
+        let writes = (0..).zip(&program.thread_code(thread).lines).flat_map(|(pc, line)| {
+let is_called = move |it: &&(_, _, _)| matches!(line, Instruction::Call(call) if (call.service, call.operation) == (it.0, it.1));
+work.iter().filter(is_called).map(move |it| (pc, it.2))
+});
         ThreadCode {
+            writes: writes.collect(),
             marked: annotations
                 .indefinitely
                 .iter()
                 .filter(|it| it.0 == known.code)
-                .map(|it| it.1)
+                .map(|it| (it.1, program.marked_locks(it.0, it.1)))
                 .collect(),
             assumed_wants: annotations
                 .assumed_wants
@@ -81,9 +94,55 @@ impl ThreadCode {
         }
     }
 
-    pub(super) fn has_marks(&self) -> bool {
-        !self.marked.is_empty()
+    pub(super) fn has_marks(&self, lock: LockId) -> bool {
+        self.marked.values().flatten().any(|it| it.contains(&lock))
     }
+
+    /// Whether a party acts as holder with a quorum, and this thread's instruction has a mark for that.
+    pub(super) fn is_at_mark(
+        &self,
+        ghost: &GhostState,
+        memory: &[u16],
+        (thread, pc): (ThreadId, Pc),
+        party: Party,
+        lock: LockId,
+    ) -> bool {
+        let believes = |it: &&LockId| {
+            ghost.beliefs.believes(memory, party.client, **it)
+                && ghost.rivals.takes_part(memory, thread, **it)
+        };
+        let mut names = self.marked.get(&pc).into_iter().flatten();
+        names.any(|it| it.iter().filter(believes).eq([&lock]))
+            && ghost.ledger.holds_quorum(memory, lock, party.client)
+            && party.rival.is_none_or(|it| {
+                it == thread
+                    || !ghost.rivals.contains(thread, lock)
+                        && ghost.rivals.takes_part(memory, it, lock)
+            })
+    }
+}
+
+/// The services and operations that can write the [`work_data`] of a lock.
+pub(super) type Work = BTreeSet<(ServiceId, u8, LockId)>;
+
+/// The data that a lock guards, or all data if it guards none.
+pub(super) fn work_data(program: &Program, lock: LockId) -> impl Iterator<Item = DataId> {
+    let is_guarded = move |guard| program.sharing.family(lock).any(|it| Some(it) == guard);
+    let guards_none = !program.data.iter().any(|it| is_guarded(it.guard));
+    (0..)
+        .zip(&program.data)
+        .filter(move |it| guards_none || is_guarded(it.1.guard))
+        .map(|it| it.0)
+}
+
+pub(super) fn work(program: &Program) -> Work {
+    let of_lock = |lock| {
+        let operations = work_data(program, lock).flat_map(|it| program.operations_with(it));
+        operations
+            .filter(|it| it.1)
+            .map(move |((service, operation), _)| (service, operation, lock))
+    };
+    (0..).take(program.locks.len()).flat_map(of_lock).collect()
 }
 
 /// One state, as facts see it.
@@ -97,22 +156,26 @@ pub(super) struct View<'a> {
 }
 
 impl View<'_> {
-    pub(super) fn has(&self, fact: Fact, client: ClientId, lock: LockId) -> bool {
-        let (ghost, memory) = (self.ghost, self.memory);
+    pub(super) fn has(&self, fact: Fact, party: Party, lock: LockId) -> bool {
+        let (ghost, memory, client) = (self.ghost, self.memory, party.client);
         let believes = || ghost.beliefs.believes(memory, client, lock);
         let has_quorum = |client, lock| ghost.ledger.holds_quorum(memory, lock, client);
         let mut open = ghost
             .attempts
             .of(client, lock)
-            .filter(|it| self.is_open(it));
-        let is_at = |is_kind: &dyn Fn(&ThreadCode, Pc) -> bool| {
+            .filter(|it| it.party == party && self.is_open(it));
+        let is_at = |is_kind: &dyn Fn(&ThreadCode, ThreadId, Pc) -> bool| {
             ghost.threads(client).any(|thread| {
                 let Activity { at, is_paused } = (self.activity)(thread);
-                !is_paused && at.is_some_and(|pc| is_kind(&self.codes[usize::from(thread)], pc))
+                !is_paused
+                    && at.is_some_and(|pc| is_kind(&self.codes[usize::from(thread)], thread, pc))
             })
         };
-        let is_assumed_to_ask =
-            || !believes() && is_at(&|code, pc| code.assumed_wants.contains(&(pc, lock)));
+        let is_assumed_to_ask = || {
+            party.rival.is_none()
+                && !believes()
+                && is_at(&|code, _, pc| code.assumed_wants.contains(&(pc, lock)))
+        };
         match fact {
             Fact::Asks => {
                 let is_awake = |it: &Attempt| match it.agent {
@@ -123,14 +186,24 @@ impl View<'_> {
             }
             Fact::HasAttempt => open.next().is_some() || is_assumed_to_ask(),
             Fact::AsksAsHolder => {
-                believes() && (0..self.locks).any(|it| self.has(Fact::Asks, client, it))
+                let asks = |lock| {
+                    let parties = ghost.attempts.of(client, lock).map(|it| it.party);
+                    parties
+                        .chain([client.into()])
+                        .any(|it| self.has(Fact::Asks, it, lock))
+                };
+                believes() && (0..self.locks).any(asks)
             }
             Fact::StaysAtMark => {
+                is_at(&|code, thread, pc| code.is_at_mark(ghost, memory, (thread, pc), party, lock))
+            }
+            Fact::AwaitsWrite => {
                 believes()
                     && has_quorum(client, lock)
-                    && is_at(&|code, pc| code.marked.contains(&pc))
+                    && is_at(&|code, _, pc| code.writes.contains(&(pc, lock)))
             }
             Fact::HasQuorum => has_quorum(client, lock),
+            Fact::LacksQuorum => !has_quorum(client, lock),
             Fact::SharesQuorum => {
                 has_quorum(client, lock)
                     && ghost
@@ -158,9 +231,12 @@ impl View<'_> {
             let is_own = attempt.agent == Agent::Thread(thread);
             code.has_handlers
                 || (self.activity)(thread).at.is_some()
-                    && (is_own || code.can_get.contains(&attempt.lock))
+                    && (is_own
+                        || code.can_get.contains(&attempt.lock)
+                            && !(attempt.party.rival.is_some()
+                                && self.ghost.rivals.contains(thread, attempt.lock)))
         };
-        attempt.is_open(self.memory) && self.ghost.threads(attempt.client).any(can_continue)
+        attempt.is_open(self.memory) && self.ghost.threads(attempt.party.client).any(can_continue)
     }
 }
 
@@ -182,7 +258,17 @@ impl Fact {
             Fact::AsksAsHolder => {
                 (0..locks).for_each(|it| Fact::Asks.add_reads(ghost, locks, client, it, footprint));
             }
-            Fact::StaysAtMark | Fact::HasQuorum | Fact::BelievesWithoutQuorum => {
+            Fact::StaysAtMark => {
+                for lock in 0..locks {
+                    ghost.beliefs.add_reads(client, lock, footprint);
+                    ghost.rivals.add_reads(client, lock, footprint);
+                }
+                ghost.ledger.add_quorum_reads(lock, client, footprint);
+            }
+            Fact::AwaitsWrite
+            | Fact::HasQuorum
+            | Fact::LacksQuorum
+            | Fact::BelievesWithoutQuorum => {
                 ghost.beliefs.add_reads(client, lock, footprint);
                 ghost.ledger.add_quorum_reads(lock, client, footprint);
             }

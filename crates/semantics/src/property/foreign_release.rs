@@ -1,5 +1,5 @@
-//! `foreign-release`: a live lease is cleared by another client's call, or by a late call of its
-//! own.
+//! `foreign-release`: a live lease is cleared by another client's call, by a late call of its
+//! own, or by a rival of the thread that has it.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -23,7 +23,9 @@ impl Monitor for ForeignRelease {
         else {
             return MonitorResult::Holds;
         };
-        let is_foreign = by != client || ghost.ledger.is_late(memory, lock, thread);
+        let is_foreign = by != client
+            || ghost.ledger.is_late(memory, lock, thread)
+            || ghost.rivals.is_foreign(memory, input.seen) == 1;
         (is_foreign && ghost.ledger.runs(memory, lock, server, client)).into()
     }
 
@@ -38,8 +40,10 @@ impl Monitor for ForeignRelease {
         else {
             return;
         };
+        let claims = ghost.rivals.is_foreign(footprint, input.seen).0;
+        footprint.reads.extend(&claims);
         // The ledger itself reads whether the call is late.
-        if by != client || ghost.ledger.can_be_late(lock, thread) {
+        if by != client || ghost.ledger.can_be_late(lock, thread) || !claims.is_empty() {
             ghost.ledger.add_reads(lock, server, client, footprint);
         }
     }

@@ -4,14 +4,16 @@
 use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
 use super::attempts::Attempts;
-use super::basis::Bases;
+use super::basis::{Bases, Term};
 use super::beliefs::Beliefs;
 use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout, set};
 use super::ledger::Ledger;
+use super::rivals::Rivals;
 use super::uses::Uses;
 use super::{Property, PropertySet};
+use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
 /// A component that no checked property reads has no slots.
@@ -28,6 +30,7 @@ pub(crate) struct GhostState {
     pub(crate) beliefs: Beliefs,
     pub(crate) attempts: Attempts,
     pub(crate) bases: Bases,
+    pub(crate) rivals: Rivals,
 }
 
 impl GhostState {
@@ -65,6 +68,9 @@ impl GhostState {
             ledger,
             beliefs,
             attempts,
+            rivals: Rivals::new(program, uses, asked, &mut |name, max, owner| {
+                layout.plain(name, max, owner)
+            }),
             bases: Bases::new(program, uses, asked, &mut |name, max, owner| {
                 layout.plain(name, max, owner)
             }),
@@ -118,11 +124,24 @@ impl GhostState {
     }
 
     pub(crate) fn record(&self, memory: &mut [u16], input: &Input<'_>) {
+        if let Observation::Granted {
+            lock,
+            server,
+            client,
+            lease: None | Some(1..),
+            thread,
+        } = *input.seen
+        {
+            let runs = self.ledger.has_lease(memory, lock, Some(server), client);
+            self.rivals
+                .promise(memory, (lock, server, client), thread, &runs.into());
+        }
+        self.rivals.record(memory, input.seen);
         self.ledger.record(memory, input);
         self.beliefs.record(memory, input);
         self.ledger
             .orders()
-            .for_each(|it| it.record(&self.attempts, memory, input));
+            .for_each(|it| it.record(&self.attempts, &self.rivals, memory, input));
         self.attempts
             .ended_by(input.seen)
             .for_each(|it| set(memory, it, 0));
@@ -149,6 +168,7 @@ impl GhostState {
             .set_by(signal)
             .for_each(|(slot, value)| set(memory, slot, value));
         self.bases.signal(memory, signal);
+        self.rivals.signal(memory, signal);
     }
 
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
@@ -159,6 +179,7 @@ impl GhostState {
             .set_by(signal)
             .for_each(|it| footprint.write(it.0));
         self.bases.signal(footprint, signal);
+        self.rivals.signal(footprint, signal);
         if let Some((agent, locks)) = self.attempts.request(signal) {
             let client = self.client_of(agent);
             for lock in locks {
@@ -171,6 +192,20 @@ impl GhostState {
 
     /// Adds the footprint of detecting a grant and of [`GhostState::record`].
     pub(crate) fn add_footprint(&self, input: &Input<'_>, footprint: &mut Footprint) {
+        if let Observation::Granted {
+            lock,
+            server,
+            client,
+            thread,
+            ..
+        } = *input.seen
+        {
+            // The ledger reads whether the promise runs.
+            self.rivals
+                .promise(footprint, (lock, server, client), thread, &Term::number(0));
+            self.rivals.add_reads(client, lock, footprint);
+        }
+        self.rivals.record(footprint, input.seen);
         self.ledger.add_footprint(input, footprint);
         self.beliefs.add_footprint(input, footprint);
         self.ledger

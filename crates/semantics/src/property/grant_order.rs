@@ -16,6 +16,7 @@ use fencepost_language::program::{
 use super::attempts::Attempts;
 use super::context::Input;
 use super::layout::{Layout, SlotIndex, get, message_name, message_owner, of_lock, set};
+use super::rivals::Rivals;
 
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
@@ -229,6 +230,16 @@ impl GrantOrder {
         match self.client(client).may_forget_too_early {
             _ if self.rank(memory, under) > 0 => None,
             true => Some(Cutoff::ForgottenGrant),
+            false
+                if self
+                    .client(client)
+                    .agents
+                    .iter()
+                    .any(|it| it.agent == agent && it.has_under)
+                    && self.newest_on_node(memory, client).is_none() =>
+            {
+                Some(Cutoff::UnderWithoutGrant)
+            }
             false => self
                 .newest_on_node(memory, client)
                 .map(|_| Cutoff::MissingUnder),
@@ -260,6 +271,7 @@ impl GrantOrder {
     fn begin_grant(
         &self,
         attempts: &Attempts,
+        rivals: &Rivals,
         memory: &mut [u16],
         id: ClientId,
         caller: Option<ThreadId>,
@@ -287,8 +299,14 @@ impl GrantOrder {
                 .filter(|it| self.reads_attempts(id) && it.agent == *agent);
             is_active && (Some(*agent) == caller || own.any(|it| it.is_open(memory)))
         };
+        let is_of_rival = caller.and_then(Agent::thread).is_some_and(|it| {
+            rivals.contains(it, self.lock) && self.origins[usize::from(it)].0 == id
+        });
+        let is_separate = |it| rivals.is_separate(memory, it, self.lock) == 1;
         let follows = |agent: &Agent| {
-            continues && self.rank(memory, Principal::Agent(*agent)) == self.rank(memory, newest)
+            continues
+                && !(is_of_rival && agent.thread().is_some_and(is_separate))
+                && self.rank(memory, Principal::Agent(*agent)) == self.rank(memory, newest)
         };
         let agents = client.agents.iter().map(|it| it.agent);
         let takers: Vec<Agent> = agents.filter(|it| takes(it) || follows(it)).collect();
@@ -299,7 +317,13 @@ impl GrantOrder {
         put(memory, client.dropped.as_ref(), 0);
     }
 
-    pub(crate) fn record(&self, attempts: &Attempts, memory: &mut [u16], input: &Input<'_>) {
+    pub(crate) fn record(
+        &self,
+        attempts: &Attempts,
+        rivals: &Rivals,
+        memory: &mut [u16],
+        input: &Input<'_>,
+    ) {
         let message = Principal::Message;
         match *input.seen {
             Observation::Idle(id, lock) if lock == self.lock => {
@@ -368,7 +392,7 @@ impl GrantOrder {
                 Observation::Granted { thread, .. } => thread,
                 _ => None,
             };
-            self.begin_grant(attempts, memory, client, caller);
+            self.begin_grant(attempts, rivals, memory, client, caller);
         }
     }
 

@@ -19,11 +19,14 @@ pub enum PropertyId {
     Starvation,
     /// `assertions`: all `assert` statements of the model.
     Assertions,
-    /// A `[property.NAME]` table.
+    /// A `[property.NAME]` table, or [`PropertyId::LEAKED_LOCK`].
     Named(&'static str),
 }
 
 impl PropertyId {
+    /// `leaked-lock`. In a model that has a table of this name, as an older one may, it means that table.
+    pub const LEAKED_LOCK: PropertyId = PropertyId::Named("leaked-lock");
+
     /// The identifier with this name. Whether a model declares it is not checked.
     #[must_use]
     pub fn from_name(name: &str) -> PropertyId {
@@ -62,10 +65,16 @@ impl PropertyId {
 
     /// The properties that need no declaration.
     pub fn predefined() -> impl Iterator<Item = PropertyId> {
-        Property::ALL
-            .into_iter()
-            .map(PropertyId::BuiltIn)
-            .chain([PropertyId::Starvation, PropertyId::Assertions])
+        Property::ALL.into_iter().map(PropertyId::BuiltIn).chain([
+            PropertyId::LEAKED_LOCK,
+            PropertyId::Starvation,
+            PropertyId::Assertions,
+        ])
+    }
+
+    /// Whether it is the built-in `leaked-lock`.
+    pub fn is_leak(self, program: &Program) -> bool {
+        self == PropertyId::LEAKED_LOCK && self.declaration(program).is_none()
     }
 
     /// The property, unless it has a search of its own.
@@ -81,6 +90,7 @@ impl PropertyId {
         Some(match program.properties.selected? {
             Selection::Starvation => PropertyId::Starvation,
             Selection::Assertions => PropertyId::Assertions,
+            Selection::LeakedLock => PropertyId::LEAKED_LOCK,
             _ => PropertyId::Named(intern(&program.selected_property()?.name)),
         })
     }
@@ -92,6 +102,7 @@ impl PropertyId {
             PropertyId::BuiltIn(_) => return None,
             PropertyId::Starvation => Selection::Starvation,
             PropertyId::Assertions => Selection::Assertions,
+            _ if self.is_leak(program) => Selection::LeakedLock,
             PropertyId::Named(name) => Selection::Named(named.position(|it| it.name == *name)?),
         })))
     }
@@ -110,6 +121,9 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => property.not_asked(program),
             PropertyId::Starvation => Property::StuckLock.not_asked(program),
+            _ if self.is_leak(program) => Property::DoubleGrant
+                .not_asked(program)
+                .or_else(|| Property::StuckLock.not_asked(program)),
             _ if PropertyId::stated_in(program).contains(self) => None,
             PropertyId::Assertions => Some("no code has an `assert`".to_owned()),
             PropertyId::Named(name) => Some(format!("the model has no `[property.{name}]`")),
@@ -127,6 +141,7 @@ impl PropertyId {
         match self {
             PropertyId::BuiltIn(property) => property.is_about_loops(),
             PropertyId::Starvation => true,
+            _ if self.is_leak(program) => true,
             _ => self
                 .declaration(program)
                 .is_some_and(|it| it.kind == PropertyKind::Response(None)),
@@ -141,6 +156,7 @@ impl PropertyId {
                 "no running client asks for ever while only others get the lock".to_owned()
             }
             PropertyId::Assertions => "no `assert` ever fails".to_owned(),
+            _ if self.is_leak(program) => "only a healthy holder keeps a lock".to_owned(),
             PropertyId::Named(name) => self
                 .declaration(program)
                 .map_or(*name, |it| it.summary.as_ref().unwrap_or(&it.formula))
@@ -156,6 +172,7 @@ impl PropertyId {
                 "a running client asks for ever and never gets the lock, while others do".to_owned()
             }
             PropertyId::Assertions => "an `assert` fails".to_owned(),
+            _ if self.is_leak(program) => "a lock is never given back".to_owned(),
             PropertyId::Named(_) => format!("not true: {}", self.promise(program)),
         }
     }

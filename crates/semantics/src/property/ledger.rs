@@ -382,7 +382,7 @@ impl Ledger {
     }
 
     /// Whether a client has a lease that this server could end.
-    fn has_lease(
+    pub(super) fn has_lease(
         &self,
         memory: &[u16],
         lock: LockId,

@@ -9,14 +9,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
+use super::attempts::Party;
 use super::beliefs::belief_change;
 use super::context::Input;
 use super::count::count;
-use super::facts::{Fact, MOST_FACTS, ThreadCode, View};
+use super::facts::{Fact, MOST_FACTS, ThreadCode, View, Work, work};
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::uses::Uses;
-use super::{PropertySet, marks};
+use super::{Property, PropertySet, marks};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::AcceptanceCondition;
@@ -31,7 +32,8 @@ pub(super) struct Liveness {
     /// Whether some loops tell clients apart and have no relaxed form, which rules out client symmetry.
     pub(super) names_clients: bool,
     marks: BTreeMap<Event, u32>,
-    facts: BTreeMap<(Fact, ClientId, LockId), u64>,
+    facts: BTreeMap<(Fact, Party, LockId), u64>,
+    work: Work,
     codes: Vec<ThreadCode>,
     locks: LockId,
 }
@@ -59,8 +61,15 @@ impl Liveness {
         asked: PropertySet,
     ) -> Liveness {
         let threads = || (0..).take(program.threads.len());
+        let work = match asked.contains(Property::WorkDone) {
+            true => work(program),
+            false => Work::new(),
+        };
         let mut liveness = Liveness {
-            codes: threads().map(|it| ThreadCode::of(program, it)).collect(),
+            codes: threads()
+                .map(|it| ThreadCode::of(program, it, &work))
+                .collect(),
+            work,
             locks: count(program.locks.len()),
             ..Liveness::default()
         };
@@ -129,23 +138,26 @@ impl Liveness {
         self.marks.get(&event).copied().unwrap_or(0)
     }
 
-    /// The mark of a client that gets a lock.
-    pub(super) fn gets(&self, client: ClientId, lock: LockId) -> u32 {
-        self.mark(Event::Gets(client, lock))
+    /// The mark of a party that gets a lock.
+    pub(super) fn gets(&self, party: Party, lock: LockId) -> u32 {
+        self.mark(Event::Gets(party, lock))
     }
 
     /// The other marks of an input, given the ghost state before it.
     pub(super) fn marks(&self, ghost: &GhostState, memory: &[u16], input: &Input<'_>) -> u32 {
-        let granted = input.grant.and_then(|(lock, _)| marks::granted(lock));
+        let granted = input.grant.map(|(lock, client)| {
+            marks::granted(lock).unwrap_or(0) | self.mark(Event::IsGranted(client.into(), lock))
+        });
         let own = match (input.seen, belief_change(input.seen)) {
             (Observation::Ticked, _) => marks::TICK,
             (Observation::Wrote { data, .. }, _) => marks::WROTE | self.mark(Event::Wrote(*data)),
             (Observation::Wanted(..), _) => marks::WANTED,
             (_, Some((client, lock, true))) => {
-                match self.mark(Event::BeginsOrAsksAsHolder(client, lock)) {
-                    0 => 0,
-                    mark => mark * u32::from(!ghost.beliefs.believes(memory, client, lock)),
-                }
+                let begins = !ghost.beliefs.believes(memory, client, lock);
+                let lacks_quorum = !ghost.ledger.holds_quorum(memory, lock, client);
+                (self.mark(Event::BeginsOrAsksAsHolder(client.into(), lock)) * u32::from(begins))
+                    | (self.mark(Event::HoldsWithoutQuorum(client.into(), lock))
+                        * u32::from(lacks_quorum))
             }
             _ => 0,
         };
@@ -159,32 +171,52 @@ impl Liveness {
         input: &Input<'_>,
         footprint: &mut Footprint,
     ) {
-        if let Some((client, lock, _)) = belief_change(input.seen)
-            && self.mark(Event::BeginsOrAsksAsHolder(client, lock)) != 0
-        {
-            ghost.beliefs.add_reads(client, lock, footprint);
+        if let Some((client, lock, _)) = belief_change(input.seen) {
+            if self.mark(Event::BeginsOrAsksAsHolder(client.into(), lock)) != 0 {
+                ghost.beliefs.add_reads(client, lock, footprint);
+            }
+            if self.mark(Event::HoldsWithoutQuorum(client.into(), lock)) != 0 {
+                ghost.ledger.add_quorum_reads(lock, client, footprint);
+            }
         }
     }
 
     /// The events that a signal can be, as far as they have a mark.
     fn events_of(&self, ghost: &GhostState, signal: &Signal) -> impl Iterator<Item = (Event, u32)> {
-        let (client, wanted, refused) = match *signal {
-            Signal::Wants(agent, lock) => (Some(ghost.client_of(agent)), Some(lock), None),
-            Signal::AssumedWant(client, lock) => (Some(client), Some(lock), None),
-            Signal::PassesMark(client) => (Some(client), None, None),
-            Signal::Answered(agent, false) => (Some(ghost.client_of(agent)), None, Some(agent)),
-            _ => (None, None, None),
+        let is_own = move |party, agent, lock| {
+            ghost
+                .attempts
+                .of_agent(agent)
+                .any(|it| (it.party, it.lock) == (party, lock))
         };
-        let passes = matches!(signal, Signal::PassesMark(_));
-        let all = client.into_iter().flat_map(move |client| {
-            self.marks.iter().filter(move |(event, _)| match **event {
-                Event::Wants(it, lock) => it == client && wanted == Some(lock),
-                Event::BeginsOrAsksAsHolder(it, _) => it == client && wanted.is_some(),
-                Event::PassesMark(it, _) => it == client && passes,
-                Event::IsRefused(it, _) => it == client && refused.is_some(),
-                Event::Gets(..) | Event::Wrote(_) => false,
-            })
-        });
+        let all = self
+            .marks
+            .iter()
+            .filter(move |(event, _)| match (**event, signal) {
+                (Event::Wants(party, lock), &Signal::Wants(agent, it)) => {
+                    it == lock && is_own(party, agent, lock)
+                }
+                (Event::Wants(party, lock), &Signal::AssumedWant(client, it)) => {
+                    (party, lock) == (client.into(), it)
+                }
+                (Event::BeginsOrAsksAsHolder(party, _), &Signal::Wants(agent, _)) => {
+                    party.client == ghost.client_of(agent)
+                }
+                (Event::BeginsOrAsksAsHolder(party, _), &Signal::AssumedWant(client, _)) => {
+                    party.client == client
+                }
+                (Event::PassesMark(party, _), &Signal::PassesMark(thread, _)) => {
+                    party.client == ghost.client(thread)
+                }
+                (Event::IsRefused(party, lock), &Signal::Answered(agent, false)) => {
+                    is_own(party, agent, lock)
+                }
+                (Event::TriesWrite(party, lock), &Signal::Calls(agent, service, operation)) => {
+                    party.client == ghost.client_of(agent)
+                        && self.work.contains(&(service, operation, lock))
+                }
+                _ => false,
+            });
         all.map(|(event, mark)| (*event, *mark))
     }
 
@@ -194,8 +226,11 @@ impl Liveness {
         let happens = |event| match (event, signal) {
             // A holder's call is a renewal.
             (_, Signal::AssumedWant(client, lock)) if believes(*client, *lock) => false,
-            (Event::BeginsOrAsksAsHolder(client, lock), _) => believes(client, lock),
-            (Event::PassesMark(client, lock), _) => {
+            (Event::BeginsOrAsksAsHolder(Party { client, .. }, lock), _) => believes(client, lock),
+            (Event::PassesMark(party, lock), &Signal::PassesMark(thread, pc)) => {
+                self.codes[usize::from(thread)].is_at_mark(ghost, memory, (thread, pc), party, lock)
+            }
+            (Event::TriesWrite(Party { client, .. }, lock), _) => {
                 believes(client, lock) && ghost.ledger.holds_quorum(memory, lock, client)
             }
             (Event::IsRefused(_, lock), Signal::Answered(agent, _)) => ghost
@@ -218,11 +253,11 @@ impl Liveness {
     ) -> bool {
         for (event, _) in self.events_of(ghost, signal) {
             match (event, signal) {
-                (Event::BeginsOrAsksAsHolder(client, lock), _) => {
+                (Event::BeginsOrAsksAsHolder(Party { client, .. }, lock), _) => {
                     ghost.beliefs.add_reads(client, lock, footprint);
                 }
-                (Event::PassesMark(client, lock), _) => {
-                    Fact::StaysAtMark.add_reads(ghost, self.locks, client, lock, footprint);
+                (Event::PassesMark(party, lock) | Event::TriesWrite(party, lock), _) => {
+                    Fact::StaysAtMark.add_reads(ghost, self.locks, party.client, lock, footprint);
                 }
                 (_, Signal::Answered(agent, _)) => {
                     ghost.attempts.add_agent_reads(*agent, footprint);
@@ -253,8 +288,8 @@ impl Liveness {
         };
         self.facts
             .iter()
-            .fold(0, |all, (&(fact, client, lock), &bit)| {
-                match all & bit == 0 && view.has(fact, client, lock) {
+            .fold(0, |all, (&(fact, party, lock), &bit)| {
+                match all & bit == 0 && view.has(fact, party, lock) {
                     true => all | bit,
                     false => all,
                 }
@@ -266,8 +301,8 @@ impl Liveness {
     }
 
     pub(super) fn add_fact_reads(&self, ghost: &GhostState, footprint: &mut Footprint) {
-        for &(fact, client, lock) in self.facts.keys() {
-            fact.add_reads(ghost, self.locks, client, lock, footprint);
+        for &(fact, party, lock) in self.facts.keys() {
+            fact.add_reads(ghost, self.locks, party.client, lock, footprint);
         }
     }
 }

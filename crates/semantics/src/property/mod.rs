@@ -42,6 +42,7 @@ mod monitors;
 pub(crate) mod name;
 mod released;
 
+mod rivals;
 mod stale_overwrite;
 mod stale_read;
 mod subjects;
@@ -63,6 +64,7 @@ pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use monitors::{MonitorOutput, Monitors, SignalOutput};
 pub use name::{Level, Property, PropertySet};
+pub use rivals::Rivals;
 pub use subjects::Subjects;
 pub use uses::Uses;
 

@@ -5,9 +5,10 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, ThreadId};
 
-use super::attempts::Acquisition;
+use super::attempts::{Acquisition, Party};
 use super::belief_overlap::BeliefOverlap;
 use super::context::Input;
 use super::double_grant::DoubleGrant;
@@ -47,6 +48,8 @@ pub struct Monitors {
 
     parts: Vec<TickPart>,
     lists: Vec<Range<SlotIndex>>,
+    /// Whether a checked property depends on who acts as holder.
+    reads_beliefs: bool,
 }
 
 /// The result of one observation.
@@ -73,12 +76,19 @@ pub struct SignalOutput {
     pub missing_want: Option<Cutoff>,
     /// Likewise, if it is under no grant.
     pub missing_grant: Option<Cutoff>,
+    /// Likewise, if it is a `hold` that is not counted.
+    pub nesting: Option<Cutoff>,
+    /// What it violates.
+    pub violated: PropertySet,
 }
 
 impl SignalOutput {
     /// The cutoffs that the signal raises.
     pub fn cutoffs(self) -> impl Iterator<Item = Cutoff> {
-        self.missing_want.into_iter().chain(self.missing_grant)
+        self.missing_want
+            .into_iter()
+            .chain(self.missing_grant)
+            .chain(self.nesting)
     }
 }
 
@@ -96,9 +106,14 @@ impl Monitors {
             })
             .collect();
 
+        let mut ghosts = program
+            .selected_property()
+            .into_iter()
+            .flat_map(|it| it.ghosts());
         Monitors {
+            reads_beliefs: ghost.beliefs.all().next().is_some()
+                || ghosts.any(|it| matches!(it, Ghost::Holds(..))),
             asked,
-
             slots: layout.finish(),
             liveness: Liveness::new(program, &uses, &ghost, asked),
             subjects: Arc::new(Subjects::new(program, asked)),
@@ -144,7 +159,16 @@ impl Monitors {
 
     /// Records a signal in `memory`.
     pub fn observe_signal(&self, memory: &mut [u16], signal: &Signal) -> SignalOutput {
+        if let Signal::Acts(thread, _, true) = signal {
+            self.subjects.add_rival(*thread);
+        }
+        let diverges = self.ghost.bases.diverges(memory, signal) != 0;
         let output = SignalOutput {
+            violated: diverges
+                .then_some(Property::LostUpdate)
+                .into_iter()
+                .collect(),
+            nesting: self.nesting(signal),
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),
             missing_want: self
@@ -171,12 +195,26 @@ impl Monitors {
             .liveness
             .add_signal_footprint(&self.ghost, signal, &mut footprint)
             | self.add_acquisition(self.acquisition(signal), &mut footprint);
-        (has_mark || footprint != Footprint::default()).then(|| footprint.finish())
+        (has_mark || self.nesting(signal).is_some() || footprint != Footprint::default())
+            .then(|| footprint.finish())
+    }
+
+    fn nesting(&self, signal: &Signal) -> Option<Cutoff> {
+        (self.reads_beliefs && matches!(signal, Signal::NestsTooDeep)).then_some(Cutoff::Nesting)
     }
 
     fn acquisition(&self, signal: &Signal) -> Option<Acquisition> {
+        let rival = |thread| Party {
+            client: self.ghost.client(thread),
+            rival: Some(thread),
+        };
         match *signal {
-            Signal::Answered(agent, true) => Some(Acquisition::Answer(self.ghost.client_of(agent))),
+            Signal::Answered(agent, true) => Some(Acquisition::Answer(
+                self.ghost.client_of(agent),
+                agent.thread(),
+            )),
+            Signal::Holds(thread, lock) => Some(Acquisition::Hold(rival(thread), lock)),
+            Signal::Acts(thread, lock, true) => Some(Acquisition::Timer(rival(thread), lock)),
             _ => None,
         }
     }
@@ -190,18 +228,27 @@ impl Monitors {
             mut marks,
         ) = (&self.ghost, 0);
         if let Some(acquisition) = acquisition {
-            attempts.fulfil(ledger, memory, acquisition, |client, lock| {
-                marks |= self.liveness.gets(client, lock);
-            });
+            attempts.fulfil(
+                ledger,
+                &self.ghost.rivals,
+                memory,
+                acquisition,
+                |party, lock| {
+                    marks |= self.liveness.gets(party, lock);
+                },
+            );
         }
         marks
     }
 
     fn add_acquisition(&self, acquisition: Option<Acquisition>, footprint: &mut Footprint) -> bool {
         acquisition.is_some_and(|it| {
-            self.ghost
-                .attempts
-                .add_acquisition(&self.ghost.ledger, it, footprint)
+            self.ghost.attempts.add_acquisition(
+                &self.ghost.ledger,
+                &self.ghost.rivals,
+                it,
+                footprint,
+            )
         })
     }
 
@@ -298,7 +345,7 @@ impl Monitors {
         self.ghost.add_footprint(&input, &mut footprint);
         let acquisition = match *seen {
             // Whether the timer of a `hold` runs is only known in a state.
-            Observation::Held { client, lock, .. } => Some(Acquisition::Hold(client, lock)),
+            Observation::Held { client, lock, .. } => Some(Acquisition::Hold(client.into(), lock)),
             _ => Acquisition::of(seen),
         };
         self.add_acquisition(acquisition, &mut footprint);

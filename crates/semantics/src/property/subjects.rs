@@ -42,6 +42,8 @@ pub struct Subjects {
     locks: usize,
     /// One bit per client.
     clients: Vec<AtomicU64>,
+    /// The rival threads that have acted as holder, one bit each.
+    rivals: AtomicU64,
 }
 
 impl Subjects {
@@ -50,6 +52,7 @@ impl Subjects {
         Subjects {
             asked,
             sharing: program.sharing.clone(),
+            rivals: AtomicU64::new(0),
             locks,
             clients: (0..PROPERTIES.len() * locks)
                 .map(|_| AtomicU64::new(0))
@@ -74,6 +77,12 @@ impl Subjects {
             && clients.load(Relaxed) >> client & 1 == 0
         {
             clients.fetch_or(1 << client, Relaxed);
+        }
+    }
+
+    pub(super) fn add_rival(&self, thread: ThreadId) {
+        if self.rivals.load(Relaxed) >> thread & 1 == 0 {
+            self.rivals.fetch_or(1 << thread, Relaxed);
         }
     }
 
@@ -152,6 +161,7 @@ impl Subjects {
             let competes = |other: u64| own != 0 && other != 0 && (own | other).count_ones() > 1;
             match property {
                 Property::StaleOverwrite | Property::FalseRejection => own != 0,
+                Property::BeliefOverlap if self.rivals.load(Relaxed).count_ones() > 1 => true,
                 _ => {
                     own.count_ones() as usize > self.sharing.permits(lock)
                         || self.sharing.conflicts(lock).map(clients).any(competes)
@@ -176,13 +186,14 @@ impl Subjects {
     pub fn to_bytes(&self) -> Vec<u8> {
         self.clients
             .iter()
+            .chain([&self.rivals])
             .flat_map(|it| it.load(Relaxed).to_le_bytes())
             .collect()
     }
 
     /// Adds the record of another process from the start of `bytes`, and returns the rest.
     pub fn merge<'a>(&self, mut bytes: &'a [u8]) -> &'a [u8] {
-        for clients in &self.clients {
+        for clients in self.clients.iter().chain([&self.rivals]) {
             if let Some((word, rest)) = bytes.split_first_chunk() {
                 clients.fetch_or(u64::from_le_bytes(*word), Relaxed);
                 bytes = rest;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Machine};
+use fencepost_language::program::{ClientId, Machine, ThreadId};
 use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 use fencepost_semantics::interpreter::Observation;
 
@@ -25,7 +25,7 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
             let acts = |it: &Claim| {
                 format!(
                     "{} acts as holder{}",
-                    words.name(it.client),
+                    words.party(it.client, it.rival),
                     phrase::of_lock(program, it.lock)
                 )
             };
@@ -33,12 +33,22 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
             format!("Now {}{}", listed(&holders), words.permits(it))
         }
         Witness::BeliefOverlap(it) => {
-            let since =
-                |it: &Claim| format!("{} since {}", words.name(it.client), words.time(it.step));
+            let since = |it: &Claim| {
+                format!(
+                    "{} since {}",
+                    words.party(it.client, it.rival),
+                    words.time(it.step)
+                )
+            };
             let holders: Vec<_> = witness.claims().iter().map(since).collect();
             format!(
-                "Now {} clients act as holder of {}: {}{}",
+                "Now {} {} act as holder of {}: {}{}",
                 holders.len(),
+                if witness.claims().iter().any(|it| it.rival.is_some()) {
+                    "threads"
+                } else {
+                    "clients"
+                },
                 phrase::lock(program, it.new.lock),
                 listed(&holders),
                 words.permits(it)
@@ -106,6 +116,30 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
                 words.loop_start()
             )
         }
+        Witness::RivalRelease(thread, call, lease) => format!(
+            "{}'s call at {} has ended {}, which was still valid.",
+            phrase::thread(program, *thread),
+            words.time(call.issued),
+            words.claim(lease, "lease")
+        ),
+        Witness::Diverged(_, [first, second]) => format!(
+            "{} and {} were both acknowledged, but neither is based on the other, so the replicas have lost an update.",
+            words.action(first, "write"),
+            words.action(second, "write")
+        ),
+        Witness::FailingLeader(it) => format!(
+            "{} {} stays holder of {}, but its writes fail or hang for ever.",
+            words.loop_start(),
+            words.name(it.client),
+            phrase::lock(program, it.lock)
+        ),
+        Witness::LeakedLock(it) => format!(
+            "{} {} keeps {} without being a healthy holder.{}",
+            words.loop_start(),
+            words.name(it.holders[0].client),
+            phrase::lock(program, it.lock),
+            words.keepers(it)
+        ),
         Witness::UserProperty => "This decides the property.".to_string(),
         Witness::StuckLock(it) => words.contention(it, "nobody gets it again"),
         Witness::Starvation(it) => words.starvation(it),
@@ -120,6 +154,13 @@ impl Words<'_> {
         phrase::name(self.0.program(), client)
     }
 
+    fn party(&self, client: ClientId, rival: Option<ThreadId>) -> String {
+        rival.map_or_else(
+            || self.name(client),
+            |it| phrase::thread(self.0.program(), it),
+        )
+    }
+
     fn time(&self, step: usize) -> String {
         time::instant(self.0.program(), self.0.steps[step].seen_at())
     }
@@ -129,7 +170,7 @@ impl Words<'_> {
         let of = phrase::of_lock(self.0.program(), claim.lock);
         format!(
             "{}'s {noun}{of} from {}",
-            self.name(claim.client),
+            self.party(claim.client, claim.rival),
             self.time(claim.step)
         )
     }
@@ -238,7 +279,7 @@ impl Words<'_> {
     }
 
     fn starvation(&self, starved: &Starvation) -> String {
-        let (program, name) = (self.0.program(), self.name(starved.client));
+        let (program, name) = (self.0.program(), self.party(starved.client, starved.rival));
         let gets = |&(client, lock): &(ClientId, _)| match lock == starved.lock {
             true => format!("{} gets it", self.name(client)),
             false => format!("{} gets {}", self.name(client), phrase::lock(program, lock)),
@@ -270,7 +311,7 @@ impl Words<'_> {
     }
 
     fn contention(&self, contention: &Contention, result: &str) -> String {
-        let (program, end) = (self.0.program(), self.0.before(self.0.steps.len()));
+        let program = self.0.program();
         let (waiters, lock) = (
             phrase::names(program, &contention.waiters),
             phrase::lock(program, contention.lock),
@@ -280,10 +321,17 @@ impl Words<'_> {
         } else {
             "ask"
         };
-        let mut text = format!(
-            "{} {waiters} {ask} for {lock} for ever, and {result}.",
-            self.loop_start()
-        );
+        format!(
+            "{} {waiters} {ask} for {lock} for ever, and {result}.{}",
+            self.loop_start(),
+            self.keepers(contention)
+        )
+    }
+
+    /// A sentence for each grant that never ends, after a space.
+    fn keepers(&self, contention: &Contention) -> String {
+        let (program, end) = (self.0.program(), self.0.before(self.0.steps.len()));
+        let mut text = String::new();
         for holder in &contention.holders {
             let client = &program.clients[usize::from(holder.client)];
             let state = if !end.node.state.is_up(Machine::Node(client.node)) {

@@ -42,7 +42,9 @@ pub fn explain(trace: &Trace, property: Property) -> String {
 #[must_use]
 pub fn unmarked_holders(trace: &Trace, property: Property) -> Vec<(ThreadId, Pc)> {
     match trace.loop_from.and_then(|_| witness(trace, property).ok()) {
-        Some(Witness::StuckLock(it) | Witness::NoWorkDone(it)) => it.unmarked,
+        Some(Witness::StuckLock(it) | Witness::LeakedLock(it) | Witness::NoWorkDone(it)) => {
+            it.unmarked
+        }
         _ => Vec::new(),
     }
 }

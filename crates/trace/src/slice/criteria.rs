@@ -197,7 +197,8 @@ fn standing(
         (0..)
             .take(program.locks.len())
             .any(|lock| holds(before, lock) != holds(&step.after, lock))
-            || matches!(witness, Witness::NoWorkDone(_)) && step.seen.iter().any(is_refusal)
+            || matches!(witness, Witness::NoWorkDone(_) | Witness::FailingLeader(_))
+                && step.seen.iter().any(is_refusal)
             || is_about_beliefs
                 && before.believes[usize::from(client)] != step.after.believes[usize::from(client)]
             || step.is_step_of(program, client) && Narration::of(trace, position).is_check

@@ -35,7 +35,8 @@ pub(super) fn analyse(code: &Code) -> BeliefTimers {
                 let timer = while_.iter().map(|place| place.base).collect();
                 here.insert(*lock, timer);
             }
-            Instruction::Drop(lock) => {
+            // An outer section outlasts the `drop` of an inner one.
+            Instruction::Drop(lock) if code.inner_wants(*lock).is_empty() => {
                 here.remove(lock);
             }
             _ => {}

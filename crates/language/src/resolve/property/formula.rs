@@ -47,7 +47,9 @@ impl Lower<'_, '_> {
             }
             Formula::Holds(client, lock) => self.holds(client, lock.as_ref(), span),
             Formula::At(client, label) => self.is_at(client, label),
-            Formula::Indefinitely => unreachable!("`Lower::block` takes the marks"),
+            Formula::Indefinitely | Formula::IndefinitelyFor(_) => {
+                unreachable!("`Lower::block` takes the marks")
+            }
         };
         typed.unwrap_or_else(Typed::unknown)
     }

@@ -1,14 +1,15 @@
 //! Lowers the annotations `indefinitely` and `under`, which end up in [`Annotations`].
 
 use crate::program::annotations::Annotations;
-use crate::program::{Code, Instruction};
+use crate::program::{Code, Instruction, LockId};
 use crate::resolve::lower::Lower;
 use crate::syntax::ast::{self, Formula, Span, SpannedExpr, Stmt};
 
 /// The source index and span of each annotated line. Instructions get their positions only when a routine is finished.
 #[derive(Debug, Default)]
 pub(in crate::resolve) struct Sites {
-    indefinitely: Vec<(u16, Span)>,
+    /// With the locks that each of its names can stand for.
+    indefinitely: Vec<(u16, Span, Vec<Vec<LockId>>)>,
     /// Until [`Sites::locate`], each is lowered as a `want`, which names its lock in the same way.
     under: Vec<(u16, Span)>,
 }
@@ -19,9 +20,18 @@ impl Sites {
         for (id, code) in (0..).zip(codes) {
             let source = code.source;
             for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {
-                let mut marked = self.indefinitely.iter().filter(|it| it.0 == source);
-                if marked.any(|it| is_marked_by(&it.1, line, span)) {
+                let marks = self.indefinitely.iter();
+                for (_, _, names) in
+                    marks.filter(|it| it.0 == source && is_marked_by(&it.1, line, span))
+                {
                     annotations.indefinitely.insert((id, pc));
+                    // The copies of a procedure can name different locks in the same place.
+                    for (index, locks) in names.iter().enumerate() {
+                        let all = annotations.marked_locks.entry((id, pc)).or_default();
+                        all.resize(all.len().max(index + 1), Vec::new());
+                        all[index].retain(|it| !locks.contains(it));
+                        all[index].extend(locks);
+                    }
                 }
                 if let Instruction::Want(lock) = *line
                     && self.under.contains(&(source, span.clone()))
@@ -35,20 +45,27 @@ impl Sites {
     }
 }
 
-pub(super) fn is_mark(statement: &Stmt) -> bool {
-    matches!(statement, Stmt::Do(it) if matches!(&it.node, ast::Expr::Formula(it) if **it == Formula::Indefinitely))
+/// The locks that a statement names, if it is a mark.
+pub(super) fn as_mark(statement: &Stmt) -> Option<&[SpannedExpr]> {
+    let Stmt::Do(SpannedExpr {
+        node: ast::Expr::Formula(formula),
+        ..
+    }) = statement
+    else {
+        return None;
+    };
+    match &**formula {
+        Formula::Indefinitely => Some(&[]),
+        Formula::IndefinitelyFor(locks) => Some(locks),
+        _ => None,
+    }
 }
 
 /// Whether an instruction is one of those that `indefinitely` at the end of a line refers to.
 fn is_marked_by(marked: &Span, line: &Instruction, span: &Span) -> bool {
     match line {
         Instruction::Jump(_) => *span == loop_head(marked),
-        line => {
-            line.can_wait()
-                && !span.is_empty()
-                && marked.start <= span.start
-                && span.end <= marked.end
-        }
+        line => line.can_wait() && !span.is_empty() && marked.contains(&span.start),
     }
 }
 
@@ -74,7 +91,7 @@ impl Lower<'_, '_> {
     }
 
     /// Records the mark of a line whose statement has been emitted from position `from` on.
-    pub(super) fn indefinitely(&mut self, marked: &Span, from: usize) {
+    pub(super) fn indefinitely(&mut self, marked: &Span, locks: &[SpannedExpr], from: usize) {
         if !self.in_thread("indefinitely", marked) {
             return;
         }
@@ -88,7 +105,12 @@ impl Lower<'_, '_> {
                 .error(marked, "a thread cannot stay at this statement")
                 .help("put `indefinitely` after a `loop`, a wait, an `await`, a `retry` or a call of a service");
         }
-        let site = (self.text().source, marked.clone());
+        let names = locks.iter().filter_map(|it| {
+            let named = self.indexed_lock(it, "indefinitely")?;
+            Some(self.possible_locks(&named))
+        });
+        let names = names.collect();
+        let site = (self.text().source, marked.clone(), names);
         self.env.annotations.indefinitely.push(site);
     }
 

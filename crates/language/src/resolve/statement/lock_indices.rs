@@ -75,6 +75,20 @@ impl Lower<'_, '_> {
         Some(lock)
     }
 
+    /// The locks that the variable indices can select.
+    pub(super) fn possible_locks(&self, lock: &NamedLock) -> Vec<LockId> {
+        let mut all = vec![lock.first];
+        for (step, stride) in &lock.indices {
+            if let PathStep::Index(_, domain) = step {
+                let offsets = (0..self.members(domain)).map(|at| at * stride);
+                all = offsets
+                    .flat_map(|offset| all.iter().map(move |it| it + offset))
+                    .collect();
+            }
+        }
+        all.into_iter().map(to_id).collect()
+    }
+
     fn variable_of(&self, first: LockId) -> Option<(Variable, Type)> {
         let mut variables = declared(self.env).into_iter();
         let (_, variable, known) =

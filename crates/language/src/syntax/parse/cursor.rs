@@ -2,7 +2,7 @@
 
 use super::reserved::is_reserved;
 use super::token::{Lexeme, Token};
-use crate::syntax::ast::{Name, Span, Spanned};
+use crate::syntax::ast::{Formula, Name, Span, Spanned};
 use crate::syntax::diagnostic::Diagnostic;
 use crate::syntax::hints;
 use crate::syntax::limits;
@@ -151,20 +151,36 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    /// Expects the end of the line.
-    /// Whether the line ends after this many further tokens, apart from `indefinitely`.
+    /// Whether the line ends after this many further tokens, apart from `indefinitely` and its locks.
     pub(super) fn ends_after(&self, tokens: usize) -> bool {
         self.ahead(tokens).is_none()
-            || self.word_ahead(tokens) == Some("indefinitely") && self.ahead(tokens + 1).is_none()
+            || self.word_ahead(tokens) == Some("indefinitely")
+                && (self.ahead(tokens + 1).is_none()
+                    || self
+                        .word_ahead(tokens + 1)
+                        .is_some_and(|it| !is_reserved(it)))
     }
 
-    /// Takes `indefinitely` if it is all that is left, and returns the span of the whole line. The word is not
-    /// reserved: where a name can stand, it has already been taken as one.
-    pub(super) fn take_indefinitely(&mut self) -> Option<Span> {
-        let start = self.lexemes.first()?.span.start;
-        (self.ends_after(0) && self.take(&["indefinitely"])).then(|| self.since(start))
+    /// Takes `indefinitely` and its locks if they are all that is left. The span is that of the line up to the word,
+    /// which is not reserved: where a name can stand, it has already been taken as one.
+    pub(super) fn take_indefinitely(&mut self) -> ParseResult<Option<Spanned<Formula>>> {
+        if !self.take(&["indefinitely"]) {
+            return Ok(None);
+        }
+        let span = self.since(self.lexemes[0].span.start);
+        let mut locks = Vec::new();
+        while !self.is_at_end() && (locks.is_empty() || self.eat_symbol(",")) {
+            locks.push(self.place()?);
+        }
+        self.end()?;
+        let node = match locks.is_empty() {
+            true => Formula::Indefinitely,
+            false => Formula::IndefinitelyFor(locks),
+        };
+        Ok(Some(Spanned { node, span }))
     }
 
+    /// Expects the end of the line.
     pub(super) fn end(&self) -> ParseResult<()> {
         if self.is_at_end() {
             return Ok(());

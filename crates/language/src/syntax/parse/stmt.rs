@@ -18,7 +18,7 @@ pub(super) struct Parser {
     pub(super) increments: Vec<Increment>,
     depth: usize,
     /// The lines of the statement just parsed that end in `indefinitely`.
-    marked: Vec<Span>,
+    marked: Vec<Spanned<Formula>>,
 }
 
 impl Parser {
@@ -41,8 +41,8 @@ impl Parser {
         let mut next = 0;
         while next < trees.len() {
             let (statement, used) = self.statement(&trees[next..]);
-            block.extend(self.marked.drain(..).map(|line| {
-                let mark = Expr::Formula(Box::new(Formula::Indefinitely));
+            block.extend(self.marked.drain(..).map(|Spanned { node, span: line }| {
+                let mark = Expr::Formula(Box::new(node));
                 at(Stmt::Do(at(mark, line.clone())), line)
             }));
             block.extend(statement);
@@ -93,7 +93,7 @@ impl Parser {
             return self.invalid(line.since(start), trees);
         }
         let statement = line.simple().and_then(|statement| {
-            self.marked.extend(line.take_indefinitely());
+            self.marked.extend(line.take_indefinitely()?);
             line.end()?;
             Ok(statement)
         });
@@ -198,7 +198,7 @@ impl Parser {
         }
         if line.is_at(&["loop"]) && line.ends_after(1) {
             line.advance();
-            let mark = line.take_indefinitely();
+            let mark = line.take_indefinitely()?;
             let body = self.required_block(line, &trees[0], "`loop`");
             self.marked.extend(mark);
             return Ok(Some((Stmt::Loop(body), 1)));
@@ -252,7 +252,7 @@ impl Parser {
 
     fn if_(&mut self, line: &mut Cursor<'_>, trees: &[Tree<'_>]) -> ParseResult<(Stmt, usize)> {
         let condition = line.or()?;
-        let mut marked = Vec::from_iter(line.take_indefinitely());
+        let mut marked = Vec::from_iter(line.take_indefinitely()?);
         line.end()?;
         let mut arms = vec![(condition, self.required_block(line, &trees[0], "`if`"))];
         let mut otherwise = None;
@@ -264,8 +264,10 @@ impl Parser {
             }
             used += 1;
             if next.take(&["if"]) {
-                let condition = next.or();
-                marked.extend(next.take_indefinitely());
+                let condition = next.or().and_then(|condition| {
+                    marked.extend(next.take_indefinitely()?);
+                    Ok(condition)
+                });
                 match condition.and_then(|condition| next.end().map(|()| condition)) {
                     Ok(condition) => {
                         arms.push((condition, self.required_block(&next, tree, "`else if`")));

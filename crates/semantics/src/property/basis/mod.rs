@@ -5,6 +5,8 @@
 //! becomes the thread's basis when the answer arrives. Versions are not numbered. It is enough to know which of the
 //! versions that can still be replaced a basis descends from, and that is finite (see `table.rs`).
 
+mod acknowledged;
+mod repeats;
 mod rows;
 mod store;
 mod table;
@@ -14,10 +16,11 @@ use fencepost_language::program::{DataId, Machine, Program, ThreadId};
 pub use self::store::{Store, Term};
 pub use self::table::Allocate;
 
+use self::repeats::Repeats;
 use self::rows::{Version, put_number};
 use self::table::{Party, Table};
 use super::layout::Footprint;
-use super::{PropertySet, Uses};
+use super::{Property, PropertySet, Uses};
 use crate::interpreter::observation::{Observation, Provenance};
 use crate::interpreter::signal::{Agent, Signal, SnapshotOf};
 
@@ -25,6 +28,7 @@ use crate::interpreter::signal::{Agent, Signal, SnapshotOf};
 #[derive(Clone, Debug, Default)]
 pub struct Bases {
     tables: Vec<Table>,
+    repeats: Vec<Repeats>,
 }
 
 impl Bases {
@@ -37,8 +41,14 @@ impl Bases {
     ) -> Bases {
         let values = (0..).take(program.data.len());
         let tables = values.filter_map(|data| Table::new(program, uses, asked, data, allocate));
+        let tables = tables.collect();
+        let threads = (0..)
+            .take(program.threads.len())
+            .filter(|_| asked.contains(Property::LostUpdate));
+        let repeats = threads.filter_map(|it| Repeats::new(program, uses, it, allocate));
         Bases {
-            tables: tables.collect(),
+            tables,
+            repeats: repeats.collect(),
         }
     }
 
@@ -59,6 +69,16 @@ impl Bases {
         };
         let party = table.party(thread);
         match (seen, from) {
+            (Observation::Wrote { .. }, Provenance::Kept(_)) => {
+                let is_new = self
+                    .repeats
+                    .iter()
+                    .map(|it| it.is_stored(store, thread, data).is(0));
+                is_new.fold(
+                    table.is_lost(store, &party.request, replica, from),
+                    Term::and,
+                )
+            }
             (Observation::Wrote { .. }, _) => table.is_lost(store, &party.request, replica, from),
             (_, Provenance::LastRead) => table.lacks_any(store, Version::Of(party.basis)),
             (_, Provenance::Kept(true)) if table.is_replicated() => {
@@ -66,6 +86,20 @@ impl Bases {
             }
             _ => Term::number((from == Provenance::Kept(false)).into()),
         }
+    }
+
+    /// Whether a signal acknowledges a write that lacks an acknowledged one, wherever that was applied.
+    pub fn diverges<S: Store + ?Sized>(&self, store: &S, signal: &Signal) -> S::Term {
+        let Signal::Acknowledged(call) = signal else {
+            return Term::number(0);
+        };
+        let tables = self
+            .tables
+            .iter()
+            .filter(|it| it.computing.contains(&(call.service, call.operation)));
+        tables
+            .map(|it| it.diverges(store, it.party(call.thread)))
+            .fold(Term::number(0), Term::or)
     }
 
     /// Whether a signal makes an outdated snapshot of one replica a basis for others. Its ancestors are not known.
@@ -89,11 +123,13 @@ impl Bases {
     /// Updates the slots after an observation has been checked.
     pub fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
         self.tables.iter().for_each(|it| it.record(store, seen));
+        self.repeats.iter().for_each(|it| it.record(store, seen));
     }
 
     /// Updates the slots.
     pub fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         self.tables.iter().for_each(|it| it.signal(store, signal));
+        self.repeats.iter().for_each(|it| it.signal(store, signal));
     }
 
     /// Adds the read set of [`Bases::is_outdated`], whatever the provenance.
@@ -177,7 +213,13 @@ impl Table {
             Observation::Heard {
                 letter: message,
                 thread,
-            } => self.take_reply(store, self.party(thread), request(message).row),
+            } => {
+                self.take_reply(store, self.party(thread), request(message).row);
+                if self.acknowledged.is_some() && request(message).column.is_some() {
+                    // The message is gone by the time that its call is acknowledged.
+                    self.copy_column(store, request(message).column, request(thread).column);
+                }
+            }
             Observation::Renumbered { from, to } => {
                 self.move_party(store, self.party(from), self.party(to));
             }
@@ -217,6 +259,9 @@ impl Table {
                 let own = thread.request.answers.get(usize::from(server));
                 let answer = own.filter(|_| call.service == self.service);
                 self.take_reply(store, thread, *answer.unwrap_or(&thread.request.row));
+            }
+            Signal::Acknowledged(call) if can_write(call.service, call.operation) == Some(true) => {
+                self.acknowledge(store, self.party(call.thread));
             }
             Signal::CallEnds(call) if can_write(call.service, call.operation).is_some() => {
                 self.end_call(store, self.party(call.thread));

@@ -11,7 +11,7 @@ pub(super) fn get<S: Store + ?Sized>(store: &S, cell: Cell) -> S::Term {
 }
 
 /// Assigns a cell, if it exists.
-fn put<S: Store + ?Sized>(store: &mut S, cell: Cell, value: impl FnOnce(&S) -> S::Term) {
+pub(super) fn put<S: Store + ?Sized>(store: &mut S, cell: Cell, value: impl FnOnce(&S) -> S::Term) {
     if let Some(at) = cell {
         let value = value(store);
         store.set(at, value);
@@ -34,7 +34,7 @@ pub(super) enum Version {
     /// What a replica stores.
     Current(usize),
     /// One that a replica has stored earlier. With several replicas, its other ancestors are unknown, and it is taken
-    /// to include their versions.
+    /// to include their versions and the latest acknowledged write.
     Outdated(usize),
 }
 
@@ -61,7 +61,13 @@ impl Table {
             ),
             Version::Outdated(replica) if replica == index => Term::number(LACKS),
             Version::Outdated(_) if index < self.replicas.len() => Term::number(INCLUDES),
-            Version::Outdated(_) => Term::number(0),
+            Version::Outdated(_) => {
+                let column = self
+                    .acknowledged
+                    .as_ref()
+                    .filter(|it| it.column == Some(index - self.replicas.len()));
+                column.map_or(Term::number(0), |it| self.inherits(store, it.row, it))
+            }
         }
     }
 
@@ -109,7 +115,7 @@ impl Table {
         }
     }
 
-    fn copy_column<S: Store + ?Sized>(
+    pub(super) fn copy_column<S: Store + ?Sized>(
         &self,
         store: &mut S,
         from: Option<usize>,
@@ -161,7 +167,11 @@ impl Table {
 
     fn requests(&self) -> impl Iterator<Item = &Request> {
         let suspended = self.suspended.values().map(|it| &it.1);
-        self.parties.iter().chain(suspended).map(|it| &it.request)
+        self.parties
+            .iter()
+            .chain(suspended)
+            .map(|it| &it.request)
+            .chain(&self.acknowledged)
     }
 
     /// Whether two requests stem from one call. Otherwise only the later one has issued the other.
@@ -173,7 +183,12 @@ impl Table {
     }
 
     /// Whether a row includes the write of a request as an ancestor.
-    fn inherits<S: Store + ?Sized>(&self, store: &S, row: RowId, request: &Request) -> S::Term {
+    pub(super) fn inherits<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        row: RowId,
+        request: &Request,
+    ) -> S::Term {
         let cell = request.column.and_then(|at| self.rows[row].inherited[at]);
         get(store, cell)
     }

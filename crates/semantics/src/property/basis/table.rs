@@ -97,6 +97,10 @@ pub(super) struct Table {
     pub(super) suspended: BTreeMap<ClientId, (ThreadId, Party)>,
     /// The operations that can access the value or return a snapshot of it, and whether they can write it.
     pub(super) operations: BTreeMap<(ServiceId, u8), bool>,
+    /// The latest write to one of several replicas whose call has had enough answers.
+    pub(super) acknowledged: Option<Request>,
+    /// The operations whose writes are not all blind.
+    pub(super) computing: BTreeSet<(ServiceId, u8)>,
     /// Whether any write or `serve` uses the basis of its thread.
     pub(super) uses_bases: bool,
     /// See [`Program::has_blocking_write`].
@@ -140,8 +144,8 @@ struct Builder<'a, 'b> {
     table: Table,
     allocate: &'a mut Allocate<'b>,
     value: &'a str,
-    /// The client and name of each column.
-    columns: Vec<(ClientId, String)>,
+    /// The client and name of each column. That of the acknowledged write has no client.
+    columns: Vec<(Option<ClientId>, String)>,
 }
 
 impl Builder<'_, '_> {
@@ -162,7 +166,7 @@ impl Builder<'_, '_> {
             ..Row::default()
         };
         for (of, write) in &self.columns {
-            let exists = client.map_or(replicas > 1, |it| it == *of);
+            let exists = client.map_or(replicas > 1, |it| of.is_none_or(|of| of == it));
             let issued = cell(exists, format!(": issued {write}"), 1);
             row.issued.push(issued);
             let inherited = cell(replicas > 1, format!(": includes {write}"), 1);
@@ -234,6 +238,8 @@ impl Table {
         let mut flag = |exists: bool, name| exists.then(|| allocate(name, 1, Owner::World));
         let written = (0..replicas.len())
             .map(|at| flag(needs_initial, format!("{} ({at}) is written", field.name)));
+        let computes =
+            |&(service, operation): &(ServiceId, u8)| program.computes_write(service, operation);
         let table = Table {
             written: written.collect(),
             flag: flag(
@@ -242,6 +248,12 @@ impl Table {
             ),
             operations: program.operations_with(data),
             service: field.service,
+            acknowledged: None,
+            computing: program
+                .operations_with(data)
+                .into_keys()
+                .filter(computes)
+                .collect(),
             uses_bases: usage.writes_from_basis || usage.serves_basis,
             can_block: program.has_blocking_write(data),
             replicas,
@@ -257,13 +269,23 @@ impl Table {
             value: &field.name,
             columns: Vec::new(),
         };
-        builder.add_rows(program, uses, &clients);
+        let acknowledges = checks_writes
+            && is_replicated
+            && !builder.table.computing.is_empty()
+            && !program.annotations().assumes_unrelated_replicas;
+        builder.add_rows(program, uses, &clients, acknowledges);
         Some(builder.table)
     }
 }
 
 impl Builder<'_, '_> {
-    fn add_rows(&mut self, program: &Program, uses: &Uses<'_>, clients: &BTreeSet<ClientId>) {
+    fn add_rows(
+        &mut self,
+        program: &Program,
+        uses: &Uses<'_>,
+        clients: &BTreeSet<ClientId>,
+        acknowledges: bool,
+    ) {
         let (replicas, operations) = (self.table.replicas.clone(), self.table.operations.clone());
         let calls = |thread, writes: bool| {
             program.lines_of(thread).any(|line| {
@@ -295,8 +317,10 @@ impl Builder<'_, '_> {
                 .filter(|it| carries(it, true))
                 .flat_map(|link| link.letters().map(|it| message_name(program, link, it)));
             let names = names.map(|it| call_name(&it)).chain(messages);
-            self.columns.extend(names.map(|it| (client, it)));
+            self.columns.extend(names.map(|it| (Some(client), it)));
         }
+        self.columns
+            .extend(acknowledges.then(|| (None, "the acknowledged write".to_owned())));
         self.table.rows[UNTRACKED] = Row {
             current: vec![None; replicas.len()],
             issued: vec![None; self.columns.len()],
@@ -306,6 +330,17 @@ impl Builder<'_, '_> {
         for at in 0..replicas.len() {
             let row = self.row(&format!("replica {at}"), Owner::World, None, false);
             self.table.stored.push(row);
+        }
+        if acknowledges {
+            let row = self.row("acknowledged write", Owner::World, None, true);
+            self.table.lasting.pop();
+            // No write replaces it, so only its columns matter.
+            self.table.rows[row].current.fill(None);
+            self.table.acknowledged = Some(Request {
+                row,
+                column: Some(self.columns.len() - 1),
+                answers: Vec::new(),
+            });
         }
         for &client in clients {
             let name = format!("{}: newest answer", known(client).name);

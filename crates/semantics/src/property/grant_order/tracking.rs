@@ -69,6 +69,8 @@ pub struct TrackedAgent {
     pub agent: Agent,
     /// Whether it runs after a restart.
     pub runs_at_first: bool,
+    /// Whether it takes its grants by `under`, and asks for none itself.
+    pub has_under: bool,
 }
 
 impl GrantTracking {
@@ -152,6 +154,7 @@ impl TrackedClient {
             let starts = lines.any(|it| matches!(it, Instruction::StartThread(_)));
             (codes.iter().any(|it| needs_grant(*it)) || is_inherited && starts).then(|| TrackedAgent {
                 agent,
+                has_under: codes.iter().any(|it| program.delegation(*it, lock).is_some()),
                 runs_at_first: matches!(agent, Agent::Thread(it)
                     if !program.kind_of_thread(it).threads[usize::from(program.threads[usize::from(it)].number)].stopped),
             })

@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::program::{ClientId, DataId, LockId, Program};
+use fencepost_language::program::{DataId, LockId, Program};
 
-use crate::property::facts::{Fact, ThreadCode};
+use crate::property::attempts::Party;
+use crate::property::facts::{Fact, ThreadCode, work_data};
 use crate::property::ghost_state::GhostState;
 use crate::property::uses::Uses;
 use crate::property::{Property, PropertySet};
@@ -15,14 +16,19 @@ const MAX_CONDITIONS: usize = 2048;
 /// Something that happens in a transition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Event {
-    Wants(ClientId, LockId),
+    Wants(Party, LockId),
     /// A call fails in a thread whose attempt is open.
-    IsRefused(ClientId, LockId),
-    Gets(ClientId, LockId),
+    IsRefused(Party, LockId),
+    Gets(Party, LockId),
     /// The client acts as holder with a quorum, and executes a marked statement.
-    PassesMark(ClientId, LockId),
+    PassesMark(Party, LockId),
     /// It begins to act as holder of the lock, or says `want` for any while it does.
-    BeginsOrAsksAsHolder(ClientId, LockId),
+    BeginsOrAsksAsHolder(Party, LockId),
+    /// A grant to it begins.
+    IsGranted(Party, LockId),
+    HoldsWithoutQuorum(Party, LockId),
+    /// It acts as holder with a quorum, and issues a write that counts as work.
+    TriesWrite(Party, LockId),
     Wrote(DataId),
 }
 
@@ -30,7 +36,7 @@ pub(crate) enum Event {
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Any {
     pub(super) events: BTreeSet<Event>,
-    pub(super) facts: BTreeSet<(Fact, ClientId, LockId)>,
+    pub(super) facts: BTreeSet<(Fact, Party, LockId)>,
 }
 
 impl Any {
@@ -45,7 +51,7 @@ impl Any {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Condition {
     pub(super) property: Property,
-    pub(super) always: Option<(Fact, ClientId, LockId)>,
+    pub(super) always: Option<(Fact, Party, LockId)>,
     pub(super) never: Any,
     pub(super) again_and_again: Vec<Any>,
 }
@@ -57,6 +63,13 @@ impl Condition {
             always: None,
             never: Any::default(),
             again_and_again: Vec::new(),
+        }
+    }
+
+    fn always(&self, fact: Fact, party: Party, lock: LockId) -> Condition {
+        Condition {
+            always: Some((fact, party, lock)),
+            ..self.clone()
         }
     }
 
@@ -81,37 +94,51 @@ pub(super) struct Conditions {
     pub(super) relaxed: Vec<Condition>,
 }
 
-/// Clients, each with a lock.
-type Pairs = Vec<(ClientId, LockId)>;
+/// Parties, each with a lock.
+type Pairs = Vec<(Party, LockId)>;
 
-fn events(event: fn(ClientId, LockId) -> Event, pairs: &[(ClientId, LockId)]) -> Any {
+fn events(event: fn(Party, LockId) -> Event, pairs: &[(Party, LockId)]) -> Any {
     Any {
         events: pairs.iter().map(|it| event(it.0, it.1)).collect(),
         ..Any::default()
     }
 }
 
-fn facts(fact: Fact, pairs: &[(ClientId, LockId)]) -> Any {
+fn facts(fact: Fact, pairs: &[(Party, LockId)]) -> Any {
     Any {
         facts: pairs.iter().map(|it| (fact, it.0, it.1)).collect(),
         ..Any::default()
     }
 }
 
-fn asks(pairs: &[(ClientId, LockId)]) -> Any {
+fn asks(pairs: &[(Party, LockId)]) -> Any {
     events(Event::Wants, pairs).or(facts(Fact::Asks, pairs))
 }
 
-fn is_at_mark(pairs: &[(ClientId, LockId)]) -> Any {
+fn is_at_mark(pairs: &[(Party, LockId)]) -> Any {
     events(Event::PassesMark, pairs).or(facts(Fact::StaysAtMark, pairs))
 }
 
-fn select(pairs: &[(ClientId, LockId)], admits: impl Fn(ClientId, LockId) -> bool) -> Pairs {
+fn select(pairs: &[(Party, LockId)], admits: impl Fn(Party, LockId) -> bool) -> Pairs {
     pairs
         .iter()
         .copied()
         .filter(|it| admits(it.0, it.1))
         .collect()
+}
+
+/// The relaxed form of a condition on unhealthy holders. If one is at a mark again and again, then its client asks again
+/// and again, or shares the lock.
+fn perhaps_unhealthy(base: &Condition, marked: &Pairs) -> [Condition; 2] {
+    let clients: Pairs = marked.iter().map(|it| (it.0.client.into(), it.1)).collect();
+    let suspect = events(Event::BeginsOrAsksAsHolder, &clients)
+        .or(facts(Fact::AsksAsHolder, &clients))
+        .or(facts(Fact::SharesQuorum, &clients));
+    [
+        base.never(is_at_mark(marked)),
+        base.again_and_again(is_at_mark(marked))
+            .again_and_again(suspect),
+    ]
 }
 
 pub(super) struct Builder<'a> {
@@ -131,23 +158,30 @@ impl<'a> Builder<'a> {
         ghost: &GhostState,
         codes: &[ThreadCode],
     ) -> Builder<'a> {
-        let holders: Pairs = ghost.beliefs.all().collect();
+        let holders: Pairs = ghost.beliefs.all().map(|it| (it.0.into(), it.1)).collect();
+        let mut marked = Pairs::new();
+        for &(Party { client, .. }, lock) in &holders {
+            if ghost
+                .threads(client)
+                .any(|it| codes[usize::from(it)].has_marks(lock))
+            {
+                let rivals = || program.rivals(client, lock).map(Some);
+                let all = rivals().chain(rivals().next().is_none().then_some(None));
+                marked.extend(all.map(|rival| (Party { client, rival }, lock)));
+            }
+        }
         let clients = (0..).take(program.clients.len());
         let all = clients.flat_map(|client| {
             (0..)
                 .take(program.locks.len())
-                .map(move |lock| (client, lock))
+                .map(move |lock| (Party::from(client), lock))
         });
         Builder {
             program,
             askers: ghost.attempts.askers().into_iter().collect(),
-            marked: select(&holders, |client, _| {
-                ghost
-                    .threads(client)
-                    .any(|it| codes[usize::from(it)].has_marks())
-            }),
+            marked,
             grantees: all
-                .filter(|it| uses.can_be_granted(it.0, it.1) || holders.contains(it))
+                .filter(|it| uses.can_be_granted(it.0.client, it.1) || holders.contains(it))
                 .collect(),
             holders,
         }
@@ -156,16 +190,22 @@ impl<'a> Builder<'a> {
     /// `None` if there are too many conditions.
     pub(super) fn conditions(&self, asked: PropertySet) -> Option<Conditions> {
         let mut all = Conditions::default();
-        for &(client, lock) in self
+        for &(party, lock) in self
             .holders
             .iter()
             .filter(|_| asked.contains(Property::BeliefWithoutEnd))
         {
-            let always = Some((Fact::BelievesWithoutQuorum, client, lock));
-            all.exact.push(Condition {
-                always,
-                ..Condition::new(Property::BeliefWithoutEnd)
+            let own = [(party, lock)];
+            let instant = select(&own, |_, _| {
+                self.program.can_hold_for_no_time(party.client, lock)
             });
+            let acts = facts(Fact::BelievesWithoutQuorum, &own)
+                .or(events(Event::HoldsWithoutQuorum, &instant));
+            all.exact.push(
+                Condition::new(Property::BeliefWithoutEnd)
+                    .always(Fact::LacksQuorum, party, lock)
+                    .again_and_again(acts),
+            );
         }
         if self.program.checks_starvation() {
             let askers = self
@@ -176,7 +216,18 @@ impl<'a> Builder<'a> {
                 .extend(askers.flat_map(|it| self.starvation(it.0, it.1)));
             return Some(all);
         }
-        for lock in self.askers.iter().map(|it| it.1).collect::<BTreeSet<_>>() {
+        let only_leaks = self.program.checks_leaks();
+        let mut names_clients = !self.marked.is_empty();
+        if asked.contains(Property::StuckLock)
+            && (only_leaks || self.program.annotations().includes_leaks)
+        {
+            for &(party, lock) in &self.grantees {
+                self.add_leak(&mut all, party, lock)?;
+                names_clients |= self.program.sharing.is_shared(lock);
+            }
+        }
+        let wanted = self.askers.iter().filter(|_| !only_leaks).map(|it| it.1);
+        for lock in wanted.collect::<BTreeSet<_>>() {
             if asked.contains(Property::StuckLock) {
                 let gets = events(Event::Gets, &self.in_family(&self.askers, lock));
                 self.add_unexcused(
@@ -191,15 +242,16 @@ impl<'a> Builder<'a> {
                 all.exact.push(idle.again_and_again(gets.clone()));
                 all.relaxed.push(idle.again_and_again(gets.clone()));
                 self.add_unexcused(&mut all, lock, &idle.never(gets))?;
+                self.add_failing_leader(&mut all, lock, &idle);
             }
         }
-        if self.marked.is_empty() {
-            all.relaxed.clear(); // The exact conditions name no client.
+        if !names_clients {
+            all.relaxed.clear();
         }
         Some(all)
     }
 
-    fn in_family(&self, pairs: &[(ClientId, LockId)], lock: LockId) -> Pairs {
+    fn in_family(&self, pairs: &[(Party, LockId)], lock: LockId) -> Pairs {
         select(pairs, |_, it| {
             self.program.sharing.family(lock).any(|member| member == it)
         })
@@ -207,18 +259,43 @@ impl<'a> Builder<'a> {
 
     /// The writes of the data that a lock guards, or of any data if it guards none.
     fn writes(&self, lock: LockId) -> Any {
-        let all = || (0..).zip(&self.program.data);
-        let is_guarded = |guard| {
-            self.program
-                .sharing
-                .family(lock)
-                .any(|it| Some(it) == guard)
-        };
-        let guards_none = !all().any(|it| is_guarded(it.1.guard));
-        let written = all().filter(|it| guards_none || is_guarded(it.1.guard));
         Any {
-            events: written.map(|it| Event::Wrote(it.0)).collect(),
+            events: work_data(self.program, lock).map(Event::Wrote).collect(),
             ..Any::default()
+        }
+    }
+
+    /// Adds the ways in which a client keeps one grant without being a healthy holder.
+    fn add_leak(&self, all: &mut Conditions, party: Party, lock: LockId) -> Option<()> {
+        // The carrier of `leaked-lock`.
+        let mut keeps = Condition::new(Property::StuckLock).always(Fact::HasQuorum, party, lock);
+        if !self.program.sharing.is_shared(lock) {
+            keeps = keeps.never(events(
+                Event::IsGranted,
+                &select(&self.grantees, |_, it| it == lock),
+            ));
+        }
+        let marked = select(&self.marked, |_, it| it == lock);
+        all.relaxed.extend(perhaps_unhealthy(&keeps, &marked));
+        let keeps = keeps.never(events(Event::IsGranted, &[(party, lock)]));
+        self.add_unhealthy(
+            all,
+            keeps,
+            &select(&marked, |it, _| it.client == party.client),
+        )
+    }
+
+    /// Adds that a holder stays, and writes again and again or waits for a write, in vain.
+    fn add_failing_leader(&self, all: &mut Conditions, lock: LockId, idle: &Condition) {
+        let [holders, marked] =
+            [&self.holders, &self.marked].map(|it| select(it, |_, it| it == lock));
+        if !marked.is_empty() && !self.program.annotations().assumes_idle_leaders {
+            let tries = events(Event::TriesWrite, &holders).or(facts(Fact::AwaitsWrite, &holders));
+            let fails = idle
+                .again_and_again(is_at_mark(&marked))
+                .again_and_again(tries);
+            all.relaxed.push(fails.clone());
+            all.exact.push(fails);
         }
     }
 
@@ -231,49 +308,52 @@ impl<'a> Builder<'a> {
     ) -> Option<()> {
         let waiters = select(&self.askers, |_, it| it == lock);
         let marked = self.in_family(&self.marked, lock);
-        let candidates: BTreeSet<ClientId> = marked.iter().map(|it| it.0).collect();
+
         let waiting = no_progress.again_and_again(asks(&waiters));
 
         // No client is healthy. That includes the waiter, since it never gets the lock.
-        let mut conditions = vec![waiting.clone()];
-        for client in &candidates {
+        self.add_unhealthy(all, waiting.clone(), &marked)?;
+
+        // Another client may be healthy, but one that is not keeps a quorum without asking.
+        for (party, held) in self.in_family(&self.grantees, lock) {
+            let is_own = |it: Party, _| it.client == party.client;
+            if !marked.iter().all(|it| is_own(it.0, it.1)) {
+                let own = select(&self.in_family(&self.askers, lock), is_own);
+                let keeps =
+                    waiting.never(events(Event::Wants, &own).or(facts(Fact::HasAttempt, &own)));
+                self.add_unhealthy(
+                    all,
+                    keeps.always(Fact::HasQuorum, party, held),
+                    &select(&marked, is_own),
+                )?;
+            }
+        }
+        all.relaxed.extend(perhaps_unhealthy(&waiting, &marked));
+        Some(())
+    }
+
+    /// Adds a variant of a condition for each way in which none of the `marked` holders is healthy.
+    fn add_unhealthy(&self, all: &mut Conditions, base: Condition, marked: &Pairs) -> Option<()> {
+        let mut conditions = vec![base];
+        for party in marked.iter().map(|it| it.0).collect::<BTreeSet<_>>() {
             conditions = conditions
                 .iter()
-                .flat_map(|it| self.unhealthy(it, *client, lock))
+                .flat_map(|it| self.unhealthy(it, party, marked))
                 .collect();
             (all.exact.len() + conditions.len() <= MAX_CONDITIONS).then_some(())?;
         }
         all.exact.extend(conditions);
-
-        // Another client may be healthy, but one that is not keeps a quorum without asking.
-        for (client, held) in self.in_family(&self.grantees, lock) {
-            if candidates.iter().any(|it| *it != client) {
-                let own = select(&self.in_family(&self.askers, lock), |it, _| it == client);
-                let mut keeps =
-                    waiting.never(events(Event::Wants, &own).or(facts(Fact::HasAttempt, &own)));
-                keeps.always = Some((Fact::HasQuorum, client, held));
-                all.exact.extend(self.unhealthy(&keeps, client, lock));
-            }
-        }
-
-        // A client that is at a mark again and again, and yet excuses nobody, asks again and again or shares the lock.
-        let suspect = events(Event::BeginsOrAsksAsHolder, &marked)
-            .or(facts(Fact::AsksAsHolder, &marked))
-            .or(facts(Fact::SharesQuorum, &marked));
-        all.relaxed.push(waiting.never(is_at_mark(&marked)));
-        all.relaxed.push(
-            waiting
-                .again_and_again(is_at_mark(&marked))
-                .again_and_again(suspect),
-        );
         Some(())
     }
 
-    /// One variant of a condition for each way in which a client fails to be a healthy holder of a lock.
-    fn unhealthy(&self, base: &Condition, client: ClientId, lock: LockId) -> Vec<Condition> {
-        let own = select(&self.in_family(&self.marked, lock), |it, _| it == client);
+    /// The same for one party. What its rivals ask for does not concern it.
+    fn unhealthy(&self, base: &Condition, party: Party, marked: &Pairs) -> Vec<Condition> {
+        let own = select(marked, |it, _| it == party);
+        let is_own = |it: Party, _| {
+            it.client == party.client && it.rival.zip(party.rival).is_none_or(|it| it.0 == it.1)
+        };
         let mut conditions = vec![base.never(is_at_mark(&own))];
-        for wanted in select(&self.askers, |it, _| it == client && !own.is_empty()) {
+        for wanted in select(&self.askers, is_own) {
             if !base
                 .never
                 .events
@@ -290,9 +370,9 @@ impl<'a> Builder<'a> {
 
     /// `fair-polling` is strong fairness for the poller's success. A cycle without that success meets it in one of
     /// two ways: the lock is never free, or the client does not poll.
-    fn starvation(&self, client: ClientId, lock: LockId) -> Vec<Condition> {
-        let own = [(client, lock)];
-        let others = select(&self.in_family(&self.askers, lock), |it, _| it != client);
+    fn starvation(&self, party: Party, lock: LockId) -> Vec<Condition> {
+        let own = [(party, lock)];
+        let others = select(&self.in_family(&self.askers, lock), |it, _| it != party);
         // The carrier of `starvation`.
         let starved = Condition::new(Property::StuckLock).never(events(Event::Gets, &own));
         let starved = starved.again_and_again(events(Event::Gets, &others));

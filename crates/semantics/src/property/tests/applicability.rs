@@ -251,7 +251,7 @@ fn too_many_clients_for_the_liveness_facts_trip_a_guard() {
     let lacks_loops = |count| {
         Monitors::new(&small(count).program(), Property::ALL.into_iter().collect()).lacks_loops()
     };
-    assert!(!lacks_loops(22));
+    assert!(!lacks_loops(21));
     assert!(lacks_loops(45));
 }
 

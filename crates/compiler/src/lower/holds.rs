@@ -1,0 +1,230 @@
+//! Lowers `want`, `hold`, `drop` and `under`.
+//!
+//! A belief that depends on a timer is reported again at the end of any transition that starts or stops the timer.
+
+use std::sync::Arc;
+
+use fencepost_language::analysis::contenders::{Contender, mode};
+use fencepost_language::program::{ClientId, Expr as Source, LockId, Pc, Place, ThreadId};
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::signal::Signal;
+
+use super::builder::{Builder, Key, Scratch};
+use super::scope::Scope;
+use crate::ir::{Event, Expr, FALSE, TRUE};
+use crate::layout::Belief;
+
+impl<'a> Builder<'a> {
+    fn contender(&self, scope: &Scope, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
+        let thread = scope.actor.agent()?.thread()?;
+        Some((thread, self.program.contender(thread, lock)?))
+    }
+
+    /// The slot of a contender's variable.
+    fn slot_of(&self, thread: ThreadId, variable: usize) -> u16 {
+        self.layout.clients[usize::from(self.program.client_of(thread))][variable].first
+    }
+
+    fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: Expr) {
+        if self.program.is_rival(thread, lock) {
+            self.switch(acts, [false, true], |b, it| {
+                b.signal(Signal::Acts(thread, lock, it));
+            });
+        }
+    }
+
+    /// Whether a contender acts as holder.
+    fn acts(&self, thread: ThreadId, lock: LockId, own: &Contender) -> Expr {
+        let mut beliefs = self.layout.beliefs.iter();
+        let belief = beliefs.find(|it| (it.thread, it.lock) == (Some(thread), lock));
+        let runs = belief.map_or(TRUE, |it| {
+            let timers = it.timers.iter().map(|it| self.get(*it).gt(0));
+            self.get(it.slot).select([TRUE].into_iter().chain(timers))
+        });
+        self.get(self.slot_of(thread, own.depth)).gt(0).and(runs)
+    }
+
+    fn any_acts(&self, client: ClientId, lock: LockId) -> Expr {
+        let contenders = self.program.contenders(client, lock);
+        contenders.fold(FALSE, |any, it| any.or(self.acts(it.0, lock, it.1)))
+    }
+
+    pub(super) fn want(&mut self, scope: &Scope, lock: LockId) {
+        if let Some((thread, own)) = self.contender(scope, lock) {
+            let nests = self.acts(thread, lock, own).and(own.can_nest);
+            self.set(
+                self.slot_of(thread, own.mode),
+                nests.if_else(mode::NESTING, mode::OWN),
+            );
+        }
+    }
+
+    /// Lowers the `under` at an instruction, if there is one.
+    pub(super) fn share_holds(&mut self, scope: &Scope, pc: Pc) {
+        for lock in self.program.annotations().under_at(scope.code, pc) {
+            if let Some((thread, own)) = self.contender(scope, lock) {
+                self.set(self.slot_of(thread, own.mode), mode::SHARING);
+                self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
+            }
+        }
+    }
+
+    pub(super) fn hold(
+        &mut self,
+        scope: &Scope,
+        lock: LockId,
+        timer: Option<&Place>,
+        token: Option<&Source>,
+    ) {
+        let client = self.client(scope.actor);
+        let token = token.map_or((-1).into(), |it| self.token(scope, lock, it));
+        let timer = timer
+            .map(|it| self.address(scope, it))
+            .map(|it| self.cell(&it, 0));
+        let runs = timer.as_ref().map_or(TRUE, |it| it.gt(0));
+        let own = self.contender(scope, lock);
+        if let Some((thread, own)) = own {
+            self.open_section(
+                thread,
+                own,
+                self.program.thread_code(thread).max_depth(lock),
+            );
+            self.when(runs.and(own.has_rivals), |b| {
+                b.signal(Signal::Holds(thread, lock));
+            });
+        }
+        self.set_belief(client, None, lock, timer.as_ref());
+        for (thread, it) in self.program.contenders(client, lock) {
+            let is_open = self.get(self.slot_of(thread, it.depth)).gt(0);
+            self.when(own.map_or(is_open, |own| (own.0 == thread).into()), |b| {
+                b.set_belief(client, None, lock, None);
+                b.set_belief(client, Some(thread), lock, timer.as_ref());
+                b.signal_acts(thread, lock, runs.clone());
+            });
+        }
+        let now = runs.or(self.any_acts(client, lock));
+        self.event(Event::Held {
+            client,
+            lock,
+            token,
+            now,
+        });
+    }
+
+    fn open_section(&mut self, thread: ThreadId, own: &Contender, max: i32) {
+        let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
+        self.branch(
+            self.get(mode).is(mode::NESTING),
+            |b| {
+                b.set(mode, mode::OWN);
+                b.branch(
+                    b.get(depth).lt(max),
+                    |b| b.set(depth, b.get(depth).plus(1)),
+                    |b| b.signal(Signal::NestsTooDeep),
+                );
+            },
+            |b| b.set(depth, b.get(depth).max(1)),
+        );
+    }
+
+    pub(super) fn drop_hold(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
+        let client = self.client(scope.actor);
+        let Some((thread, own)) = self.contender(scope, lock) else {
+            return self.drop_belief(client, lock);
+        };
+        let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
+        let is_inner = self.program.thread_code(thread).is_inner_drop(pc, lock);
+        let cases = [
+            self.get(mode).is(mode::NESTING).and(is_inner),
+            self.get(depth).gt(1),
+            self.get(mode).is(mode::SHARING),
+        ];
+        self.first_match(&cases, &mut |b, case| match case {
+            Some(0) => {}
+            Some(1) => b.set(depth, b.get(depth).minus(1)),
+            Some(_) => b.drop_belief(client, lock),
+            None => {
+                b.close_sections(thread, lock, own);
+                b.set_belief(client, None, lock, None);
+                b.when(b.any_acts(client, lock).not(), |b| {
+                    b.observe(Observation::Dropped(client, lock));
+                });
+            }
+        });
+        self.set(mode, mode::OWN);
+    }
+
+    fn close_sections(&mut self, thread: ThreadId, lock: LockId, own: &Contender) {
+        self.set(self.slot_of(thread, own.depth), 0);
+        self.set_belief(self.program.client_of(thread), Some(thread), lock, None);
+        self.signal_acts(thread, lock, FALSE);
+    }
+
+    /// Ends all holds of a client.
+    pub(super) fn drop_belief(&mut self, client: ClientId, lock: LockId) {
+        for (thread, it) in self.program.contenders(client, lock) {
+            self.close_sections(thread, lock, it);
+        }
+        self.set_belief(client, None, lock, None);
+        self.observe(Observation::Dropped(client, lock));
+    }
+
+    /// Reports that the timer of a belief has started or stopped.
+    pub(super) fn report_belief(&mut self, belief: &Belief, now: bool) {
+        let (client, lock) = (belief.client, belief.lock);
+        if let Some(thread) = belief.thread {
+            self.signal_acts(thread, lock, now.into());
+        }
+        self.when(self.any_acts(client, lock).not().or(now), |b| {
+            b.observe(Observation::Believes { client, lock, now });
+        });
+    }
+
+    fn set_belief(
+        &mut self,
+        client: ClientId,
+        thread: Option<ThreadId>,
+        lock: LockId,
+        timer: Option<&Expr>,
+    ) {
+        for belief in self
+            .layout
+            .beliefs
+            .iter()
+            .filter(|it| (it.client, it.thread, it.lock) == (client, thread, lock))
+        {
+            let index = belief
+                .timers
+                .iter()
+                .position(|it| Some(&self.get(*it)) == timer);
+            self.set(belief.slot, index.map_or(0, |it| it + 1));
+            let new = self.scratch(Scratch::NewBelief(belief.slot));
+            self.assign(
+                new,
+                timer
+                    .zip(index)
+                    .map_or(FALSE, |(timer, index)| timer.gt(0).plus(1 + 2 * index)),
+            );
+        }
+    }
+
+    /// Reports the beliefs whose timer has started or stopped since `hold`, or else since the source state.
+    pub(super) fn update_beliefs(&mut self) {
+        self.shared(&Key::UpdateBeliefs, |b| {
+            for belief in &b.layout.beliefs {
+                let new = b.scratch(Scratch::NewBelief(belief.slot)).get();
+                for (index, timer) in belief.timers.iter().enumerate() {
+                    let running = b.get(*timer).gt(0);
+                    let is_old = new.is(0).and(b.get(belief.slot).is(index + 1));
+                    let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
+                    let since_hold = new.is(running.not().plus(1 + 2 * index));
+                    b.when(since_source.or(since_hold), |b| {
+                        b.switch(running, [false, true], |b, now| {
+                            b.report_belief(belief, now);
+                        });
+                    });
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,235 @@
+//! Finds the threads whose holds must be kept apart from those of their client.
+//!
+//! A thread with a `want` is a *contender* for that lock. It needs state of its own only if it has *rivals*, which are
+//! other contenders of its client for that lock or a conflicting one, or if its holds can nest.
+
+use super::missing_annotations::Site;
+use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::{
+    ClientId, Code, Instruction, Literal, LockId, Pc, Program, ThreadId, Type, Variable,
+};
+
+/// What a contender's next `hold` and `drop` mean.
+pub mod mode {
+    /// They are its own.
+    pub const OWN: i32 = 0;
+    /// It has said `want` as holder, so `hold` opens an inner section.
+    pub const NESTING: i32 = 1;
+    /// It has said `under`, so it acts for its client.
+    pub const SHARING: i32 = 2;
+}
+
+/// Where a contender keeps its hold of one lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Contender {
+    /// Whether it has rivals.
+    pub has_rivals: bool,
+    /// Whether it can say `want` as holder, and has a `drop`.
+    pub can_nest: bool,
+    /// The generated variable of its client that counts its open holds.
+    pub depth: usize,
+    /// The one for its [`mode`].
+    pub mode: usize,
+    /// The number of its `hold while` among those of its client. The client's own have the numbers of their locks.
+    pub belief: usize,
+}
+
+impl Code {
+    /// The `want`s that can follow a `hold` before its `drop`, if there is a `drop` at all.
+    pub fn inner_wants(&self, lock: LockId) -> Vec<Pc> {
+        let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
+        let is_held = reach(&self.lines, &|it| it.holds(lock), &|it| *it == drop);
+        let lines = (0..).zip(&self.lines).zip(is_held);
+        let inner = lines
+            .filter(|((_, it), is_held)| *is_held && **it == want && self.lines.contains(&drop));
+        inner.map(|it| it.0.0).collect()
+    }
+
+    /// How many open holds are counted. A loop that nests without end multiplies the states by this number.
+    pub fn max_depth(&self, lock: LockId) -> i32 {
+        let wants = self
+            .lines
+            .iter()
+            .map(|it| i32::from(*it == Instruction::Want(lock)));
+        wants.sum::<i32>().max(2)
+    }
+
+    /// Whether a `drop` is the one that ends an inner section. If that was not entered, it ends only the attempt.
+    pub fn is_inner_drop(&self, pc: Pc, lock: LockId) -> bool {
+        let lines = &self.lines;
+        let drops = |at: usize| lines[at] == Instruction::Drop(lock);
+        let wants = self.inner_wants(lock).into_iter().map(usize::from);
+        let asks = reach_from(lines, wants.collect(), &drops);
+        let holds = (0..lines.len()).filter(|at| asks[*at] && lines[*at].holds(lock));
+        let ends = |at| drops(at) || lines[at] == Instruction::Want(lock);
+        reach_from(lines, holds.collect(), &ends)[usize::from(pc)]
+    }
+}
+
+impl Program {
+    /// Gives the contenders their variables. It follows the analysis of dead variables, which would reset them.
+    pub(crate) fn add_contenders(&mut self) {
+        for kind in &mut self.kinds {
+            let mut belief = self.locks.len();
+            let codes = || {
+                kind.threads
+                    .iter()
+                    .map(|it| (it.code, &self.codes[usize::from(it.code)]))
+            };
+            let wants = |code: &Code, lock| code.lines.contains(&Instruction::Want(lock));
+            for (lock, known) in (0..).zip(&self.locks) {
+                let askers =
+                    codes().filter(|it| self.sharing.family(lock).any(|lock| wants(it.1, lock)));
+                let has_rivals = askers.count() > 1;
+                for (id, code) in codes().filter(|it| wants(it.1, lock)) {
+                    let can_nest = !code.inner_wants(lock).is_empty();
+                    if !has_rivals && !can_nest {
+                        continue;
+                    }
+                    let mut declare = |what: &str, high| {
+                        kind.state.push(counter(
+                            format!("{what} of {} in {}", known.name, code.name),
+                            high,
+                        ));
+                        kind.state.len() - 1
+                    };
+                    let contender = Contender {
+                        has_rivals,
+                        can_nest,
+                        depth: declare("holds", code.max_depth(lock)),
+                        mode: declare("mode", mode::SHARING),
+                        belief,
+                    };
+                    self.properties
+                        .annotations
+                        .contenders
+                        .insert((id, lock), contender);
+                    belief += 1;
+                }
+            }
+        }
+    }
+
+    /// A thread as a contender, if it needs state for that.
+    pub fn contender(&self, thread: ThreadId, lock: LockId) -> Option<&Contender> {
+        let code = self.threads[usize::from(thread)].code;
+        self.annotations().contenders.get(&(code, lock))
+    }
+
+    /// All such threads of a client.
+    pub fn contenders(
+        &self,
+        client: ClientId,
+        lock: LockId,
+    ) -> impl Iterator<Item = (ThreadId, &Contender)> {
+        let threads = self.clients[usize::from(client)].threads.clone();
+        threads.filter_map(move |it| Some((it, self.contender(it, lock)?)))
+    }
+
+    /// Whether a thread is a contender with rivals.
+    pub fn is_rival(&self, thread: ThreadId, lock: LockId) -> bool {
+        self.contender(thread, lock).is_some_and(|it| it.has_rivals)
+    }
+
+    /// All such threads of a client.
+    pub fn rivals(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = ThreadId> {
+        self.contenders(client, lock)
+            .filter(|it| it.1.has_rivals)
+            .map(|it| it.0)
+    }
+
+    /// Whether a message on the connections of a thread can be a handler's.
+    pub fn shares_connection(&self, thread: ThreadId) -> bool {
+        let mut requests = self.handler_lines(thread).filter_map(Instruction::request);
+        self.siblings(thread).start == thread && requests.next().is_some()
+    }
+
+    /// The `want` of a thread that has no `hold`, and a rival without one. Nothing says which of them gets the lock.
+    pub fn unclear_holder(&self) -> Option<Site> {
+        let clients = (0..).take(self.clients.len());
+        let mut pairs =
+            clients.flat_map(|it| (0..).take(self.locks.len()).map(move |lock| (it, lock)));
+        pairs.find_map(|(client, lock)| {
+            let lines = |thread| &self.thread_code(thread).lines;
+            let rivals = self.rivals(client, lock);
+            let thread = rivals
+                .filter(|it| !lines(*it).iter().any(|it| it.holds(lock)))
+                .nth(1)?;
+            let (pc, _) = (0..)
+                .zip(lines(thread))
+                .find(|it| *it.1 == Instruction::Want(lock))?;
+            Some((self.threads[usize::from(thread)].code, pc, lock))
+        })
+    }
+
+    /// A `hold` whose section always ends in the step in which it begins, so that no state shows it.
+    pub fn instant_section(&self) -> Option<Site> {
+        (0..).zip(&self.codes).find_map(|(id, code)| {
+            (0..).zip(&code.lines).find_map(|(pc, line)| {
+                let Instruction::Hold { lock, .. } = *line else {
+                    return None;
+                };
+                let lines = &code.lines;
+                let ends = self.ends_of_step(code, pc, lock);
+                let is_outer_drop = |at: &Pc| {
+                    matches!(lines[usize::from(*at)], Instruction::Drop(_))
+                        && !code.is_inner_drop(*at, lock)
+                };
+                let begins_section = || {
+                    let outside = (0..lines.len())
+                        .filter(|it| *it == 0 || lines[*it] == Instruction::Drop(lock));
+                    reach_from(lines, outside.collect(), &|it| lines[it].holds(lock))
+                        [usize::from(pc)]
+                };
+                (ends.iter().all(is_outer_drop) && begins_section()).then_some((id, pc, lock))
+            })
+        })
+    }
+
+    /// Whether a client can execute a `hold` and a `drop` in one step.
+    pub fn can_hold_for_no_time(&self, client: ClientId, lock: LockId) -> bool {
+        self.codes_of(client).any(|code| {
+            let lines = &self.codes[usize::from(code)].lines;
+            let same_step = reach(lines, &|it| it.holds(lock), &Instruction::ends_step);
+            lines
+                .iter()
+                .zip(same_step)
+                .any(|it| it == (&Instruction::Drop(lock), true))
+        })
+    }
+
+    /// The first `drop` or possible end of the step on each path from a `hold`.
+    fn ends_of_step(&self, code: &Code, hold: Pc, lock: LockId) -> Vec<Pc> {
+        let lines = &code.lines;
+        let is_end = |at: usize| match &lines[at] {
+            // A variable index expands to one instruction for each lock.
+            Instruction::Drop(_) => lines
+                .iter()
+                .zip(&code.spans)
+                .any(|it| it == (&Instruction::Drop(lock), &code.spans[at])),
+            Instruction::Call(call) => {
+                self.callee(call).waits || self.network.delay(call.service).is_some()
+            }
+            line => line.ends_step() || successors(lines, at).is_empty(),
+        };
+        let reached = (0..).zip(reach_from(lines, vec![hold.into()], &is_end));
+        reached
+            .filter(|it: &(Pc, bool)| it.1 && is_end(it.0.into()))
+            .map(|it| it.0)
+            .collect()
+    }
+}
+
+fn counter(name: String, high: i32) -> Variable {
+    Variable {
+        name,
+        ty: Type::Number {
+            low: 0,
+            high,
+            optional: false,
+        },
+        initial: Literal::Number(0),
+        survives: false,
+    }
+}

@@ -1,0 +1,152 @@
+//! The threads of one client that compete for a lock: which of them act as holder, and whose a promise is.
+
+use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
+use fencepost_semantics::interpreter::Observation;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
+
+use super::history::{History, Position, What};
+use super::witness::{Claim, Conflict, Witness};
+
+/// Who asks for a lock: a client, and its thread if that has rivals.
+pub(super) type Party = (ClientId, Option<ThreadId>);
+
+/// How a thread with rivals stands to a lock.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Role {
+    /// Where it began to act as holder.
+    pub(super) since: Option<Position>,
+    /// Whether it said `under` before that.
+    pub(super) shares: bool,
+}
+
+impl History<'_> {
+    pub(super) fn party(&self, agent: Agent, lock: LockId) -> Party {
+        (agent.client(self.program), agent.rival(self.program, lock))
+    }
+
+    /// A client itself, and its rival threads.
+    pub(super) fn parties(&self, client: ClientId, lock: LockId) -> impl Iterator<Item = Party> {
+        let rivals = self.program.rivals(client, lock).map(Some);
+        rivals.chain([None]).map(move |it| (client, it))
+    }
+
+    /// Where the node of a thread last crashed or started before a position.
+    pub(super) fn last_boot(&self, thread: ThreadId, at: Position) -> Position {
+        let node = Machine::Node(self.program.node_of(thread));
+        let mut records = self.records[..at].iter();
+        records.rposition(|it| matches!(it.what, What::Seen(Observation::Crashed(it) | Observation::Restarted(it)) if *it == node)).unwrap_or(0)
+    }
+
+    /// The role just before a position.
+    pub(super) fn role(&self, thread: ThreadId, lock: LockId, at: Position) -> Role {
+        let (mut role, agent) = (Role::default(), Agent::Thread(thread));
+        for at in self.last_boot(thread, at)..at {
+            let What::Signal(signal) = self.records[at].what else {
+                continue;
+            };
+            match *signal {
+                Signal::Acts(t, l, acts) if (t, l) == (thread, lock) => {
+                    role.since = acts.then(|| role.since.unwrap_or(at));
+                }
+                _ if role.since.is_some() => {}
+                Signal::Shares(t, l) if (t, l) == (thread, lock) => role.shares = true,
+                Signal::Wants(a, l) | Signal::Drops(a, l) if (a, l) == (agent, lock) => {
+                    role.shares = false;
+                }
+                _ => {}
+            }
+        }
+        role
+    }
+
+    pub(super) fn any_rival_acts(&self, client: ClientId, lock: LockId, at: Position) -> bool {
+        self.program
+            .rivals(client, lock)
+            .any(|it| self.role(it, lock, at).since.is_some())
+    }
+
+    /// Whether the client of a thread acts as holder, and not only by that thread's rivals.
+    pub(super) fn takes_part(&self, thread: ThreadId, lock: LockId, at: Position) -> bool {
+        let client = self.program.client_of(thread);
+        let is_own = |it: Role| it.since.is_some() || it.shares;
+        self.believes(client, lock, at)
+            && (!self.program.is_rival(thread, lock)
+                || is_own(self.role(thread, lock, at))
+                || !self.any_rival_acts(client, lock, at))
+    }
+
+    /// The thread with rivals whose request certainly causes a record.
+    pub(super) fn calling_rival(&self, lock: LockId, at: Position) -> Option<ThreadId> {
+        let thread = self.issuer(at)?.rival(self.program, lock)?;
+        (self.records[at].message.is_none() || !self.program.shares_connection(thread))
+            .then_some(thread)
+    }
+
+    /// The beliefs of a client's separate threads, or else its own.
+    fn holders(&self, client: ClientId, lock: LockId, at: Position) -> Vec<Claim> {
+        let Some(belief) = self.belief(client, lock, at) else {
+            return Vec::new();
+        };
+        let own = |thread| {
+            let role = self.role(thread, lock, at);
+            let since = role.since.filter(|_| !role.shares)?;
+            Some(Claim {
+                rival: Some(thread),
+                ..self.claim(client, lock, since)
+            })
+        };
+        let threads: Vec<Claim> = self.program.rivals(client, lock).filter_map(own).collect();
+        if threads.is_empty() {
+            vec![belief]
+        } else {
+            threads
+        }
+    }
+
+    /// There are too many holders if each rival counts as one.
+    pub(super) fn rivals_overlap(&self) -> Option<Witness> {
+        let sharing = &self.program.sharing;
+        self.seen()
+            .find_map(|(at, seen)| {
+                let (Observation::Held {
+                    client,
+                    lock,
+                    now: true,
+                    ..
+                }
+                | Observation::Believes {
+                    client,
+                    lock,
+                    now: true,
+                }) = *seen
+                else {
+                    return None;
+                };
+                let mut others: Vec<Claim> = self
+                    .clients()
+                    .flat_map(|it| self.holders(it, lock, at + 1))
+                    .collect();
+                others.sort_by_key(|it| it.step);
+                if others.len() > sharing.permits(lock) {
+                    return Some(Conflict {
+                        new: others.pop()?,
+                        others,
+                    });
+                }
+                let mut conflicting = sharing
+                    .conflicts(lock)
+                    .flat_map(|it| self.holders(client, it, at + 1));
+                conflicting.find_map(|other| {
+                    let competes = |it: &&Claim| {
+                        it.client == client
+                            && it.rival.zip(other.rival).is_some_and(|it| it.0 != it.1)
+                    };
+                    Some(Conflict {
+                        new: *others.iter().find(competes)?,
+                        others: vec![other],
+                    })
+                })
+            })
+            .map(Witness::BeliefOverlap)
+    }
+}

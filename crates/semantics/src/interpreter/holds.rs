@@ -1,0 +1,258 @@
+//! Executes `want`, `hold`, `drop` and `under`, and follows the timers of `hold while`.
+//!
+//! A [`Contender`] has holds of its own, and its client acts as holder while any of them does. Other code acts for the
+//! client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
+
+use fencepost_language::analysis::contenders::{Contender, mode};
+use fencepost_language::program::{
+    Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Place, ThreadId,
+};
+
+use super::observation::Observation;
+use super::run::{Executor, Fallible, Frame, Run};
+use super::signal::Signal;
+use super::state::{TimedBelief, Value};
+use super::update::thread_of;
+
+impl<'a> Run<'a> {
+    fn contender(&self, frame: &Frame, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
+        let thread = self.agent(frame)?.thread()?;
+        Some((thread, self.program().contender(thread, lock)?))
+    }
+
+    /// A variable of a contender.
+    fn variable_of(&mut self, client: ClientId, index: usize) -> &mut i32 {
+        match &mut self.state.clients[usize::from(client)].state[index] {
+            Value::Number(number) => number,
+            _ => unreachable!("the variables of a contender are numbers"),
+        }
+    }
+
+    fn belief(&mut self, client: ClientId, index: usize) -> &mut Option<TimedBelief> {
+        &mut self.state.clients[usize::from(client)].holds[index]
+    }
+
+    fn signal_acts(&mut self, thread: ThreadId, lock: LockId, acts: bool) {
+        if self.program().is_rival(thread, lock) {
+            self.signal(Signal::Acts(thread, lock, acts));
+        }
+    }
+
+    pub(super) fn want(&mut self, frame: &Frame, client: ClientId, lock: LockId) -> Fallible<()> {
+        if let Some((_, own)) = self.contender(frame, lock) {
+            let nests = own.can_nest && self.acts(Some(frame), client, own)?;
+            *self.variable_of(client, own.mode) = if nests { mode::NESTING } else { mode::OWN };
+        }
+        Ok(())
+    }
+
+    /// Executes the `under` at an instruction, if there is one.
+    pub(super) fn share_holds(&mut self, thread: ThreadId, code: CodeId, pc: Pc) {
+        let program = self.program();
+        for lock in program.annotations().under_at(code, pc) {
+            if let Some(own) = program.contender(thread, lock) {
+                *self.variable_of(program.client_of(thread), own.mode) = mode::SHARING;
+                self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
+            }
+        }
+    }
+
+    pub(super) fn hold(
+        &mut self,
+        frame: &mut Frame,
+        pc: Pc,
+        lock: LockId,
+        while_: Option<&Place>,
+        with: Option<&Expr>,
+    ) -> Fallible<()> {
+        let Some(client) = self.client_of(frame.executor) else {
+            return Ok(());
+        };
+        let token = match with {
+            Some(token) => match self.token(frame, lock, token)? {
+                Value::Counter(number) => Some(number),
+                Value::Number(number) => u16::try_from(number).ok(),
+                _ => None,
+            },
+            None => None,
+        };
+        let mut held = None;
+        if let (Some(timer), Some(thread)) = (while_, thread_of(frame.executor)) {
+            let timer = self.load(frame, timer)?;
+            let runs = matches!(timer, Value::Timer(left) if left > 0);
+            let (thread, at) = self.first_named(client, thread, (frame.code, pc));
+            held = Some(TimedBelief { thread, at, runs });
+        }
+        let runs = held.as_ref().is_none_or(|held| held.runs);
+        let own = self.contender(frame, lock);
+        if let Some((thread, own)) = own {
+            self.open_section(
+                client,
+                own,
+                self.program().thread_code(thread).max_depth(lock),
+            );
+            self.signal_all((runs && own.has_rivals).then_some(Signal::Holds(thread, lock)));
+        }
+        *self.belief(client, lock.into()) = held;
+        for (thread, it) in self.program().contenders(client, lock) {
+            if own.is_none_or(|own| own.0 == thread) && *self.variable_of(client, it.depth) > 0 {
+                *self.belief(client, lock.into()) = None;
+                *self.belief(client, it.belief) = held;
+                self.signal_acts(thread, lock, runs);
+            }
+        }
+        let now = runs || self.any_acts(Some(frame), client, lock)?;
+        self.emit(Observation::Held {
+            client,
+            lock,
+            token,
+            now,
+        });
+        Ok(())
+    }
+
+    fn open_section(&mut self, client: ClientId, own: &Contender, max: i32) {
+        let mut depth = *self.variable_of(client, own.depth);
+        if *self.variable_of(client, own.mode) == mode::NESTING {
+            *self.variable_of(client, own.mode) = mode::OWN;
+            self.signal_all((depth == max).then_some(Signal::NestsTooDeep));
+            depth += 1;
+        }
+        *self.variable_of(client, own.depth) = depth.clamp(1, max);
+    }
+
+    pub(super) fn drop_hold(
+        &mut self,
+        frame: &Frame,
+        pc: Pc,
+        client: ClientId,
+        lock: LockId,
+    ) -> Fallible<()> {
+        let (program, mut only) = (self.program(), None);
+        if let Some((thread, own)) = self.contender(frame, lock) {
+            let mode = std::mem::replace(self.variable_of(client, own.mode), mode::OWN);
+            if mode == mode::NESTING && program.thread_code(thread).is_inner_drop(pc, lock) {
+                return Ok(());
+            }
+            if let depth @ 2.. = self.variable_of(client, own.depth) {
+                *depth -= 1;
+                return Ok(());
+            }
+            only = (mode != mode::SHARING).then_some(thread);
+        }
+        for (thread, it) in program.contenders(client, lock) {
+            if only.is_none_or(|only| only == thread) {
+                *self.variable_of(client, it.depth) = 0;
+                *self.belief(client, it.belief) = None;
+                self.signal_acts(thread, lock, false);
+            }
+        }
+        *self.belief(client, lock.into()) = None;
+        if !self.any_acts(Some(frame), client, lock)? {
+            self.emit(Observation::Dropped(client, lock));
+        }
+        Ok(())
+    }
+
+    /// Whether a contender acts as holder. `running` is the code that is being executed.
+    fn acts(
+        &mut self,
+        running: Option<&Frame>,
+        client: ClientId,
+        it: &Contender,
+    ) -> Fallible<bool> {
+        match *self.belief(client, it.belief) {
+            Some(held) => self.timer_runs(running, held),
+            None => Ok(*self.variable_of(client, it.depth) > 0),
+        }
+    }
+
+    fn any_acts(
+        &mut self,
+        running: Option<&Frame>,
+        client: ClientId,
+        lock: LockId,
+    ) -> Fallible<bool> {
+        let mut contenders = self.program().contenders(client, lock);
+        contenders.try_fold(
+            false,
+            |any, it| Ok(any || self.acts(running, client, it.1)?),
+        )
+    }
+
+    /// Updates each `hold while` belief from its timer.
+    pub(super) fn follow_timers(&mut self) -> Fallible<()> {
+        for client in (0..).take(self.state.clients.len()) {
+            for lock in self.locks() {
+                let contenders = self.program().contenders(client, lock);
+                for own in [None].into_iter().chain(contenders.map(Some)) {
+                    let index = own.map_or(lock.into(), |it| it.1.belief);
+                    let Some(held) = *self.belief(client, index) else {
+                        continue;
+                    };
+                    let now = self.timer_runs(None, held)?;
+                    if now != held.runs {
+                        *self.belief(client, index) = Some(TimedBelief { runs: now, ..held });
+                        if let Some((thread, _)) = own {
+                            self.signal_acts(thread, lock, now);
+                        }
+                        if now || !self.any_acts(None, client, lock)? {
+                            self.emit(Observation::Believes { client, lock, now });
+                        }
+                    }
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// The client's first `hold` on the same timer, so that equivalent beliefs are equal states.
+    /// For a local or indexed timer only the same code is searched.
+    fn first_named(&self, client: u8, thread: u8, at: (CodeId, Pc)) -> (ThreadId, (CodeId, Pc)) {
+        let timer_of = |(code, pc): (CodeId, Pc)| match &self.program().codes[usize::from(code)]
+            .lines[usize::from(pc)]
+        {
+            Instruction::Hold { while_, .. } => while_.as_ref(),
+            _ => None,
+        };
+        let timer = timer_of(at);
+        let is_own =
+            timer.is_none_or(|it| matches!(it.base, Base::Local(_)) || !it.path.is_empty());
+        let client = &self.program().clients[usize::from(client)];
+        let kind = &self.program().kinds[usize::from(client.kind)];
+        let threads = kind.threads.iter().map(|thread| thread.code);
+        let handlers = kind.handlers.iter().map(|handler| handler.code);
+        let codes = threads
+            .chain(handlers)
+            .filter(|code| !is_own || *code == at.0);
+        let first = codes.into_iter().find_map(|code| {
+            let lines = 0..self.program().codes[usize::from(code)].lines.len();
+            let mut lines = lines.filter_map(|pc| Some((code, Pc::try_from(pc).ok()?)));
+            lines.find(|other| timer_of(*other) == timer)
+        });
+        let thread = if is_own { thread } else { client.threads.start };
+        (thread, first.unwrap_or(at))
+    }
+
+    fn timer_runs(&mut self, running: Option<&Frame>, held: TimedBelief) -> Fallible<bool> {
+        let (code, pc) = held.at;
+        let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
+        let Instruction::Hold {
+            while_: Some(timer),
+            ..
+        } = line
+        else {
+            return Ok(true);
+        };
+        let locals = match running.filter(|it| it.code == code) {
+            Some(frame) => frame.locals.clone(),
+            None => self.state.threads[usize::from(held.thread)].locals.clone(),
+        };
+        let mut frame = Frame {
+            code,
+            locals,
+            executor: Executor::Thread(held.thread),
+        };
+        Ok(matches!(self.load(&mut frame, timer)?, Value::Timer(left) if left > 0))
+    }
+}

@@ -1,0 +1,57 @@
+//! Lists each search of a check with its reason, states and time, for `--verbose`.
+
+use fencepost_language::document::wording::{counted, grouped};
+use fencepost_semantics::property::PropertyInfo;
+
+use crate::check::{CheckResult, Search};
+
+pub(super) fn lines(check: &CheckResult) -> Vec<String> {
+    let mut lines = Vec::new();
+    for search in &check.searches {
+        add(&mut lines, search, "");
+    }
+    for (clients, search) in check.any_clients.iter().flat_map(|it| &it.searches) {
+        add(
+            &mut lines,
+            search,
+            &format!(", with {}", counted(clients, "client")),
+        );
+    }
+    lines
+}
+
+fn add(lines: &mut Vec<String>, search: &Search, context: &str) {
+    let program = &search.query.model.program;
+    let unit = if program.timing.is_some() {
+        "zone"
+    } else {
+        "state"
+    };
+    for entry in search.findings.log.entries() {
+        let names: Vec<_> = entry
+            .asked
+            .iter()
+            .map(|it| PropertyInfo::of(program, it).name())
+            .collect();
+        let names = match names.len() {
+            0 => "no property".to_owned(),
+            1..=3 => names.join(", "),
+            _ if entry.asked == search.findings.asked => "built-in properties".to_owned(),
+            count => format!("{count} properties"),
+        };
+        let size = entry
+            .states
+            .map_or("abandoned".to_owned(), |it| counted(grouped(it), unit));
+        lines.push(format!(
+            "{}{context} ({names}): {size}, {:.2} s",
+            entry.reason,
+            entry.time.as_secs_f64()
+        ));
+    }
+    for part in &search.parts {
+        add(lines, part, context);
+    }
+    if let Some(assumed) = &search.assumed {
+        add(lines, assumed, ", with assumed annotations");
+    }
+}

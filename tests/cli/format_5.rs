@@ -1,0 +1,199 @@
+//! What format 5 requires, what the report advises, and what only warns in an older file.
+
+use crate::process::{check_text, stderr, stdout};
+
+fn model(path: &str) -> String {
+    std::fs::read_to_string(format!("{}/tests/{path}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn in_format_4(model: &str) -> String {
+    model.replace("format  = 5", "format = 4")
+}
+
+/// Asserts the exit code and a phrase, and returns the output with its lines unwrapped.
+fn assert_check(model: &str, arguments: &[&str], code: i32, phrase: &str) -> String {
+    let output = check_text(model, arguments);
+    let text = stdout(&output) + &stderr(&output);
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    let words = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(words.contains(phrase), "no {phrase:?} in\n{text}");
+    words
+}
+
+#[test]
+fn a_finding_that_may_be_intended_only_warns_in_format_4() {
+    for (name, code, phrase) in [
+        ("waiters-give-up", 1, "leaked-lock violated"),
+        ("reentry-counts-as-progress", 1, "leaked-lock violated"),
+        (
+            "nested-hold",
+            1,
+            "only acquires the lock again, add `under`",
+        ),
+        ("two-threads-hold", 1, "add `under` where a thread joins it"),
+        ("delegated-write", 3, "at `under` (model.toml:"),
+        ("nested-without-end", 3, "keeps nesting holds in a loop"),
+    ] {
+        let model = model(&format!("soundness/{name}"));
+        assert_check(&model, &[], code, phrase);
+        let text = assert_check(&in_format_4(&model), &[], 0, phrase);
+        assert!(text.contains("warning: "), "{text}");
+    }
+}
+
+#[test]
+fn a_broken_lock_fails_both_formats() {
+    for (name, phrase) in [
+        ("drop-ends-anothers-hold", "foreign-release violated"),
+        ("sibling-ends-attempt", "stuck-lock violated"),
+        ("zombie-with-gaps", "belief-without-end violated"),
+        ("diverged-replicas", "were both acknowledged"),
+    ] {
+        let model = model(&format!("soundness/{name}"));
+        assert_check(&model, &[], 1, phrase);
+        assert_check(&in_format_4(&model), &[], 1, phrase);
+    }
+}
+
+#[test]
+fn the_report_says_what_to_write() {
+    for (name, property, code, advice) in [
+        (
+            "last-one-out-unlocks",
+            "double-grant",
+            1,
+            "add `under` where a thread joins it",
+        ),
+        (
+            "nothing-left-to-do",
+            "work-done",
+            1,
+            "end the client with `stop`",
+        ),
+        (
+            "one-step-section",
+            "belief-overlap",
+            3,
+            "at `work: hold` (model.toml:",
+        ),
+    ] {
+        assert_check(
+            &model(&format!("soundness/{name}")),
+            &["--property", property],
+            code,
+            advice,
+        );
+    }
+}
+
+#[test]
+fn a_mark_names_its_locks_and_a_proof_lists_it() {
+    let named = model("soundness/mark-names-both-locks");
+    assert_check(
+        &named,
+        &[],
+        0,
+        "a holder may keep `lock.lead` and `lock.row` indefinitely at line",
+    );
+    let unnamed = named.replace(" lock.lead, lock.row", "");
+    assert_check(&unnamed, &[], 2, "as in `indefinitely lock.lead`");
+    assert_check(&in_format_4(&unnamed), &[], 0, "A mark is for one lock");
+}
+
+#[test]
+fn an_older_leader_needs_no_mark() {
+    assert_check(&model("cli/older/leader-with-a-retry"), &[], 0, "warning: ");
+}
+
+#[test]
+fn a_property_of_the_model_can_be_called_leaked_lock() {
+    let model = in_format_4(&model("soundness/waiters-give-up"));
+    let own = "[property.leaked-lock]\nalways = 'lock.owner is nobody'";
+    assert_check(
+        &format!("{model}{own}"),
+        &[],
+        1,
+        "leaked-lock violated not true:",
+    );
+}
+
+#[test]
+fn any_number_of_clients_is_unknown_where_it_is_not_covered() {
+    for (name, property, reason) in [
+        (
+            "count-parameter",
+            "belief-overlap",
+            "`workers`, the parameter behind `copies` (model.toml:",
+        ),
+        ("stopped-time", "belief-overlap", "for ever within one tick"),
+        (
+            "property-not-covered",
+            "stuck-lock",
+            "does not cover this property",
+        ),
+    ] {
+        assert_check(
+            &model(&format!("cli/models/any-{name}")),
+            &["--clients", "any", "--property", property],
+            3,
+            reason,
+        );
+    }
+    let unread =
+        model("cli/models/any-count-parameter").replace("wait workers", "wait 2 # workers");
+    assert_check(
+        &unread,
+        &["--clients", "any"],
+        0,
+        "For any number of clients",
+    );
+}
+
+#[test]
+fn a_leak_has_its_own_search_only_without_a_proof() {
+    let first = "first search (built-in properties): ";
+    let text = assert_check(
+        &model("soundness/siblings-take-turns"),
+        &["--verbose"],
+        0,
+        first,
+    );
+    assert!(!text.contains("(leaked-lock)"), "{text}");
+    assert_check(
+        &model("soundness/waiters-give-up"),
+        &["--verbose"],
+        1,
+        "a search for a loop (leaked-lock): ",
+    );
+}
+
+#[test]
+fn an_older_expectation_about_a_belief_with_gaps_only_warns() {
+    let variant = "[[variant]]\nname = 'stored'\nexpect.belief-without-end = 'proved'";
+    let model = model("soundness/zombie-with-gaps") + variant;
+    let only = ["--property", "belief-without-end"];
+    assert_check(&model, &only, 1, "NOT AS EXPECTED");
+    assert_check(&in_format_4(&model), &only, 0, "since format 5");
+    assert_check(
+        &in_format_4(&model).replace("rest: drop", "wait 1"),
+        &only,
+        1,
+        "NOT AS EXPECTED",
+    );
+}
+
+#[test]
+fn an_overlap_fails_if_no_property_can_show_its_harm() {
+    let store =
+        "[service.db]\ncode = '''\nstate\n  value: data\noperation put\n  write value blind\n'''";
+    let model = model("soundness/nested-hold")
+        .replace("  enter\n  enter\n", "  enter\n  save: db.put\n  enter\n")
+        + store;
+    assert_check(&model, &[], 1, "FAILED (violated: belief-overlap)");
+    assert_check(
+        &in_format_4(&model),
+        &[],
+        0,
+        "tolerated violations: belief-overlap",
+    );
+}
