@@ -101,10 +101,10 @@ impl Postgres {
                     ));
                 }
                 Backend::CommandComplete(body) if rows.is_empty() => {
-                    texts.push(body.tag()?.to_owned())
+                    texts.push(body.tag()?.to_owned());
                 }
                 Backend::CommandComplete(_) | Backend::PortalSuspended => {
-                    texts.push(list(rows.drain(..), ", "))
+                    texts.push(list(rows.drain(..), ", "));
                 }
                 Backend::NotificationResponse(body) => {
                     texts.push(format!("NOTIFY {}", word(body.channel()?.as_bytes())));

@@ -82,7 +82,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
             assert!(ledger.observe_data(&keys, worker, record.last_hold(worker), record));
         }
         "fails" => {
-            record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)))
+            record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)));
         }
         "asks" | "waits" => {}
         kind => {
