@@ -52,12 +52,8 @@ pub(super) fn may_lack_annotation(model: &Model, id: PropertyId, verdict: &Verdi
         {
             true
         }
-        Verdict::Unknown(Undecided::Cutoff(
-            Cutoff::Nesting
-            | Cutoff::InstantSection
-            | Cutoff::UnclearHolder
-            | Cutoff::UnderWithoutGrant,
-        )) => true,
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::Nesting | Cutoff::Progress)) => true,
+        Verdict::Unknown(Undecided::Cutoff(it)) => it.is_about_unseen_section(),
         Verdict::Violated(_) => {
             !annotations.contenders.is_empty()
                 || is_progress(id)
@@ -147,15 +143,10 @@ impl Search {
                 .is_ok()
             }
             // No further annotation is assumed for these.
-            _ => matches!(
-                verdict,
-                Verdict::Unknown(Undecided::Cutoff(
-                    Cutoff::MissingWant
-                        | Cutoff::InstantSection
-                        | Cutoff::UnclearHolder
-                        | Cutoff::UnderWithoutGrant
-                ))
-            ),
+            Verdict::Unknown(Undecided::Cutoff(it)) => {
+                *it == Cutoff::MissingWant || it.is_about_unseen_section()
+            }
+            _ => false,
         };
         properties.retain(|id| !stands(*id, &self.verdict(*id)));
         if properties.is_empty() {

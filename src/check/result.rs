@@ -260,6 +260,14 @@ impl PropertyResult {
         self.status == Status::Note && self.plan.fails_without_annotation(self.id, &self.verdict)
     }
 
+    /// The number of clients, if it is proved for that alone although any number was asked for.
+    pub(crate) fn only_proved_for(&self) -> Option<usize> {
+        match self.clients {
+            Some(ClientScope::Exactly(count)) if self.verdict.is_proof() => Some(count),
+            _ => None,
+        }
+    }
+
     /// Why it is a vacuous proof, if it is one.
     pub(crate) fn vacuity(&self) -> Option<String> {
         let never = self.search.vacuity(self.id);

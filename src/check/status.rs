@@ -97,13 +97,10 @@ impl CheckPlan {
             {
                 strict
             }
-            Verdict::Unknown(Undecided::Cutoff(
-                Cutoff::MissingWant
-                | Cutoff::MissingUnder
-                | Cutoff::InstantSection
-                | Cutoff::UnclearHolder
-                | Cutoff::UnderWithoutGrant,
-            )) => Status::Note,
+            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => {
+                Status::Note
+            }
+            Verdict::Unknown(Undecided::Cutoff(it)) if it.is_about_unseen_section() => Status::Note,
             _ if assumed.is_none() => strict,
             assumed if assumed.is_proof() => Status::Note,
             assumed => match self.status(id, assumed, None) {

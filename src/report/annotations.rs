@@ -34,7 +34,11 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
                 statement(model, code, pc)
             )
         }),
-        Undecided::Cutoff(cutoff) => site(program, cutoff).map(|(code, pc, _)| format!("at {}, {}", statement(model, code, pc), cutoff.reason())),
+        Undecided::Cutoff(cutoff) => {
+            let pruned = || site(&row.search.findings.coverage.as_ref()?.pruned(program), cutoff);
+            let site = site(program, cutoff).or_else(pruned);
+            site.map(|(code, pc, _)| format!("at {}, {}", statement(model, code, pc), cutoff.reason()))
+        }
         Undecided::Unconfirmed | Undecided::UnlistedRates if model.format.predates_annotations() && row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
             let assumed = &row.search.assumed.as_ref()?.query.model.program;
             let is_endless = |code: CodeId, pc: Pc| {
@@ -58,6 +62,7 @@ fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
     let annotations = program.annotations();
     match cutoff {
         Cutoff::InstantSection => program.instant_section(),
+        Cutoff::EndedHold => annotations.shared_work.first().copied(),
         Cutoff::UnclearHolder => program.unclear_holder(),
         Cutoff::UnderWithoutGrant => annotations
             .under
@@ -94,19 +99,33 @@ fn shared_hold(model: &Model, trace: &Trace, property: Property) -> Option<Strin
     if witness(&model.with_shared_holds().program, trace, property).is_some() {
         return None;
     }
-    let nests = site(program, Cutoff::Nesting).map(|(code, pc, lock)| format!(
-"A `want` and `hold` by a holder nest, and need a `drop` of their own. If {} only acquires the lock again, add `{}` after it",
-statement(model, code, pc), annotation("under", program, lock)));
-    let mut rivals = program
-        .annotations()
-        .contenders
-        .iter()
-        .filter(|it| it.1.has_rivals);
-    let shares = rivals.next().and_then(|(&(code, lock), _)| {
-let (pc, _) = (0..).zip(&program.codes[usize::from(code)].lines).find(|it| *it.1 == Instruction::Want(lock))?;
-Some(format!("Each thread with a {} holds the lock for itself. If threads share one hold on purpose, add `{}` where a thread joins it",
-statement(model, code, pc), annotation("under", program, lock)))
-});
+    let describe = |(code, pc, lock)| {
+        (
+            statement(model, code, pc),
+            annotation("under", program, lock),
+        )
+    };
+    let nests = site(program, Cutoff::Nesting).map(describe);
+    let nests = nests.map(|(want, under)| {
+        format!(
+            "A `want` and `hold` by a holder nest, and need a `drop` of their own. \
+             If {want} only acquires the lock again, add `{under}` after it"
+        )
+    });
+    let mut contenders = program.annotations().contenders.iter();
+    let want = contenders
+        .find(|it| it.1.has_rivals)
+        .and_then(|(&(code, lock), _)| {
+            let mut lines = (0..).zip(&program.codes[usize::from(code)].lines);
+            let (pc, _) = lines.find(|it| *it.1 == Instruction::Want(lock))?;
+            Some((code, pc, lock))
+        });
+    let shares = want.map(describe).map(|(want, under)| {
+        format!(
+            "Each thread with a {want} holds the lock for itself. \
+             If threads share one hold on purpose, add `{under}` where a thread joins it"
+        )
+    });
     Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
 }
 

@@ -242,11 +242,16 @@ impl Grid {
             .collect()
     }
 
-    /// The series that get a boundary: [`Grid::topics`] and every property with a search of its own.
+    /// The series that get a boundary: [`Grid::topics`], the user properties, and those selected by name.
     pub(super) fn summarised(&self) -> impl Iterator<Item = &Series> {
-        self.series
-            .iter()
-            .filter(|it| it.id.built_in().is_none_or(|it| self.topics().contains(it)))
+        self.series.iter().filter(|it| self.is_summarised(it))
+    }
+
+    pub(super) fn is_summarised(&self, series: &Series) -> bool {
+        match series.id.built_in() {
+            Some(property) => self.topics().contains(property),
+            None => self.asked_by_name || series.id != PropertyId::LEAKED_LOCK,
+        }
     }
 
     /// The series that a formula predicts.
@@ -287,10 +292,15 @@ impl Grid {
     /// [`Grid::kind`] includes them.
     #[must_use]
     pub fn kind_of(&self, cell: &Cell) -> Kind {
+        // A `Cell` has no place for `leaked-lock`, so only one of this grid shows a leak.
+        let own = self.cells.iter().position(|it| std::ptr::eq(it, cell));
         cell.kind(
             self.series
                 .iter()
-                .map(|it| cell.is_violated(it.id.built_in()?)),
+                .map(|it| match it.id == PropertyId::LEAKED_LOCK {
+                    true => own.map_or(Some(false), |at| it.counts(at)),
+                    false => cell.is_violated(it.id.built_in()?),
+                }),
         )
     }
 

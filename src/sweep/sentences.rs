@@ -69,12 +69,7 @@ fn lost_without_stale(grid: &Grid) -> Option<String> {
 }
 
 fn others(grid: &Grid) -> Option<String> {
-    let is_other = |it: &&Series| {
-        it.id
-            .built_in()
-            .is_some_and(|it| !grid.topics().contains(it))
-    };
-    let others = || grid.series.iter().filter(is_other);
+    let others = || grid.series.iter().filter(|it| !grid.is_summarised(it));
     let all_cells = || 0..grid.cells().len();
     let fails = |series: &Series, cell| series.counts(cell) == Some(true);
     let count = all_cells()

@@ -32,6 +32,8 @@ fn a_finding_that_may_be_intended_only_warns_in_format_4() {
         ),
         ("two-threads-hold", 1, "add `under` where a thread joins it"),
         ("delegated-write", 3, "at `under` (model.toml:"),
+        ("first-one-out-unlocks", 3, "at `wait 2` (model.toml:"),
+        ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
         ("nested-without-end", 3, "keeps nesting holds in a loop"),
     ] {
         let model = model(&format!("soundness/{name}"));
@@ -196,4 +198,80 @@ fn an_overlap_fails_if_no_property_can_show_its_harm() {
         0,
         "tolerated violations: belief-overlap",
     );
+}
+
+#[test]
+fn a_watchdog_that_may_hide_a_defect_gets_a_warning() {
+    let correct = model("soundness/watchdog-stops-the-work");
+    assert!(!assert_check(&correct, &[], 0, "passed").contains("warning: "));
+    assert_check(
+        &correct.replace("stop main", ""),
+        &[],
+        0,
+        "nothing ends its work",
+    );
+    assert_check(
+        &correct.replace("loop", "loop indefinitely"),
+        &[],
+        0,
+        "a leak may go unseen",
+    );
+}
+
+#[test]
+fn holding_only_after_a_refusal_makes_a_proof_vacuous() {
+    let inverted = model("soundness/helper-outlives-the-hold")
+        .replace(
+            "retry lock.acquire\n        hold",
+            "if not lock.acquire\n          hold",
+        )
+        .replace("  under\n", "");
+    assert_check(
+        &inverted,
+        &[],
+        0,
+        "no client ever has a quorum when it says `hold`",
+    );
+}
+
+#[test]
+fn a_pass_for_any_number_of_clients_says_what_it_leaves_out() {
+    let model = model("cli/models/any-property-not-covered");
+    assert_check(
+        &model,
+        &["--clients", "any"],
+        0,
+        "some proofs are only for 2 clients",
+    );
+}
+
+#[test]
+fn handlers_that_relay_a_notice_are_not_proved_for_any_number() {
+    let model = model("soundness/helper-outlives-the-hold")
+        .replace(
+            "  under\n  wait 4\n",
+            "  send lock.poke\non notice poked\n  if seen is 0\n    seen = 1\n    send lock.poke\n",
+        )
+        .replace("thread main", "state\n  seen: 0..1\nthread main")
+        .replace(
+            "operation release",
+            "operation poke\n  if owner is not nobody\n    notify owner of poked\noperation release",
+        );
+    let options = ["--clients", "any", "--property", "double-grant"];
+    assert_check(&model, &options, 3, "may notify each other for ever");
+}
+
+#[test]
+fn an_older_file_with_many_holders_keeps_its_exit_code() {
+    let sections = (0..12).map(|i| format!("want lock.owner[{i}]\nretry lock.acquire({i})\nhold lock.owner[{i}]\nwait 1\ndrop lock.owner[{i}]\nlock.release({i})\nwait 1\n"));
+    let model = format!(
+        "format  = 5\nname = 'table'\n[service.lock]\ncode = '''\nstate\n  owner: grant per 0..11\n\
+         operation acquire(i: 0..11)\n  refuse unless owner[i] is nobody\n  owner[i] = caller\n\
+         operation release(i: 0..11)\n  owner[i] = nobody\n'''\n\
+         [client.worker]\ncopies = 2\ncode = '''\n{}'''\n",
+        String::from_iter(sections)
+    );
+    let only = ["--property", "belief-without-end"];
+    assert_check(&model, &only, 3, "more locks and clients");
+    assert_check(&in_format_4(&model), &only, 0, "more locks and clients");
 }

@@ -67,7 +67,7 @@ impl Model {
         &self.rounded
     }
 
-    /// The warnings about its code, in source order.
+    /// The warnings about its code.
     #[must_use]
     pub fn warnings(&self) -> &[Warning] {
         &self.warnings
@@ -227,10 +227,12 @@ impl ModelBuilder {
             if self.format.predates_annotations() {
                 super::older_files::assume_wants(&mut program);
             }
-            (program, remarks::worded(&remarks, &read.sources))
+            let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
+            warnings.extend(remarks::about_annotations(&program, &read.sources));
+            (program, rounded, warnings)
         });
         match program {
-            Ok((program, (rounded, warnings))) => errors.unless(|| Model {
+            Ok((program, rounded, warnings)) => errors.unless(|| Model {
                 clocks: read.clocks(),
                 rounded: [read.times.rounded, rounded].concat(),
                 warnings,

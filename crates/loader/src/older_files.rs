@@ -201,6 +201,7 @@ impl Model {
                 .or_insert_with(each_lock);
         }
         annotations.assumes_idle_leaders = true;
+        annotations.assumes_beliefs_without_gaps = true;
         let mut operations = program.services.iter().flat_map(|it| &it.operations);
         let forwards = |line: &Instruction| {
             line.request()
@@ -276,10 +277,14 @@ fn marks(program: &Program, client: ClientId) -> Vec<(CodeId, Pc)> {
                     || program.locks.iter().all(|it| it.service != call.service)
             })
         };
-        let is_retried = (0..).zip(lines).any(|(jump, line)| {
-matches!(*line, Instruction::Jump(to) | Instruction::Branch(_, to)
-    if (to..=jump).contains(&pc) && is_retry(lines, jump, to) && lines[usize::from(to)..usize::from(jump)].iter().any(works))
-});
+        let is_retried = (0..).zip(lines).any(|(jump, line)| match *line {
+            Instruction::Jump(to) | Instruction::Branch(_, to) => {
+                (to..=jump).contains(&pc)
+                    && is_retry(lines, jump, to)
+                    && lines[usize::from(to)..usize::from(jump)].iter().any(works)
+            }
+            _ => false,
+        });
         let line = &lines[usize::from(pc)];
         is_retried
             || works(line)

@@ -1,9 +1,11 @@
-//! Words what the resolver has noticed about the durations in code.
+//! Words what the resolver has noticed about the durations and annotations in code.
 
 use std::collections::BTreeSet;
 
+use fencepost_language::analysis::missing_annotations::Site;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::quoted;
+use fencepost_language::program::{CodeId, Program};
 use fencepost_language::resolve::{Remark, RemarkKind};
 
 use crate::code::Source;
@@ -57,4 +59,37 @@ pub(crate) fn worded(
         }
     }
     (rounded, warnings)
+}
+
+/// The annotations of helper threads that may hide a defect.
+pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Warning> {
+    let name = |code: CodeId| quoted(&program.codes[usize::from(code)].name);
+    let warn = |(code, pc, _): Site, message| {
+        let code = &program.codes[usize::from(code)];
+        let source = &sources[usize::from(code.source)];
+        let (line, column) = source.line_and_column(&code.spans[usize::from(pc)]);
+        Warning {
+            origin: source.origin().to_string(),
+            line,
+            column,
+            message,
+        }
+    };
+    let drop = program.unheeded_drop().map(|(site, worker)| {
+        let message = format!(
+            "after this `drop`, {} counts as no holder although nothing ends its work, so \
+             an overlap may go unseen; `stop` that thread here, or set a variable that it tests",
+            name(worker)
+        );
+        warn(site, message)
+    });
+    let mark = program.marked_watchdog().map(|(site, worker)| {
+        let message = format!(
+            "this mark also excuses a lock that is renewed after {} has hung or ended, so \
+             a leak may go unseen; mark the work instead of the renewals",
+            name(worker)
+        );
+        warn(site, message)
+    });
+    drop.into_iter().chain(mark).collect()
 }

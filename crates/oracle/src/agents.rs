@@ -25,6 +25,8 @@ pub(super) struct Agents<'a> {
     history: &'a History<'a>,
     attempts: Timeline<bool>,
     grants: Timeline<Option<Position>>,
+    /// Whether a thread with rivals has obtained a grant by its own call.
+    obtained: Timeline<bool>,
     /// Where a client gets a lock.
     pub(super) gets: Vec<(Position, Party, LockId)>,
 }
@@ -35,6 +37,7 @@ impl<'a> Agents<'a> {
             history,
             attempts: Timeline(BTreeMap::new()),
             grants: Timeline(BTreeMap::new()),
+            obtained: Timeline(BTreeMap::new()),
             gets: Vec::new(),
         }
     }
@@ -84,8 +87,12 @@ impl<'a> Agents<'a> {
         for agent in Agent::all_of(history.program, client) {
             let stays =
                 is_of_rival && rival(agent).is_some_and(|it| !history.role(it, lock, at).shares);
+            let keeps = is_of_rival && self.obtained.before(agent, lock, at);
+            if is_of_rival && history.issuer(at) == Some(agent) {
+                self.obtained.0.insert((agent, lock, at), true);
+            }
             if history.issuer(at) == Some(agent)
-                || self.has_attempt(agent, lock, at)
+                || !keeps && self.has_attempt(agent, lock, at)
                 || continued.is_some() && !stays && self.grant(agent, lock, at) == continued
             {
                 self.take(agent, lock, at, Some(at));
@@ -123,6 +130,7 @@ impl<'a> Agents<'a> {
                 for client in program.inhabitants(node) {
                     for agent in Agent::all_of(program, client) {
                         self.attempts.0.insert((agent, lock, at), false);
+                        self.obtained.0.insert((agent, lock, at), false);
                         self.take(agent, lock, at, grants.latest(lock, client, at));
                     }
                 }
@@ -134,6 +142,13 @@ impl<'a> Agents<'a> {
     fn follow_signal(&mut self, grants: &Grants<'_>, lock: LockId, at: Position, signal: &Signal) {
         let program = self.history.program;
         let newest = |client: ClientId| grants.latest(lock, client, at);
+        let nearest = |client: ClientId| {
+            let on_node = program.inhabitants(program.clients[usize::from(client)].node);
+            newest(client).or(on_node.filter_map(newest).max())
+        };
+        if let Some(agent) = signal.ends_own_grant(lock) {
+            self.obtained.0.insert((agent, lock, at), false);
+        }
         match *signal {
             Signal::Wants(agent, it) if it == lock => {
                 self.attempts.0.insert((agent, lock, at), true);
@@ -158,14 +173,17 @@ impl<'a> Agents<'a> {
             Signal::Answered(agent, true) => {
                 self.get_by_answer(grants, agent.client(program), agent.thread(), lock, at);
             }
-            Signal::TakesGrant(agent, it) if it == lock => {
-                let client = agent.client(program);
-                let on_node = program.inhabitants(program.clients[usize::from(client)].node);
+            Signal::TakesGrant(agent, it)
+                if it == lock && !self.obtained.before(agent, lock, at) =>
+            {
+                self.take(agent, lock, at, nearest(agent.client(program)));
+            }
+            Signal::Shares(thread, it) if it == lock => {
                 self.take(
-                    agent,
+                    Agent::Thread(thread),
                     lock,
                     at,
-                    newest(client).or(on_node.filter_map(newest).max()),
+                    nearest(program.client_of(thread)),
                 );
             }
             Signal::HandlerBegins(client) => {

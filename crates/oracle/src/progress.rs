@@ -6,6 +6,7 @@ use fencepost_language::program::{ClientId, DataField, DataId, Instruction, Lock
 use fencepost_semantics::interpreter::concrete::Step;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::property::belief_change;
 
 use super::agents::has_hold;
 use super::grants::Grants;
@@ -67,11 +68,17 @@ impl<'a> Cycle<'a> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
                 let lacks_quorum = |at: &Position| !self.grants.holds(lock, *client, *at);
-let holds = self.history.seen().filter(|it| it.0 >= self.begin && matches!(*it.1, Observation::Held { client: c, lock: l, now: true, .. } if (c, l) == (*client, lock)));
-let mut instants = holds.map(|it| it.0 + 1).chain(self.ends.iter().copied());
-self.ends.iter().all(lacks_quorum) && instants.any(|at| lacks_quorum(&at) && self.history.believes(*client, lock, at))
-})?;
-let belief = |at| self.history.last_belief(client, lock, at);
+                let holds = self.history.seen().filter(|(at, seen)| {
+                    *at >= self.begin
+                        && matches!(seen, Observation::Held { .. })
+                        && belief_change(seen) == Some((*client, lock, true))
+                });
+                let mut instants = holds.map(|it| it.0 + 1).chain(self.ends.iter().copied());
+                self.ends.iter().all(lacks_quorum)
+                    && instants
+                        .any(|at| lacks_quorum(&at) && self.history.believes(*client, lock, at))
+            })?;
+            let belief = |at| self.history.last_belief(client, lock, at);
             belief(self.begin)
                 .or_else(|| belief(self.history.records.len()))
                 .map(Witness::BeliefWithoutEnd)
@@ -122,14 +129,23 @@ let belief = |at| self.history.last_belief(client, lock, at);
         let operations: Vec<_> = values.flat_map(|it| program.operations_with(it)).collect();
         let writes = |service, operation| operations.contains(&((service, operation), true));
         let client = history.clients().find(|client| {
-let issues = self.signals().filter(|it| matches!(*it.1, Signal::Calls(agent, service, operation) if agent.client(program) == *client && writes(service, operation)));
-let waits = self.suspensions(*client).filter(|it| {
-let line = program.thread_code(it.1).lines.get(usize::from(it.2));
-matches!(line, Some(Instruction::Call(call)) if writes(call.service, call.operation))
-});
-let mut instants = issues.map(|it| it.0).chain(waits.map(|it| it.0));
-instants.any(|at| history.believes(*client, lock, at) && self.grants.holds(lock, *client, at))
-})?;
+            let issues = self.signals().filter(|it| match *it.1 {
+                Signal::Calls(agent, service, operation) => {
+                    agent.client(program) == *client && writes(service, operation)
+                }
+                _ => false,
+            });
+            let waits = self.suspensions(*client).filter(|it| {
+                match program.thread_code(it.1).lines.get(usize::from(it.2)) {
+                    Some(Instruction::Call(call)) => writes(call.service, call.operation),
+                    _ => false,
+                }
+            });
+            let mut instants = issues.map(|it| it.0).chain(waits.map(|it| it.0));
+            instants.any(|at| {
+                history.believes(*client, lock, at) && self.grants.holds(lock, *client, at)
+            })
+        })?;
         history
             .last_belief(client, lock, self.begin)
             .map(Witness::FailingLeader)

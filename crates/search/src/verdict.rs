@@ -101,7 +101,7 @@ impl Findings {
                 property.is_about_loops() || self.unreached_trigger(property).is_some()
             }
             Cutoff::MissingWant => matches!(property, Property::StuckLock | Property::WorkDone),
-            Cutoff::InstantSection => property == Property::BeliefOverlap,
+            Cutoff::InstantSection | Cutoff::EndedHold => property == Property::BeliefOverlap,
             Cutoff::UnclearHolder => matches!(
                 property,
                 Property::BeliefOverlap | Property::StuckLock | Property::WorkDone

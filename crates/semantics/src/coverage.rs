@@ -231,6 +231,31 @@ impl Coverage {
         }
     }
 
+    /// The program with a jump in place of each branch that always went one way.
+    #[must_use]
+    pub fn pruned(&self, program: &Program) -> Program {
+        let mut pruned = program.clone();
+        for (code, it) in (0..).zip(&mut pruned.codes) {
+            for (pc, line) in (0..).zip(&mut it.lines) {
+                let (Instruction::Branch(_, otherwise), Some(here)) =
+                    (&*line, place(program, code, pc))
+                else {
+                    continue;
+                };
+                let gap = self
+                    .never
+                    .iter()
+                    .find(|it| place(program, it.code, it.pc) == Some(here));
+                match gap.map(|it| &it.what) {
+                    Some(UncoveredKind::NeverSo) => *line = Instruction::Jump(*otherwise),
+                    Some(UncoveredKind::AlwaysSo) => *line = Instruction::Jump(pc + 1),
+                    _ => {}
+                }
+            }
+        }
+        pruned
+    }
+
     /// The coverage that an interpreter recorded.
     #[must_use]
     pub fn of(program: &Program, taken: &CoverageRecorder) -> Coverage {

@@ -109,6 +109,7 @@ fn section(rng: &mut Rng, may_nest: bool) -> String {
         "hold",
         "hold",
         "hold\nunder",
+        "wait 4\nhold",
         "start valid for 2\nhold while valid",
     ]);
     let work = match may_nest && rng.once_in(3) {

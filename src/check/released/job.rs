@@ -13,6 +13,8 @@ use crate::check::search::Method;
 use crate::check::search::Query;
 
 /// One search of a model configuration: for its built-in properties, or for one [selected](Job::selected) property.
+///
+/// `leaked-lock` is no [`Property`], so it has a job only if it is named alone. [`Checker`](crate::Checker) checks it.
 #[derive(Clone, Debug)]
 pub struct Job {
     /// The name of the model.

@@ -125,7 +125,7 @@ pub(in crate::report) fn result(check: &CheckResult) -> String {
     if has_passed && !check.bounds().is_empty() {
         text += " within bounds";
     }
-    let reasons = names_by(check, |row| match (row.status, &row.verdict) {
+    let mut reasons = names_by(check, |row| match (row.status, &row.verdict) {
         (Status::Finding | Status::Note, Verdict::Violated(_)) => {
             has_passed.then_some("tolerated violations")
         }
@@ -134,6 +134,12 @@ pub(in crate::report) fn result(check: &CheckResult) -> String {
         (status, _) if status.is_failure() => Some(row.word()),
         _ => row.vacuity().map(|_| "vacuous"),
     });
+    if has_passed && let Some(count) = check.rows().find_map(PropertyResult::only_proved_for) {
+        reasons.push(format!(
+            "some proofs are only for {}",
+            counted(count, "client")
+        ));
+    }
     if !reasons.is_empty() {
         let _ = write!(text, " ({})", reasons.join("; "));
     }

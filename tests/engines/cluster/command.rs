@@ -58,7 +58,7 @@ fn large() -> NamedTempFile {
     ))
 }
 
-/// The report without the search time.
+/// The report without the search time, and without the list of searches, of which a cluster needs more.
 fn without_times(report: &str) -> String {
     let line = |line: &str| match line.split_once(", depth ") {
         Some((counts, depth_and_time)) => {
@@ -67,7 +67,12 @@ fn without_times(report: &str) -> String {
         }
         None => line.to_string(),
     };
-    let lines: Vec<_> = report.lines().map(line).collect();
+    let mut is_search = false;
+    let lines = report.lines().filter(|it| {
+        is_search = it.starts_with("    first search") || is_search && it.starts_with("    ");
+        !is_search
+    });
+    let lines: Vec<_> = lines.map(line).collect();
     assert!(lines.iter().any(|line| line.contains("SECONDS")));
     lines.join("\n")
 }

@@ -207,7 +207,7 @@ fn a_value_is_used_or_reported() {
             "{values:?}: {remarks}"
         );
     }
-    let ambiguous = read(&acquisitions(named(":x", ":y"))).unwrap_err();
+    let ambiguous = read(acquisitions(named(":x", ":y"))).unwrap_err();
     assert!(ambiguous.message.contains("--map client=value"));
     let error = read_mapped(&acquisitions(named("1", "2")), "lock=value.id").unwrap_err();
     assert!(error.message.contains("matches nothing"));

@@ -4,7 +4,7 @@
 //! other contenders of its client for that lock or a conflicting one, or if its holds can nest.
 
 use super::missing_annotations::Site;
-use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::control_flow::{reach, reach_from};
 use crate::program::{
     ClientId, Code, Instruction, Literal, LockId, Pc, Program, ThreadId, Type, Variable,
 };
@@ -161,63 +161,6 @@ impl Program {
                 .find(|it| *it.1 == Instruction::Want(lock))?;
             Some((self.threads[usize::from(thread)].code, pc, lock))
         })
-    }
-
-    /// A `hold` whose section always ends in the step in which it begins, so that no state shows it.
-    pub fn instant_section(&self) -> Option<Site> {
-        (0..).zip(&self.codes).find_map(|(id, code)| {
-            (0..).zip(&code.lines).find_map(|(pc, line)| {
-                let Instruction::Hold { lock, .. } = *line else {
-                    return None;
-                };
-                let lines = &code.lines;
-                let ends = self.ends_of_step(code, pc, lock);
-                let is_outer_drop = |at: &Pc| {
-                    matches!(lines[usize::from(*at)], Instruction::Drop(_))
-                        && !code.is_inner_drop(*at, lock)
-                };
-                let begins_section = || {
-                    let outside = (0..lines.len())
-                        .filter(|it| *it == 0 || lines[*it] == Instruction::Drop(lock));
-                    reach_from(lines, outside.collect(), &|it| lines[it].holds(lock))
-                        [usize::from(pc)]
-                };
-                (ends.iter().all(is_outer_drop) && begins_section()).then_some((id, pc, lock))
-            })
-        })
-    }
-
-    /// Whether a client can execute a `hold` and a `drop` in one step.
-    pub fn can_hold_for_no_time(&self, client: ClientId, lock: LockId) -> bool {
-        self.codes_of(client).any(|code| {
-            let lines = &self.codes[usize::from(code)].lines;
-            let same_step = reach(lines, &|it| it.holds(lock), &Instruction::ends_step);
-            lines
-                .iter()
-                .zip(same_step)
-                .any(|it| it == (&Instruction::Drop(lock), true))
-        })
-    }
-
-    /// The first `drop` or possible end of the step on each path from a `hold`.
-    fn ends_of_step(&self, code: &Code, hold: Pc, lock: LockId) -> Vec<Pc> {
-        let lines = &code.lines;
-        let is_end = |at: usize| match &lines[at] {
-            // A variable index expands to one instruction for each lock.
-            Instruction::Drop(_) => lines
-                .iter()
-                .zip(&code.spans)
-                .any(|it| it == (&Instruction::Drop(lock), &code.spans[at])),
-            Instruction::Call(call) => {
-                self.callee(call).waits || self.network.delay(call.service).is_some()
-            }
-            line => line.ends_step() || successors(lines, at).is_empty(),
-        };
-        let reached = (0..).zip(reach_from(lines, vec![hold.into()], &is_end));
-        reached
-            .filter(|it: &(Pc, bool)| it.1 && is_end(it.0.into()))
-            .map(|it| it.0)
-            .collect()
     }
 }
 

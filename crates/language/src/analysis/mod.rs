@@ -14,6 +14,7 @@ pub mod queries;
 mod reachable;
 mod released;
 mod repeated_writes;
+mod sections;
 pub mod steps;
 mod threads;
 pub mod unassigned;

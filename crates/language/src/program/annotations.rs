@@ -15,6 +15,8 @@ pub struct Annotations {
     pub marked_locks: BTreeMap<(CodeId, Pc), Vec<Vec<LockId>>>,
     /// The threads that keep their own holds.
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
+    /// Where a thread relies on a hold that another thread can end.
+    pub shared_work: BTreeSet<(CodeId, Pc, LockId)>,
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
@@ -22,6 +24,8 @@ pub struct Annotations {
     pub includes_leaks: bool,
     /// In an older file, whether a leader is assumed to have no work if its writes fail.
     pub assumes_idle_leaders: bool,
+    /// In an older file, whether a belief without end is assumed to have no gaps, if there are too many holders to tell.
+    pub assumes_beliefs_without_gaps: bool,
     /// In an older file, whether the servers of a service are assumed to keep unrelated data.
     pub assumes_unrelated_replicas: bool,
     /// Where a thread takes its client's newest grant. A written `under` is an `Either` with one target.
@@ -53,6 +57,11 @@ impl Annotations {
     /// The locks that an `under` at an instruction names.
     pub fn under_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.under, code, pc)
+    }
+
+    /// The locks whose shared hold an instruction relies on.
+    pub fn shared_work_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
+        locks_at(&self.shared_work, code, pc)
     }
 
     /// The locks that a call is assumed to ask for.

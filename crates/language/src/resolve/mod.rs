@@ -135,6 +135,7 @@ fn resolve_once(
         report.unlocated(why);
     }
     program.add_contenders();
+    program.properties.annotations.shared_work = program.shared_work();
     program.number_writes();
     size::check_state(&env, &program, &mut report);
     if durations.is_some() {

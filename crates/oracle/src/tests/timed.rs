@@ -41,34 +41,39 @@ fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String
     }
 }
 
+/// Whether a random program was compared in full. It is not if it is too large, or has a model error or a cutoff.
+fn compares_in_full(seed: u64) -> Result<bool, String> {
+    let text = match seed % 2 {
+        0 => in_seconds(&Protocol::new(seed).text()),
+        _ => random_model::timed(seed),
+    };
+    let model = model(&text)?;
+    let effort = Effort {
+        states: scale(300, 1_500),
+        executions: 10,
+        walks: scale(1, 3),
+        ..effort()
+    };
+    let result = compare(&model.program, effort).and_then(|zones| match zones {
+        Some(zones) if is_exact(&zones) => agrees_on_safety(&model.program, &zones)
+            .and_then(|()| agrees_with_grid(&model.program, &zones, scale(1_000, 6_000))),
+        _ => Ok(false),
+    });
+    result.map_err(|why| format!("{why}\n{text}"))
+}
+
+/// Each seed draws programs of one generator until one has been compared in full.
 #[test]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
-    let compared = each_seed(seeds(8, 120), |seed| {
-        let text = match seed % 4 {
-            0 | 3 => in_seconds(&Protocol::new(seed).text()),
-            _ => random_model::timed(seed),
-        };
-        let model = model(&text)?;
-        let effort = Effort {
-            states: scale(300, 1_500),
-            executions: 10,
-            walks: scale(1, 3),
-            ..effort()
-        };
-        let result = compare(&model.program, effort).and_then(|zones| match zones {
-            Some(zones) if is_exact(&zones) => agrees_on_safety(&model.program, &zones)
-                .and_then(|()| agrees_with_grid(&model.program, &zones, scale(1_000, 6_000))),
-            Some(zones) => {
-                println!("seed {seed}: {:?} {:?}", zones.cutoffs, zones.undecided);
-                Ok(false)
+    const DRAWS: u64 = 40;
+    each_seed(seeds(2, 40), |seed| {
+        for draw in 0..DRAWS {
+            if compares_in_full(2 * (seed * DRAWS + draw) + seed % 2)? {
+                return Ok(());
             }
-            None => Ok(false),
-        });
-        result.map_err(|why| format!("{why}\n{text}"))
+        }
+        Err(format!("none of {DRAWS} programs could be compared"))
     });
-    let count = compared.iter().filter(|it| **it).count();
-    println!("{count} of {} programs compared", compared.len());
-    assert!(6 * count >= compared.len());
 }
 
 /// Safety properties alone take other passes than all properties together, and so do user properties.

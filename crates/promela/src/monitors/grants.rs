@@ -43,6 +43,8 @@ pub(super) struct Grants {
     /// For each guarded value, the highest grant that is older than that of one of its writes.
     overtaken: BTreeMap<DataId, String>,
     dropped: BTreeMap<ClientId, String>,
+    /// Whether a thread with rivals has obtained a grant by its own call.
+    obtained: BTreeMap<Agent, String>,
     in_handler: BTreeMap<ClientId, String>,
     sent_by_handler: BTreeMap<ThreadId, String>,
 }
@@ -75,6 +77,11 @@ impl Grants {
             );
             for &TrackedAgent { agent, .. } in &tracked.agents {
                 let name = agent.name(cx.program);
+                if agent.rival(cx.program, id).is_some() {
+                    grants
+                        .obtained
+                        .insert(agent, declare(format!("{name} obtained"), 1));
+                }
                 grants.numbers.insert(
                     Actor::Agent(agent),
                     declare(format!("grant of {name}"), MAX_GRANT),
@@ -240,13 +247,18 @@ impl Grants {
                 Agent::Handler(_) if id == cx.program.sender(id) => "1".to_owned(),
                 _ => "0".to_owned(),
             });
-            let asks = self.can_miss(client).then(|| attempts.is_open(agent));
+
             let is_active = match agent {
                 Agent::Thread(_) => "1".to_owned(),
                 Agent::Handler(_) => or_zero(self.in_handler.get(&client)),
             };
             let of_rival =
                 caller.filter(|it| cx.program.is_rival(cx.program.sender(*it), self.lock));
+            let obtained = self.obtained.get(&agent);
+            let keeps = of_rival.map(|id| all([not(&self.is_handler(cx, id)), or_zero(obtained)]));
+            let asks = self
+                .can_miss(client)
+                .then(|| all([attempts.is_open(agent), not(&any(keeps))]));
             let stays = of_rival.zip(agent.thread()).map(|(id, it)| {
                 all([
                     not(&self.is_handler(cx, id)),
@@ -259,11 +271,15 @@ impl Grants {
                 format!("({} == {last})", self.of(Actor::Agent(agent))),
             ]);
             let takes = any([
-                all([is_active, any(calls.into_iter().chain(asks))]),
+                all([is_active, any(calls.clone().into_iter().chain(asks))]),
                 follows,
             ]);
 
             block.extend(when(&takes, self.take(agent, &next)));
+            block.extend(when(
+                &any(calls),
+                Vec::from_iter(obtained.map(|it| set(it, 1))),
+            ));
         }
         block.extend([set(newest, next), set(last, newest)]);
         block.extend(clear(self.dropped.get(&client)));
@@ -316,7 +332,13 @@ impl Grants {
                     }
                 };
                 agents
-                    .flat_map(|(client, it)| self.take(it.agent, &number(client, it.runs_at_first)))
+                    .flat_map(|(client, it)| {
+                        [
+                            self.take(it.agent, &number(client, it.runs_at_first)),
+                            clear(self.obtained.get(&it.agent)),
+                        ]
+                        .concat()
+                    })
                     .collect()
             }
             Observation::Sent {
@@ -357,24 +379,33 @@ impl Grants {
         let unknown = |condition: &str, cutoff: Cutoff| {
             when(condition, vec![print("unknown", cutoff.reason())])
         };
-        match *signal {
+        let take_newest = |agent: Agent| {
+            let own = self.number(agent.client(cx.program));
+            let mut block = self.take(agent, &own);
+            if let Some(number) = self.numbers.get(&Actor::Agent(agent)) {
+                block.extend(when(
+                    &not(&own),
+                    on_node(agent)
+                        .filter(|it| *it != own)
+                        .map(|it| set_max(number, &it))
+                        .collect(),
+                ));
+            }
+            block
+        };
+        let block = match *signal {
             Signal::TakesGrant(agent, lock) if lock == self.lock => {
-                let own = self.number(agent.client(cx.program));
-                let mut block = self.take(agent, &own);
+                let mut block = when(
+                    &not(&or_zero(self.obtained.get(&agent))),
+                    take_newest(agent),
+                );
                 if assuming(agent).is_some_and(|it| it.shows_tokens) {
+                    let own = self.number(agent.client(cx.program));
                     block.extend(unknown(&not(&own), Cutoff::ForgottenGrant));
-                }
-                if let Some(number) = self.numbers.get(&Actor::Agent(agent)) {
-                    block.extend(when(
-                        &not(&own),
-                        on_node(agent)
-                            .filter(|it| *it != own)
-                            .map(|it| set_max(number, &it))
-                            .collect(),
-                    ));
                 }
                 block
             }
+            Signal::Shares(thread, lock) if lock == self.lock => take_newest(Agent::Thread(thread)),
             Signal::Starts(starter, thread) => {
                 self.take(Agent::Thread(thread), &self.of(Actor::Agent(starter)))
             }
@@ -415,7 +446,9 @@ impl Grants {
                 }
             }
             _ => Vec::new(),
-        }
+        };
+        let agent = signal.ends_own_grant(self.lock);
+        [block, clear(agent.and_then(|it| self.obtained.get(&it)))].concat()
     }
 
     pub(super) fn rank_length(&self) -> usize {

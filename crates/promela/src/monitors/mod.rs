@@ -210,6 +210,14 @@ impl<'a> Monitors<'a> {
                         &self.gets_by_timer(lock, cx.program.client_of(thread)),
                         self.lock(lock).attempts.end_own(thread),
                     ),
+                    Signal::ReliesOnHold(client, lock)
+                        if cx.asked.contains(Property::BeliefOverlap) =>
+                    {
+                        when(
+                            &not(&self.lock(lock).beliefs.holds(client)),
+                            vec![crate::syntax::print("unknown", Cutoff::EndedHold.reason())],
+                        )
+                    }
                     Signal::NestsTooDeep => {
                         vec![crate::syntax::print("unknown", Cutoff::Nesting.reason())]
                     }

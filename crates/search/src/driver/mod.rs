@@ -353,6 +353,12 @@ impl<'a> Driver<'a> {
         findings.bounds.extend(self.bounds.iter().cloned());
         findings.bounds.extend(in_flight::bound(program, &findings));
         findings.cutoffs.extend(known_in_advance(program, *asked));
+        if findings.unviolated.contains(Property::BeliefOverlap)
+            && let Some(coverage) = &findings.coverage
+            && coverage.pruned(program).instant_section().is_some()
+        {
+            findings.cutoffs.insert(Cutoff::InstantSection);
+        }
         let selected = program.selected_property();
         let has_deadline =
             selected.is_some_and(|it| matches!(it.kind, PropertyKind::Response(Some(_))));

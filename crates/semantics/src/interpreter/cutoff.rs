@@ -49,13 +49,15 @@ pub enum Cutoff {
     UnclearHolder,
     /// A thread writes guarded data although its `under` has found no grant.
     UnderWithoutGrant,
+    /// A thread works on a shared hold that has ended.
+    EndedHold,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 22] = [
+    pub const ALL: [Cutoff; 23] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -77,8 +79,20 @@ impl Cutoff {
         Cutoff::InstantSection,
         Cutoff::UnclearHolder,
         Cutoff::UnderWithoutGrant,
+        Cutoff::EndedHold,
         Cutoff::LiveIds,
     ];
+
+    /// Whether it asks for an annotation or a label that formats before 5 did not need, and that cannot be guessed.
+    pub fn is_about_unseen_section(self) -> bool {
+        matches!(
+            self,
+            Cutoff::InstantSection
+                | Cutoff::UnclearHolder
+                | Cutoff::UnderWithoutGrant
+                | Cutoff::EndedHold
+        )
+    }
 
     /// What happened, and the way out.
     pub fn reason(self) -> &'static str {
@@ -145,6 +159,9 @@ impl Cutoff {
             }
             Cutoff::UnderWithoutGrant => {
                 "a thread writes although its `under` finds no grant on its node; make the writer a thread of the holder, or put it on the holder's node"
+            }
+            Cutoff::EndedHold => {
+                "a thread is still in a shared section when its client does not act as holder; let only the last thread `drop`, and say `hold` at the end of each thread's work to see what an early unlock does"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -59,6 +59,8 @@ pub enum Signal {
     Holds(ThreadId, LockId),
     /// Such a thread executes `under`.
     Shares(ThreadId, LockId),
+    /// A thread is at a line that relies on its client's hold.
+    ReliesOnHold(ClientId, LockId),
     /// A thread opens more holds than are counted.
     NestsTooDeep,
     /// A thread is at a line with this [number](fencepost_language::program::annotations::Annotations::writes).
@@ -75,6 +77,18 @@ pub enum Signal {
     HandlerBegins(ClientId),
     /// It ends.
     HandlerEnds(ClientId),
+}
+
+impl Signal {
+    /// The agent that from now on is not tied to the grant that it has obtained itself.
+    pub fn ends_own_grant(&self, lock: LockId) -> Option<Agent> {
+        match *self {
+            Signal::Wants(agent, it) | Signal::Drops(agent, it) if it == lock => Some(agent),
+            Signal::Shares(thread, it) if it == lock => Some(Agent::Thread(thread)),
+            Signal::Starts(_, thread) => Some(Agent::Thread(thread)),
+            _ => None,
+        }
+    }
 }
 
 /// A call or `send` of a thread. Those of a handler name the first thread of its client.
@@ -187,7 +201,10 @@ impl Agent {
         let takes = annotations
             .under_at(code, pc)
             .map(move |lock| Signal::TakesGrant(self, lock));
-        passes.into_iter().chain(takes).chain(issues)
+        let relies = annotations
+            .shared_work_at(code, pc)
+            .map(move |lock| Signal::ReliesOnHold(self.client(program), lock));
+        passes.into_iter().chain(takes).chain(issues).chain(relies)
     }
 
     /// The signals that precede the request at an instruction.

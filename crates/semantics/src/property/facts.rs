@@ -71,12 +71,17 @@ impl ThreadCode {
                         _ => false,
                     })
         };
-        let writes = (0..).zip(&program.thread_code(thread).lines).flat_map(|(pc, line)| {
-let is_called = move |it: &&(_, _, _)| matches!(line, Instruction::Call(call) if (call.service, call.operation) == (it.0, it.1));
-work.iter().filter(is_called).map(move |it| (pc, it.2))
-});
+        let mut writes = BTreeSet::new();
+        for (pc, line) in (0..).zip(&program.thread_code(thread).lines) {
+            if let Instruction::Call(call) = line {
+                let called = work
+                    .iter()
+                    .filter(|it| (it.0, it.1) == (call.service, call.operation));
+                writes.extend(called.map(|it| (pc, it.2)));
+            }
+        }
         ThreadCode {
-            writes: writes.collect(),
+            writes,
             marked: annotations
                 .indefinitely
                 .iter()

@@ -36,6 +36,8 @@ pub(crate) struct GrantOrder {
     origins: Vec<(ClientId, ThreadId)>,
     /// Whether a handler has sent a message that can obtain a grant, which no thread then takes.
     of_handler: BTreeMap<ThreadId, SlotIndex>,
+    /// Whether a thread with rivals has obtained a grant by its own call, which it then keeps at `hold`.
+    obtained: BTreeMap<Agent, SlotIndex>,
     /// The operations that can write guarded data, if a checked property depends on their grant.
     writes: BTreeSet<(ServiceId, u8)>,
 }
@@ -64,12 +66,16 @@ impl GrantOrder {
     ) -> GrantOrder {
         let of = of_lock(program, lock);
         let (mut principals, mut clients) = (Vec::new(), Vec::new());
+        let mut obtained = BTreeMap::new();
         for ((id, known), tracked) in (0..).zip(&program.clients).zip(tracking.clients) {
             let owner = Owner::Client(id);
             let mut flag =
                 |name: &str, what: &str| layout.plain(format!("{name}: {what}{of}"), 1, owner);
             for &TrackedAgent { agent, .. } in &tracked.agents {
                 let name = agent.name(program);
+                if agent.rival(program, lock).is_some() {
+                    obtained.insert(agent, flag(&name, "obtained its grant"));
+                }
                 principals.push((
                     Principal::Agent(agent),
                     format!("{name}: order of its grant{of}"),
@@ -134,6 +140,7 @@ impl GrantOrder {
                 .map(|it| (program.client_of(it), program.sender(it)))
                 .collect(),
             of_handler,
+            obtained,
             writes: tracking.writes,
         }
     }
@@ -268,6 +275,19 @@ impl GrantOrder {
         self.ranks.copy(memory, from, Principal::Agent(agent));
     }
 
+    fn has_obtained(&self, memory: &[u16], agent: Agent) -> bool {
+        self.obtained
+            .get(&agent)
+            .is_some_and(|it| get(memory, *it) == 1)
+    }
+
+    fn take_newest(&self, memory: &mut [u16], agent: Agent) {
+        let client = self.client_of(agent);
+        let own = Some(Principal::Client(client)).filter(|it| self.rank(memory, *it) > 0);
+        let from = own.or_else(|| self.newest_on_node(memory, client));
+        self.take(memory, agent, from);
+    }
+
     fn begin_grant(
         &self,
         attempts: &Attempts,
@@ -290,6 +310,9 @@ impl GrantOrder {
             }
             _ => Some(Agent::Thread(self.origins[usize::from(it)].1)),
         });
+        let is_of_rival = caller.and_then(Agent::thread).is_some_and(|it| {
+            rivals.contains(it, self.lock) && self.origins[usize::from(it)].0 == id
+        });
         let takes = |agent: &Agent| {
             // A handler takes the newest grant when it begins, and has none in between.
             let is_active = matches!(agent, Agent::Thread(_))
@@ -297,11 +320,9 @@ impl GrantOrder {
             let mut own = attempts
                 .of(id, self.lock)
                 .filter(|it| self.reads_attempts(id) && it.agent == *agent);
-            is_active && (Some(*agent) == caller || own.any(|it| it.is_open(memory)))
+            let keeps = is_of_rival && self.has_obtained(memory, *agent);
+            is_active && (Some(*agent) == caller || !keeps && own.any(|it| it.is_open(memory)))
         };
-        let is_of_rival = caller.and_then(Agent::thread).is_some_and(|it| {
-            rivals.contains(it, self.lock) && self.origins[usize::from(it)].0 == id
-        });
         let is_separate = |it| rivals.is_separate(memory, it, self.lock) == 1;
         let follows = |agent: &Agent| {
             continues
@@ -315,6 +336,8 @@ impl GrantOrder {
             .into_iter()
             .for_each(|it| self.take(memory, it, Some(newest)));
         put(memory, client.dropped.as_ref(), 0);
+        let caller = caller.filter(|_| is_of_rival);
+        put(memory, caller.and_then(|it| self.obtained.get(&it)), 1);
     }
 
     pub(crate) fn record(
@@ -344,6 +367,7 @@ impl GrantOrder {
                 let is_up = matches!(input.seen, Observation::Restarted(_));
                 for id in self.on_node(node) {
                     for it in &self.client(id).agents {
+                        put(memory, self.obtained.get(&it.agent), 0);
                         self.take(
                             memory,
                             it.agent,
@@ -397,12 +421,16 @@ impl GrantOrder {
     }
 
     pub(crate) fn signal(&self, memory: &mut [u16], signal: &Signal) {
+        let agent = signal.ends_own_grant(self.lock);
+        put(memory, agent.and_then(|it| self.obtained.get(&it)), 0);
         match *signal {
-            Signal::TakesGrant(agent, lock) if lock == self.lock => {
-                let client = self.client_of(agent);
-                let own = Some(Principal::Client(client)).filter(|it| self.rank(memory, *it) > 0);
-                let from = own.or_else(|| self.newest_on_node(memory, client));
-                self.take(memory, agent, from);
+            Signal::TakesGrant(agent, lock)
+                if lock == self.lock && !self.has_obtained(memory, agent) =>
+            {
+                self.take_newest(memory, agent);
+            }
+            Signal::Shares(thread, lock) if lock == self.lock => {
+                self.take_newest(memory, Agent::Thread(thread));
             }
             Signal::Starts(starter, thread) => self.take(
                 memory,

@@ -81,10 +81,15 @@ impl Liveness {
             .fold(marks::TICK | marks::WROTE | marks::WANTED, |all, it| {
                 all | it
             });
-        let conditions = Builder::new(program, uses, ghost, &liveness.codes).conditions(asked);
-        liveness.is_incomplete = conditions
-            .and_then(|it| liveness.encode(&it, reserved))
-            .is_none();
+        let builder = Builder::new(program, uses, ghost, &liveness.codes);
+        let mut fits = |with_gaps| {
+            let conditions = builder.conditions(asked, with_gaps);
+            conditions
+                .and_then(|it| liveness.encode(&it, reserved))
+                .is_some()
+        };
+        liveness.is_incomplete =
+            !(fits(true) || program.annotations().assumes_beliefs_without_gaps && fits(false));
         liveness.names_clients = program.checks_starvation() && !liveness.loops.is_empty();
         liveness
     }

@@ -76,8 +76,8 @@ pub struct SignalOutput {
     pub missing_want: Option<Cutoff>,
     /// Likewise, if it is under no grant.
     pub missing_grant: Option<Cutoff>,
-    /// Likewise, if it is a `hold` that is not counted.
-    pub nesting: Option<Cutoff>,
+    /// Likewise, if it is a `hold` that is not counted, or work on a hold that has ended.
+    pub unseen_hold: Option<Cutoff>,
     /// What it violates.
     pub violated: PropertySet,
 }
@@ -88,7 +88,7 @@ impl SignalOutput {
         self.missing_want
             .into_iter()
             .chain(self.missing_grant)
-            .chain(self.nesting)
+            .chain(self.unseen_hold)
     }
 }
 
@@ -168,7 +168,11 @@ impl Monitors {
                 .then_some(Property::LostUpdate)
                 .into_iter()
                 .collect(),
-            nesting: self.nesting(signal),
+            unseen_hold: match self.relied_on(signal) {
+                Some((client, lock)) => (!self.ghost.beliefs.believes(memory, client, lock))
+                    .then_some(Cutoff::EndedHold),
+                None => self.nesting(signal),
+            },
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),
             missing_want: self
@@ -191,12 +195,25 @@ impl Monitors {
     pub fn signal_footprint(&self, signal: &Signal) -> Option<Footprint> {
         let mut footprint = Footprint::default();
         self.ghost.add_signal_footprint(signal, &mut footprint);
+        if let Some((client, lock)) = self.relied_on(signal) {
+            self.ghost.beliefs.add_reads(client, lock, &mut footprint);
+        }
         let has_mark = self
             .liveness
             .add_signal_footprint(&self.ghost, signal, &mut footprint)
             | self.add_acquisition(self.acquisition(signal), &mut footprint);
         (has_mark || self.nesting(signal).is_some() || footprint != Footprint::default())
             .then(|| footprint.finish())
+    }
+
+    /// The belief that a signal relies on, if that matters to the checked properties.
+    fn relied_on(&self, signal: &Signal) -> Option<(ClientId, LockId)> {
+        match *signal {
+            Signal::ReliesOnHold(client, lock) if self.asked.contains(Property::BeliefOverlap) => {
+                Some((client, lock))
+            }
+            _ => None,
+        }
     }
 
     fn nesting(&self, signal: &Signal) -> Option<Cutoff> {

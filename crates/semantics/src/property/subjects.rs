@@ -14,7 +14,7 @@ use super::{Property, PropertySet};
 use crate::interpreter::observation::Observation;
 
 /// The properties whose subjects are recorded, each with the sentence that reports the absence of its subject.
-const PROPERTIES: [(Property, &str); 5] = [
+const PROPERTIES: [(Property, &str); 6] = [
     (
         Property::GrantOverlap,
         "too few clients are ever granted a lock to compete for it",
@@ -26,6 +26,10 @@ const PROPERTIES: [(Property, &str); 5] = [
     (
         Property::BeliefOverlap,
         "too few clients ever act as holder of a lock to compete for it",
+    ),
+    (
+        Property::BeliefWithoutEnd,
+        "no client ever has a quorum when it says `hold`",
     ),
     (
         Property::StaleOverwrite,
@@ -118,6 +122,11 @@ impl Subjects {
         }
         if let Some((client, lock, true)) = belief_change(input.seen) {
             self.add(Property::BeliefOverlap, lock, client);
+            if self.asked.contains(Property::BeliefWithoutEnd)
+                && ghost.ledger.holds_quorum(memory, lock, client)
+            {
+                self.add(Property::BeliefWithoutEnd, lock, client);
+            }
         }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)
@@ -136,6 +145,12 @@ impl Subjects {
         input: &Input<'_>,
         footprint: &mut Footprint,
     ) {
+        if self.asked.contains(Property::BeliefWithoutEnd)
+            && let Some((client, lock, _)) = belief_change(input.seen)
+            && !matches!(input.seen, Observation::Dropped(..))
+        {
+            ghost.ledger.add_quorum_reads(lock, client, footprint);
+        }
         if let Some((lock, thread)) = self.write(ghost, input)
             && let Some(order) = ghost.ledger.order(lock)
         {
@@ -160,7 +175,9 @@ impl Subjects {
             let own = clients(lock);
             let competes = |other: u64| own != 0 && other != 0 && (own | other).count_ones() > 1;
             match property {
-                Property::StaleOverwrite | Property::FalseRejection => own != 0,
+                Property::BeliefWithoutEnd
+                | Property::StaleOverwrite
+                | Property::FalseRejection => own != 0,
                 Property::BeliefOverlap if self.rivals.load(Relaxed).count_ones() > 1 => true,
                 _ => {
                     own.count_ones() as usize > self.sharing.permits(lock)

@@ -201,11 +201,14 @@ impl Program {
         };
         let observed = self.observed_variables(thread);
         forget.state.retain(|it| !observed.contains(it));
-// A hold outlives its thread.
-for lock in (0..).take(self.locks.len()) {
-for (_, own) in self.contenders(self.client_of(thread), lock) {
-forget.state.retain(|it| ![own.depth, own.mode].contains(&usize::from(*it)));
-} }
+        // A hold outlives its thread.
+        for lock in (0..).take(self.locks.len()) {
+            for (_, own) in self.contenders(self.client_of(thread), lock) {
+                forget
+                    .state
+                    .retain(|it| ![own.depth, own.mode].contains(&usize::from(*it)));
+            }
+        }
         // Values needed by handlers, beliefs and restarts outlive the thread and are live at every
         // yield point of its client.
         if !kind.handlers.is_empty()

@@ -28,9 +28,14 @@ impl GrantOrder {
     fn add_changes(&self, id: ClientId, footprint: &mut Footprint) {
         let client = self.client(id);
         let flags = client.dropped.into_iter().chain(client.in_handler);
+        let obtained = client
+            .agents
+            .iter()
+            .filter_map(|it| self.obtained.get(&it.agent).copied());
         self.ranks
             .slots()
             .chain(flags)
+            .chain(obtained)
             .for_each(|it| footprint.change(it));
     }
 
@@ -135,13 +140,19 @@ impl GrantOrder {
     }
 
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
+        let agent = signal.ends_own_grant(self.lock);
+        if let Some(flag) = agent.and_then(|it| self.obtained.get(&it)) {
+            footprint.write(*flag);
+        }
         let changed = match *signal {
             Signal::TakesGrant(agent, lock)
                 if lock == self.lock && (self.is_tracked(agent) || self.checks_token(agent)) =>
             {
                 agent
             }
-            Signal::Starts(_, thread) if self.is_tracked(Agent::Thread(thread)) => {
+            Signal::Starts(_, thread) | Signal::Shares(thread, _)
+                if self.is_tracked(Agent::Thread(thread)) =>
+            {
                 Agent::Thread(thread)
             }
             Signal::HandlerBegins(id) | Signal::HandlerEnds(id)

@@ -187,8 +187,8 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// `None` if there are too many conditions.
-    pub(super) fn conditions(&self, asked: PropertySet) -> Option<Conditions> {
+    /// `None` if there are too many conditions. Beliefs `with_gaps` take twice as many facts.
+    pub(super) fn conditions(&self, asked: PropertySet, with_gaps: bool) -> Option<Conditions> {
         let mut all = Conditions::default();
         for &(party, lock) in self
             .holders
@@ -201,11 +201,13 @@ impl<'a> Builder<'a> {
             });
             let acts = facts(Fact::BelievesWithoutQuorum, &own)
                 .or(events(Event::HoldsWithoutQuorum, &instant));
-            all.exact.push(
-                Condition::new(Property::BeliefWithoutEnd)
+            let any = Condition::new(Property::BeliefWithoutEnd);
+            all.exact.push(match with_gaps {
+                true => any
                     .always(Fact::LacksQuorum, party, lock)
                     .again_and_again(acts),
-            );
+                false => any.always(Fact::BelievesWithoutQuorum, party, lock),
+            });
         }
         if self.program.checks_starvation() {
             let askers = self

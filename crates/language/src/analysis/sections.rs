@@ -1,0 +1,227 @@
+//! Finds the critical sections that the annotations may hide: those that take no time, and those that other code ends
+//! or excuses.
+
+use std::collections::BTreeSet;
+
+use super::missing_annotations::Site;
+use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::operands::{Access, Operand};
+use crate::program::{Base, ClientId, Code, CodeId, Instruction, LockId, Pc, Program};
+
+impl Code {
+    /// The lines that every path reaches after an opening line, and before the next closing one.
+    fn between(
+        &self,
+        opens: &dyn Fn(usize) -> bool,
+        closes: &dyn Fn(&Instruction) -> bool,
+    ) -> BTreeSet<usize> {
+        let lines = &self.lines;
+        let starts = (0..lines.len()).filter(|at| *at == 0 || closes(&lines[*at]));
+        let is_outside = reach_from(lines, starts.collect(), opens);
+        (0..lines.len()).filter(|at| !is_outside[*at]).collect()
+    }
+
+    fn has(&self, line: Instruction) -> bool {
+        self.lines.contains(&line)
+    }
+}
+
+impl Program {
+    /// Where a thread works on a hold that another thread can end: a contender between its `under` and its `drop`, and
+    /// a helper in a single wait after its `under` or `hold`.
+    pub(crate) fn shared_work(&self) -> BTreeSet<Site> {
+        let mut sites = BTreeSet::new();
+        for (thread, known) in (0..).zip(&self.threads) {
+            for lock in (0..).take(self.locks.len()) {
+                let lines = || {
+                    self.codes_of(known.client)
+                        .flat_map(|it| &self.code(it).lines)
+                };
+                // A timer ends the hold for all threads alike.
+                let has_timer = lines().any(|it| {
+                    it.holds(lock)
+                        && matches!(
+                            it,
+                            Instruction::Hold {
+                                while_: Some(_),
+                                ..
+                            }
+                        )
+                });
+                if has_timer || !lines().any(|it| it.holds(lock)) {
+                    continue;
+                }
+                let work = match self.is_rival(thread, lock) {
+                    true => self.work_of_sharer(known.code, lock),
+                    false => self.work_of_helper(known.code, lock),
+                };
+                let work = work.into_iter().flat_map(Pc::try_from);
+                sites.extend(work.map(|pc| (known.code, pc, lock)));
+            }
+        }
+        sites
+    }
+
+    fn code(&self, id: CodeId) -> &Code {
+        &self.codes[usize::from(id)]
+    }
+
+    fn is_under(&self, code: CodeId, at: usize, lock: LockId) -> bool {
+        Pc::try_from(at).is_ok_and(|pc| self.annotations().under.contains(&(code, pc, lock)))
+    }
+
+    fn work_of_sharer(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
+        let (code, lines) = (self.code(id), &self.code(id).lines);
+        let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
+        let asking = code.between(&|at| lines[at] == want, &|it| it.holds(lock));
+        let shared = code.between(&|at| self.is_under(id, at, lock), &|it| {
+            *it == want || *it == drop
+        });
+        let can_drop = |at: usize| {
+            let later = reach_from(lines, vec![at], &|it| !shared.contains(&it));
+            lines.iter().zip(later).any(|it| it == (&drop, true))
+        };
+        let work = shared.difference(&asking).copied();
+        work.filter(|at| lines[*at].ends_step() && can_drop(*at))
+            .collect()
+    }
+
+    fn work_of_helper(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
+        let (code, lines) = (self.code(id), &self.code(id).lines);
+        // The properties of data and releases judge a helper that makes requests.
+        if code.has(Instruction::Want(lock))
+            || code.has(Instruction::Drop(lock))
+            || lines.iter().any(|it| it.request().is_some())
+        {
+            return BTreeSet::new();
+        }
+        let joins = |at: usize| lines[at].holds(lock) || self.is_under(id, at, lock);
+        let mut work = code.between(&joins, &|_| false);
+        work.retain(|at| {
+            matches!(lines[*at], Instruction::Wait { .. })
+                && !reach_from(lines, successors(lines, *at), &|_| false)[*at]
+        });
+        work
+    }
+
+    /// Each routine that does not ask for a lock, with a routine of its client that asks for it and drops it.
+    fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
+        let mut all = BTreeSet::new();
+        for client in (0..).take(self.clients.len()) {
+            for lock in (0..).take(self.locks.len()) {
+                let (mut askers, helpers): (Vec<_>, Vec<_>) = self
+                    .codes_of(client)
+                    .partition(|it| self.code(*it).has(Instruction::Want(lock)));
+                askers.retain(|it| self.code(*it).has(Instruction::Drop(lock)));
+                for asker in askers {
+                    all.extend(helpers.iter().map(|it| (*it, asker, lock)));
+                }
+            }
+        }
+        all
+    }
+
+    /// A helper's `drop`, with a thread that works on because the helper neither stops it nor sets a variable.
+    pub fn unheeded_drop(&self) -> Option<(Site, CodeId)> {
+        let tells = |line: &Instruction| {
+            let sets_state = line.operands().any(|it| match it {
+                Operand::Place(place, Access::Overwrite | Access::Update) => {
+                    matches!(place.base, Base::Client(_) | Base::Node(_))
+                }
+                _ => false,
+            });
+            sets_state
+                || matches!(
+                    line,
+                    Instruction::StopThread(_) | Instruction::StartThread(_)
+                )
+        };
+        self.helpers()
+            .into_iter()
+            .find_map(|(helper, asker, lock)| {
+                let (own, worker) = (&self.code(helper).lines, self.code(asker));
+                let drop = Instruction::Drop(lock);
+                let (pc, _) = (0..).zip(own).find(|it| *it.1 == drop)?;
+                let section = worker.between(&|at| worker.lines[at].holds(lock), &|it| *it == drop);
+                let works = section
+                    .iter()
+                    .any(|at| matches!(worker.lines[*at], Instruction::Wait { .. }));
+                (works && !own.iter().any(tells)).then_some(((helper, pc, lock), asker))
+            })
+    }
+
+    /// A mark in a thread that only renews a lock, with the unmarked thread that it renews for.
+    pub fn marked_watchdog(&self) -> Option<(Site, CodeId)> {
+        let mark = |code| {
+            self.annotations()
+                .indefinitely
+                .iter()
+                .find(|it| it.0 == code)
+        };
+        self.helpers()
+            .into_iter()
+            .find_map(|(helper, asker, lock)| {
+                let only_renews = self.granted_by(helper).contains(&lock)
+                    && self.guards_of_writes(helper).is_empty();
+                let (_, pc) = mark(helper).filter(|_| only_renews && mark(asker).is_none())?;
+                Some(((helper, *pc, lock), asker))
+            })
+    }
+
+    /// A `hold` whose section always ends in the step in which it begins, so that no state shows it.
+    pub fn instant_section(&self) -> Option<Site> {
+        (0..).zip(&self.codes).find_map(|(id, code)| {
+            (0..).zip(&code.lines).find_map(|(pc, line)| {
+                let Instruction::Hold { lock, .. } = *line else {
+                    return None;
+                };
+                let lines = &code.lines;
+                let ends = self.ends_of_step(code, pc, lock);
+                let is_outer_drop = |at: &Pc| {
+                    matches!(lines[usize::from(*at)], Instruction::Drop(_))
+                        && !code.is_inner_drop(*at, lock)
+                };
+                let begins_section = || {
+                    let outside = (0..lines.len())
+                        .filter(|it| *it == 0 || lines[*it] == Instruction::Drop(lock));
+                    reach_from(lines, outside.collect(), &|it| lines[it].holds(lock))
+                        [usize::from(pc)]
+                };
+                (ends.iter().all(is_outer_drop) && begins_section()).then_some((id, pc, lock))
+            })
+        })
+    }
+
+    /// Whether a client can execute a `hold` and a `drop` in one step.
+    pub fn can_hold_for_no_time(&self, client: ClientId, lock: LockId) -> bool {
+        self.codes_of(client).any(|code| {
+            let lines = &self.codes[usize::from(code)].lines;
+            let same_step = reach(lines, &|it| it.holds(lock), &Instruction::ends_step);
+            lines
+                .iter()
+                .zip(same_step)
+                .any(|it| it == (&Instruction::Drop(lock), true))
+        })
+    }
+
+    /// The first `drop` or possible end of the step on each path from a `hold`.
+    fn ends_of_step(&self, code: &Code, hold: Pc, lock: LockId) -> Vec<Pc> {
+        let lines = &code.lines;
+        let is_end = |at: usize| match &lines[at] {
+            // A variable index expands to one instruction for each lock.
+            Instruction::Drop(_) => lines
+                .iter()
+                .zip(&code.spans)
+                .any(|it| it == (&Instruction::Drop(lock), &code.spans[at])),
+            Instruction::Call(call) => {
+                self.callee(call).waits || self.network.delay(call.service).is_some()
+            }
+            line => line.ends_step() || successors(lines, at).is_empty(),
+        };
+        let reached = (0..).zip(reach_from(lines, vec![hold.into()], &is_end));
+        reached
+            .filter(|it: &(Pc, bool)| it.1 && is_end(it.0.into()))
+            .map(|it| it.0)
+            .collect()
+    }
+}
