@@ -1,6 +1,7 @@
 //! `fencepost audit`: what the verdicts on a recorded history mean for the exit code, and its reports.
 
 pub mod ci;
+pub mod html;
 pub mod json;
 pub mod text;
 

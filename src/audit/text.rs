@@ -87,7 +87,7 @@ fn counted(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-fn title(result: &PropertyResult) -> String {
+pub(super) fn title(result: &PropertyResult) -> String {
     let total = match result.verdict {
         Verdict::Violated => result.violations,
         _ => result.possible,
@@ -108,17 +108,25 @@ pub(super) fn findings(audit: &Audit, result: &PropertyResult) -> String {
     findings.join("\n")
 }
 
-/// What happened, and the lines that show it.
-pub(super) fn finding(audit: &Audit, finding: &Finding) -> String {
+pub(super) fn summary(finding: &Finding) -> String {
     let mut summary = format!("{}.", printable(&finding.message));
     if let Some(skew) = finding.skew {
         summary += &format!(" A skew of {} would explain it.", show_duration(skew));
     }
+    summary
+}
+
+/// What happened, and the lines that show it.
+pub(super) fn finding(audit: &Audit, finding: &Finding) -> String {
     let cells = |index: &usize| {
         [
             place(audit, *index),
             interval(audit, *index),
-            call(audit, *index),
+            format!(
+                "{}: {}",
+                printable(&audit.history.event(*index).client),
+                call(audit, *index)
+            ),
         ]
     };
     let rows: Vec<_> = finding.events.iter().map(cells).collect();
@@ -127,14 +135,14 @@ pub(super) fn finding(audit: &Audit, finding: &Finding) -> String {
     let lines = rows.iter().map(|[place, interval, call]| {
         format!("  {place:places$}  {interval:intervals$}  {call}\n")
     });
-    wrapped(&summary, "", "") + "\n" + &lines.collect::<String>()
+    wrapped(&summary(finding), "", "") + "\n" + &lines.collect::<String>()
 }
 
-fn place(audit: &Audit, index: usize) -> String {
+pub(super) fn place(audit: &Audit, index: usize) -> String {
     printable(&audit.history.place(index).to_string())
 }
 
-fn interval(audit: &Audit, index: usize) -> String {
+pub(super) fn interval(audit: &Audit, index: usize) -> String {
     let (event, Some(origin)) = (audit.history.event(index), audit.origin) else {
         return String::new();
     };
@@ -146,9 +154,9 @@ fn interval(audit: &Audit, index: usize) -> String {
     }
 }
 
-fn call(audit: &Audit, index: usize) -> String {
+pub(super) fn call(audit: &Audit, index: usize) -> String {
     let event = audit.history.event(index);
-    let mut text = format!("{}: {}", event.client, event.op.name());
+    let mut text = event.op.name().to_owned();
     if event.result != Outcome::Ok {
         text += &format!(" ({})", event.result.name());
     }

@@ -6,14 +6,14 @@ use std::time::Instant;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use fencepost::audit::{Request, ci, json, text};
+use fencepost::audit::{Request, ci, html, json, text};
 use fencepost::report::formats::test_suite::{self, Suite};
 use fencepost::report::sanitise::Sanitised;
 use fencepost_audit::{Alias, Dialect, Error, Property, Unit, Zone};
 use fencepost_trace::escape::printable;
 
 use super::output::wants_color;
-use super::outputs::{Format, Outputs, base};
+use super::outputs::{Format, Outputs, base, error_page};
 use super::{CliError, CliResult};
 
 /// Check the logs of a real lock, or a Jepsen history
@@ -99,6 +99,7 @@ impl Audit {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
                     text::report(&audit, color)
                 }),
+                Format::Html => Sanitised::plain(&html::report(&audit)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
                 Format::Junit => junit(ci::suite(&audit, began.elapsed()))?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),
@@ -115,6 +116,7 @@ impl Audit {
             Ok(match format {
                 Format::Human => to_file.then(|| Sanitised::plain(&message)),
                 Format::Json => None,
+                Format::Html => to_file.then(|| error_page(&message)),
                 Format::Junit => Some(junit(ci::error_suite(&file, error))?),
                 Format::Github => Some(Sanitised::annotations(&ci::error_annotation(
                     &file,

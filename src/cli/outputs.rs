@@ -9,6 +9,7 @@ use fencepost::check::{CheckResult, Conclusion, rendered};
 use fencepost::report::ReportOptions;
 use fencepost::report::formats::files::place;
 use fencepost::report::formats::{github, json, junit, text};
+use fencepost::report::html;
 use fencepost::report::sanitise::Sanitised;
 
 use super::errors::spec_errors;
@@ -25,6 +26,8 @@ pub(super) enum Format {
     Junit,
     /// GitHub Actions annotations on the model files
     Github,
+    /// One page with sequence diagrams
+    Html,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -208,6 +211,9 @@ impl Outputs {
                 Format::Junit => {
                     Sanitised::plain(&junit::report(checks, invocation).map_err(internal_error)?)
                 }
+                Format::Html => {
+                    Sanitised::plain(&html::render(checks, invocation).map_err(internal_error)?)
+                }
                 Format::Github => {
                     Sanitised::annotations(&github::report(checks, &base(), invocation))
                 }
@@ -227,6 +233,7 @@ impl Outputs {
                     to_file.then(|| Sanitised::plain(&(rendered(&errors, false) + "\n")))
                 }
                 Format::Json => None,
+                Format::Html => to_file.then(|| error_page(&rendered(&errors, false))),
                 Format::Junit => Some(Sanitised::plain(
                     &junit::load_errors(failures).map_err(internal_error)?,
                 )),
@@ -265,6 +272,10 @@ impl Outputs {
         let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
         on_stdout.try_for_each(|output| report(output.format, false)?.map_or(Ok(()), emit))
     }
+}
+
+pub(super) fn error_page(message: &str) -> Sanitised {
+    Sanitised::plain(&html::findings::of_error(message))
 }
 
 /// The directory from which GitHub resolves the paths of annotations.

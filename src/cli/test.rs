@@ -8,10 +8,11 @@ use clap::Args;
 use fencepost::report::formats::annotation::{Annotation, Severity};
 use fencepost::report::formats::files::place;
 use fencepost::report::formats::test_suite::{self, Outcome, Problem, Suite};
+use fencepost::report::html::findings;
 use fencepost::report::sanitise::Sanitised;
 use fencepost_harness::{Case, Options, Report, Status};
 
-use super::outputs::{Format, Outputs, base};
+use super::outputs::{Format, Outputs, base, error_page};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, write};
 
@@ -67,6 +68,7 @@ impl Test {
         self.outputs.write_each(|format, _| {
             Ok(Some(match format {
                 Format::Human => Sanitised::plain(&report.text()),
+                Format::Html => Sanitised::plain(&findings::of_test(&report)),
                 Format::Json => Sanitised::json(&report.json()),
                 Format::Junit => self.junit(&report.cases(), began.elapsed())?,
                 Format::Github => self.annotations(&report.cases()),
@@ -118,6 +120,7 @@ impl Test {
             Ok(match format {
                 Format::Human => to_file.then(|| Sanitised::plain(&message)),
                 Format::Json => None,
+                Format::Html => to_file.then(|| error_page(&message)),
                 Format::Junit => Some(self.junit(&cases, time)?),
                 Format::Github => Some(self.annotations(&cases)),
             })

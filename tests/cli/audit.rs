@@ -175,3 +175,18 @@ fn the_manual_maps_a_log_with_its_own_names() {
         "{text}"
     );
 }
+
+#[test]
+fn the_html_page_draws_each_finding_and_keeps_names_as_text() {
+    let history = example().replace("\"A\"", "\"<script>{{style}}\"");
+    let output = audit(&history, &["--property", "lost-update", "--format", "html"]);
+    assert_eq!(output.status.code(), Some(1));
+    let page = stdout(&output);
+    assert!(!page.contains("<script"), "{page}");
+    let svg = &page[page.find("<svg").unwrap()..page.find("</svg>").unwrap() + "</svg>".len()];
+    let picture = roxmltree::Document::parse(svg).unwrap();
+    let texts: Vec<_> = picture.descendants().filter_map(|it| it.text()).collect();
+    for label in ["<script>{{style}}:", "B:", "store"] {
+        assert!(texts.contains(&label), "{label} in {texts:?}");
+    }
+}

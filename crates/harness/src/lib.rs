@@ -27,6 +27,7 @@ use std::sync::atomic::AtomicBool;
 
 pub use error::{Error, Result};
 pub use options::Options;
+pub use report::rows::{Action, Row};
 pub use report::{Case, Report, Status};
 pub use runtime::Runtime;
 pub use template::Template;

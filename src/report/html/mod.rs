@@ -1,11 +1,13 @@
 //! The HTML report. `page` assembles it from the other modules.
 
 mod case;
+pub mod findings;
 mod moves;
 pub(crate) mod page;
 mod parts;
 mod released;
 mod verdicts;
 
+pub use page::render;
 pub(crate) use parts::configuration_name;
 pub use released::page;

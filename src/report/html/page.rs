@@ -24,10 +24,7 @@ const SCRIPT: &str = include_str!("page.js");
 ///
 /// # Errors
 /// If JSON serialisation fails.
-pub(crate) fn render(
-    checks: &[CheckResult],
-    invocation: &Invocation,
-) -> serde_json::Result<String> {
+pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Result<String> {
     let ids = stems(checks);
     let sections: String = checks
         .iter()
@@ -47,16 +44,19 @@ pub(crate) fn render(
         }
     }
     let moves = json_in_html(&serde_json::to_string(&moves)?);
-    Ok(fill_template(&[
-        ("title", &title(checks)),
-        ("style", STYLE),
-        ("worlds", &sections),
-        ("cases", &cases),
-        ("time", &time_glossary(checks)),
-        ("moves", &moves),
-        ("script", SCRIPT),
-        ("version", env!("CARGO_PKG_VERSION")),
-    ]))
+    Ok(fill(
+        TEMPLATE,
+        &[
+            ("title", &title(checks)),
+            ("style", STYLE),
+            ("worlds", &sections),
+            ("cases", &cases),
+            ("time", &time_glossary(checks)),
+            ("moves", &moves),
+            ("script", SCRIPT),
+            ("version", env!("CARGO_PKG_VERSION")),
+        ],
+    ))
 }
 
 /// The glossary entries for the kinds of time that occur.
@@ -93,9 +93,9 @@ fn title(checks: &[CheckResult]) -> String {
 }
 
 /// Substitutes placeholders in one pass, so inserted text is never expanded.
-fn fill_template(parts: &[(&str, &str)]) -> String {
+pub(super) fn fill(template: &str, parts: &[(&str, &str)]) -> String {
     let mut page = String::new();
-    for piece in TEMPLATE.split("{{") {
+    for piece in template.split("{{") {
         match piece.split_once("}}") {
             Some((place, rest)) => {
                 let part = parts.iter().find(|(name, _)| *name == place);
@@ -119,7 +119,7 @@ mod tests {
             10,
             "title and version stand in two places"
         );
-        let page = fill_template(&[("title", "{{style}}"), ("style", "x")]);
+        let page = fill(TEMPLATE, &[("title", "{{style}}"), ("style", "x")]);
         assert!(page.contains("{{style}}"), "a part is not looked into");
     }
 

@@ -1,6 +1,7 @@
 //! Turns findings into verdicts, and decides whether the test passes.
 
 mod json;
+pub(crate) mod rows;
 mod scope;
 mod text;
 mod timeline;

@@ -1,13 +1,17 @@
 //! Prints the steps of a run.
 
-use std::fmt::Write as _;
-
+use super::text::count;
 use crate::findings::Step;
 use crate::schedule::worker_name;
 
+pub(super) enum Line<'a> {
+    Step(&'a Step),
+    Omitted(String),
+}
+
 /// Leaves out a request that only repeats one since the last other step, and says how many were left out.
-pub(super) fn render(steps: &[Step]) -> String {
-    let (mut text, mut seen, mut omitted) = (String::new(), Vec::new(), 0);
+pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
+    let (mut lines, mut seen, mut omitted) = (Vec::new(), Vec::new(), 0);
     for (index, step) in steps.iter().enumerate() {
         let next = steps.get(index + 1);
         // The step after a request may be its effect.
@@ -20,24 +24,30 @@ pub(super) fn render(steps: &[Step]) -> String {
             Some(pattern) => seen.push((step.worker, pattern)),
             None => seen.clear(),
         }
-        note_omitted(&mut text, std::mem::take(&mut omitted));
-        let (seconds, millis) = (step.time / 1000, step.time % 1000);
-        let worker = step.worker.map_or(" ", worker_name);
-        let _ = writeln!(text, "{seconds:>5}.{millis:03} s  {worker}  {}", step.text);
+        lines.extend(remark(std::mem::take(&mut omitted)));
+        lines.push(Line::Step(step));
     }
-    note_omitted(&mut text, omitted);
-    text
+    lines.extend(remark(omitted));
+    lines
 }
 
-fn note_omitted(text: &mut String, omitted: usize) {
-    if omitted > 0 {
-        let _ = writeln!(
-            text,
-            "{:16}… {}",
-            "",
-            super::text::count(omitted, "repeated request")
-        );
-    }
+fn remark<'a>(omitted: usize) -> Option<Line<'a>> {
+    (omitted > 0).then(|| Line::Omitted(format!("… {}", count(omitted, "repeated request"))))
+}
+
+pub(super) fn seconds(step: &Step) -> String {
+    format!("{}.{:03} s", step.time / 1000, step.time % 1000)
+}
+
+pub(super) fn render(steps: &[Step]) -> String {
+    let lines = lines(steps).into_iter().map(|line| match line {
+        Line::Step(step) => {
+            let worker = step.worker.map_or(" ", worker_name);
+            format!("{:>11}  {worker}  {}\n", seconds(step), step.text)
+        }
+        Line::Omitted(text) => format!("{:16}{text}\n", ""),
+    });
+    lines.collect()
 }
 
 #[cfg(test)]

@@ -81,6 +81,22 @@ impl Lanes {
             .chain(services)
             .map(|(name, actors)| (name, lanes_of(rows, figures, &actors)))
             .collect();
+        Lanes::placed(owners, left)
+    }
+
+    /// One lane without bars for each name.
+    pub(super) fn named(owners: impl Iterator<Item = (String, Actor)>, left: f64) -> Lanes {
+        let lane = |actor| Lane {
+            actors: vec![actor],
+            spans: Vec::new(),
+            left: 0.0,
+            right: 0.0,
+            numbers: Vec::new(),
+        };
+        Lanes::placed(owners.map(|it| (it.0, vec![lane(it.1)])).collect(), left)
+    }
+
+    fn placed(owners: Vec<(String, Vec<Lane>)>, left: f64) -> Lanes {
         let share = ROOM / length(owners.iter().map(|it| it.1.len()).sum());
         let (mut all, mut titles, mut right) = (Vec::new(), Vec::new(), left);
         for (name, lanes) in owners {
@@ -117,6 +133,17 @@ impl Lanes {
     pub(super) fn of(&self, actor: Actor) -> &Lane {
         let lane = self.all.iter().find(|it| it.actors.contains(&actor));
         lane.expect("every client and server has a lane")
+    }
+
+    /// The names as a picture of their own.
+    pub(super) fn header(&self, width: f64) -> String {
+        let mut canvas = Canvas::new(
+            (width, self.header_height),
+            "Lanes",
+            "The clients and servers",
+        );
+        self.draw_names(&mut canvas, width);
+        canvas.finish()
     }
 
     pub(super) fn draw_names(&self, canvas: &mut Canvas, width: f64) {

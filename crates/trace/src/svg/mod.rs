@@ -12,6 +12,7 @@ mod figures;
 mod lanes;
 mod legend;
 mod paint;
+pub mod recorded;
 mod rows;
 mod scene;
 mod spans;
@@ -44,7 +45,7 @@ impl Diagram {
         let scene = Scene::new(trace, violated);
         Diagram {
             svg: scene.paint(id),
-            header: scene.header(),
+            header: scene.lanes.header(scene.width),
             height: scene.height(),
             rows: (0..trace.steps.len())
                 .map(|position| scene.y_range(position))

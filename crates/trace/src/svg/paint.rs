@@ -11,6 +11,9 @@ use crate::timeline::cell::{TextStyle, width};
 pub(super) const CHARACTER: f64 = 7.3;
 /// Line height in pixels.
 pub(super) const LINE: f64 = 15.0;
+pub(super) const MARGIN: f64 = 10.0;
+/// The distance between a lifeline and the end of an arrow.
+pub(super) const GAP: f64 = 5.0;
 /// From the middle of a line to its baseline.
 const BASELINE: f64 = 4.0;
 /// The length of an arrowhead.

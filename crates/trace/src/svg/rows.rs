@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{Property, PropertyInfo};
 
-use super::paint::{LINE, lines_height};
+use super::paint::{Canvas, Colour, LINE, MARGIN, lines_height};
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
 use crate::timeline::rows::Line;
@@ -176,7 +176,7 @@ pub(super) struct Text {
 }
 
 impl Text {
-    fn new(rest: String, style: TextStyle) -> Text {
+    pub(super) fn new(rest: String, style: TextStyle) -> Text {
         Text {
             subject: String::new(),
             rest,
@@ -184,7 +184,7 @@ impl Text {
         }
     }
 
-    fn about(name: &str, text: &str) -> Text {
+    pub(super) fn about(name: &str, text: &str) -> Text {
         Text {
             subject: format!("{name}:"),
             ..Text::new(format!(" {text}"), TextStyle::Plain)
@@ -223,6 +223,44 @@ pub(super) struct Band {
 }
 
 impl Band {
+    /// A band that starts at `bottom`, and moves it down.
+    pub(super) fn stacked(bottom: &mut f64, paragraphs: &[Text], columns: usize) -> Band {
+        let lines: Vec<_> = paragraphs
+            .iter()
+            .flat_map(|it| it.wrapped(columns))
+            .collect();
+        let top = *bottom;
+        *bottom += lines_height(lines.len().max(1)) + 2.0 * PADDING;
+        Band {
+            top,
+            bottom: *bottom,
+            lines,
+        }
+    }
+
+    pub(super) fn draw_background(&self, canvas: &mut Canvas, width: f64, time: Option<&str>) {
+        if self.is_violation() {
+            canvas.tint(
+                (0.0, self.top),
+                (width, self.bottom - self.top),
+                Colour::VIOLATION,
+                0.1,
+            );
+        }
+        if let Some(time) = time {
+            canvas.line((0.0, self.top), (width, self.top), Colour::GRID, 1.0);
+            canvas.text((MARGIN, self.marks()), "", time, TextStyle::Idle);
+        }
+    }
+
+    /// `left` is where the lanes end.
+    pub(super) fn draw_text(&self, canvas: &mut Canvas, left: f64) {
+        for (index, line) in self.lines.iter().enumerate() {
+            let at = (left + MARGIN, self.marks() + lines_height(index));
+            canvas.text(at, &line.subject, &line.rest, line.style);
+        }
+    }
+
     /// The y of the middle of its first line.
     pub(super) fn marks(&self) -> f64 {
         self.top + PADDING + LINE / 2.0
@@ -247,15 +285,7 @@ impl Layout {
     pub(super) fn new(rows: &Rows<'_>, top: f64, columns: usize) -> Layout {
         let skewed = clocks::skewed(rows.trace);
         let mut bottom = top;
-        let mut band = |paragraphs: &[Text]| {
-            let lines: Vec<_> = paragraphs
-                .iter()
-                .flat_map(|it| it.wrapped(columns))
-                .collect();
-            let top = bottom;
-            bottom += lines_height(lines.len().max(1)) + 2.0 * PADDING;
-            Band { top, bottom, lines }
-        };
+        let mut band = |paragraphs: &[Text]| Band::stacked(&mut bottom, paragraphs, columns);
         let (mut bands, mut remarks) = (Vec::new(), Vec::new());
         for index in 0..=rows.all.len() {
             for (_, text) in rows.remarks.iter().filter(|it| it.0 == index) {

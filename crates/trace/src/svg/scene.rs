@@ -8,17 +8,13 @@ use fencepost_semantics::property::Property;
 use super::figures::{Actor, Arrow, Fate, Figures};
 use super::lanes::{Lane, Lanes};
 use super::legend::{Legend, Sign};
-use super::paint::{CHARACTER, Canvas, Colour, Point, length, lines_height, text_width, towards};
-use super::rows::{Band, Layout, Moment, Rows};
-use crate::timeline::cell::TextStyle;
+use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, Point, length, text_width, towards};
+use super::rows::{Layout, Moment, Rows};
 use crate::{Trace, time};
 
 /// The width of a diagram, unless its lanes leave less than [`MIN_COLUMNS`] for the text.
 const WIDTH: f64 = 720.0;
 const MIN_COLUMNS: usize = 34;
-const MARGIN: f64 = 10.0;
-/// The distance between a lifeline and the end of an arrow.
-const GAP: f64 = 5.0;
 /// How far before the receiver's lifeline a lost message ends.
 const SHORT: f64 = 15.0;
 
@@ -84,13 +80,6 @@ impl<'a> Scene<'a> {
         }
     }
 
-    pub(super) fn header(&self) -> String {
-        let size = (self.width, self.lanes.header_height);
-        let mut canvas = Canvas::new(size, "Lanes", "The clients and servers");
-        self.lanes.draw_names(&mut canvas, self.width);
-        canvas.finish()
-    }
-
     pub(super) fn paint(&self, id: &str) -> String {
         let (trace, program) = (self.rows.trace, self.rows.trace.program());
         let description = format!(
@@ -135,18 +124,13 @@ impl<'a> Scene<'a> {
             canvas.line((0.0, y), (self.width, y), colour, 1.0);
         };
         for (index, band) in self.layout.bands.iter().enumerate() {
-            if band.is_violation() {
-                let size = (self.width, band.bottom - band.top);
-                canvas.tint((0.0, band.top), size, Colour::VIOLATION, 0.1);
-            }
-            if let Some(label) = self.rows.time_label(index) {
-                rule(canvas, band.top, Colour::GRID);
-                canvas.text((MARGIN, band.marks()), "", &label, TextStyle::Idle);
-            }
-            canvas.group("row", &index.to_string(), |it| self.draw_text(it, band));
+            band.draw_background(canvas, self.width, self.rows.time_label(index).as_deref());
+            canvas.group("row", &index.to_string(), |it| {
+                band.draw_text(it, self.lanes.right);
+            });
         }
         for band in &self.layout.remarks {
-            self.draw_text(canvas, band);
+            band.draw_text(canvas, self.lanes.right);
         }
         if let [first, .., last] = &self.layout.remarks[..] {
             let (top, bottom) = (first.top + 2.0, last.bottom);
@@ -155,16 +139,6 @@ impl<'a> Scene<'a> {
             canvas.line((2.0, top), (2.0, bottom), Colour::VIOLATION, 4.0);
         }
         rule(canvas, self.layout.bottom, Colour::GRID);
-    }
-
-    fn draw_text(&self, canvas: &mut Canvas, band: &Band) {
-        for (index, line) in band.lines.iter().enumerate() {
-            let at = (
-                self.lanes.right + MARGIN,
-                band.marks() + lines_height(index),
-            );
-            canvas.text(at, &line.subject, &line.rest, line.style);
-        }
     }
 
     /// The lifeline and its bars. Each client and lock has its own track to the right of it.

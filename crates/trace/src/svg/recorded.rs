@@ -1,0 +1,200 @@
+//! Draws the steps of a real system, from a log or a test, like those of a model.
+
+use fencepost_language::document::wording::counted;
+
+use super::Diagram;
+use super::figures::{Actor, Fate, Symbol};
+use super::lanes::Lanes;
+use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, length, text_width, towards};
+use super::rows::{Band, Text};
+use super::spans::Condition;
+use crate::timeline::cell::TextStyle;
+
+/// Real requests are longer than those of a model.
+const COLUMNS: usize = 72;
+
+/// One row of a diagram.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Step {
+    /// When it happens, as it is shown.
+    pub time: String,
+    /// Whose step it is.
+    pub client: Option<String>,
+    /// The server at the other end of a message.
+    pub server: Option<String>,
+    /// What is drawn.
+    pub kind: Kind,
+    /// What stands beside it.
+    pub text: String,
+}
+
+/// What a [`Step`] is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Kind {
+    /// Anything else; with a server, a call and its answer.
+    #[default]
+    Plain,
+    /// A call that the server refuses.
+    Refused,
+    /// A call without an answer.
+    Unanswered,
+    /// A message from the server.
+    Notice,
+    /// An injected fault.
+    Fault,
+    /// The client begins to act as holder.
+    Hold,
+    /// It stops.
+    Drop,
+    /// The steps before violate a property.
+    Violation,
+}
+
+impl Step {
+    /// A step without time, client or server.
+    #[must_use]
+    pub fn new(kind: Kind, text: String) -> Step {
+        Step {
+            kind,
+            text,
+            ..Step::default()
+        }
+    }
+
+    fn paragraph(&self) -> Text {
+        match (&self.client, self.kind) {
+            (_, Kind::Violation) => Text::new(self.text.clone(), TextStyle::Violation),
+            (Some(client), _) => Text::about(client, &self.text),
+            (None, _) => Text::new(self.text.clone(), TextStyle::Idle),
+        }
+    }
+}
+
+struct Scene<'a> {
+    steps: &'a [Step],
+    clients: Vec<&'a String>,
+    servers: Vec<&'a String>,
+    /// Those of the clients, then those of the servers.
+    lanes: Lanes,
+    bands: Vec<Band>,
+    width: f64,
+    bottom: f64,
+}
+
+/// Draws the steps in their order, with a lane for each client and server that they name.
+#[must_use]
+pub fn diagram(steps: &[Step]) -> Diagram {
+    let scene = Scene::new(steps);
+    Diagram {
+        svg: scene.paint(),
+        header: scene.lanes.header(scene.width),
+        height: scene.bottom,
+        rows: scene.bands.iter().map(|it| (it.top, it.bottom)).collect(),
+    }
+}
+
+fn distinct<'a>(names: impl Iterator<Item = &'a String>) -> Vec<&'a String> {
+    Vec::from_iter(std::collections::BTreeSet::from_iter(names))
+}
+
+impl<'a> Scene<'a> {
+    fn new(steps: &'a [Step]) -> Scene<'a> {
+        let clients = distinct(steps.iter().flat_map(|it| &it.client));
+        let servers = distinct(steps.iter().flat_map(|it| &it.server));
+        // An actor only selects the colour here.
+        let owners = clients.iter().zip((0..=u8::MAX).cycle().map(Actor::Client));
+        let owners = owners.chain(servers.iter().map(|it| (it, Actor::Server(0, 0))));
+        let times = steps.iter().map(|it| text_width(&it.time));
+        let lanes = Lanes::named(
+            owners.map(|(name, actor)| (name.to_string(), actor)),
+            MARGIN + times.fold(0.0, f64::max),
+        );
+        let mut bottom = lanes.header_height;
+        let bands = steps
+            .iter()
+            .map(|it| Band::stacked(&mut bottom, &[it.paragraph()], COLUMNS));
+        Scene {
+            bands: bands.collect(),
+            width: lanes.right + length(COLUMNS) * CHARACTER + 2.0 * MARGIN,
+            steps,
+            clients,
+            servers,
+            lanes,
+            bottom,
+        }
+    }
+
+    fn paint(&self) -> String {
+        let description = counted(self.steps.len(), "step");
+        let mut canvas = Canvas::new((self.width, self.bottom), "Timeline", &description);
+        let mut time = "";
+        for (step, band) in self.steps.iter().zip(&self.bands) {
+            let is_new =
+                !step.time.is_empty() && std::mem::replace(&mut time, &step.time) != step.time;
+            band.draw_background(&mut canvas, self.width, is_new.then_some(time));
+            band.draw_text(&mut canvas, self.lanes.right);
+        }
+        for lane in &self.lanes.all {
+            let (x, top) = (lane.x(), self.lanes.header_height);
+            canvas.line((x, top), (x, self.bottom), Colour::LIFELINE, 1.0);
+        }
+        for index in 0..self.steps.len() {
+            self.draw_step(&mut canvas, index);
+        }
+        self.lanes.draw_names(&mut canvas, self.width);
+        canvas.finish()
+    }
+
+    fn draw_step(&self, canvas: &mut Canvas, index: usize) {
+        let (step, y) = (&self.steps[index], self.bands[index].marks());
+        let Some(client) = self
+            .clients
+            .iter()
+            .position(|it| Some(*it) == step.client.as_ref())
+        else {
+            return;
+        };
+        let lane = &self.lanes.all[client];
+        if let (Kind::Hold, Actor::Client(id)) = (step.kind, lane.actors[0]) {
+            let mut later = self.steps.iter().zip(&self.bands).skip(index);
+            let end = later.find(|it| it.0.kind == Kind::Drop && it.0.client == step.client);
+            let range = (y, end.map_or(self.bottom, |it| it.1.marks()));
+            canvas.bar(lane.x() + 11.0, range, Condition::Holder(id, 0));
+        }
+        if let Some(server) = self
+            .servers
+            .iter()
+            .position(|it| Some(*it) == step.server.as_ref())
+        {
+            let server = &self.lanes.all[self.clients.len() + server];
+            let mut arrow = |from, to, is_reply| {
+                canvas.arrow(
+                    [from, towards(to, from, GAP)],
+                    is_reply,
+                    Fate::Arrives,
+                    lane.colour(),
+                );
+            };
+            if step.kind != Kind::Notice {
+                arrow((lane.x(), y), (server.x(), y), false);
+            }
+            if step.kind != Kind::Unanswered {
+                arrow((server.x(), y + 7.0), (lane.x(), y + 7.0), true);
+            }
+            let symbol = if step.kind == Kind::Refused {
+                Symbol::Refused
+            } else {
+                Symbol::Step
+            };
+            canvas.symbol((server.x(), y), symbol, server.colour());
+        }
+        let symbol = if step.kind == Kind::Fault {
+            Symbol::Fault
+        } else {
+            Symbol::Step
+        };
+        canvas.symbol((lane.x(), y), symbol, lane.colour());
+    }
+}
