@@ -203,6 +203,10 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
             " and `within` on a call has no effect",
         ),
         (has_timeout(true), " and a timeout cancels a waiting call"),
+        (
+            has_timeout(false) && has_timeout(true),
+            " and `within` on any other call has no effect",
+        ),
         (sends_read, " and `send` counts as a read"),
         (
             spares_one,
