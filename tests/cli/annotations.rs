@@ -1,15 +1,12 @@
 //! `indefinitely`, `under` and `want` in files of format 4 and in older ones.
 
-use crate::process::{check_text, stderr, stdout};
+use crate::process::{check_text, stderr, stdout, unwrapped};
 
 const LEADER: &str = include_str!("older/healthy-leader.toml");
 
 /// The exit code, and the output with its lines unwrapped.
 fn check(model: &str) -> (i32, String) {
-    let output = check_text(model, &[]);
-    let text = stdout(&output) + &stderr(&output);
-    let words: Vec<&str> = text.split_whitespace().collect();
-    (output.status.code().unwrap(), words.join(" "))
+    unwrapped(&check_text(model, &[]))
 }
 
 #[test]

@@ -3,16 +3,13 @@
 use fencepost::{Checker, Clients, Property, Verdict};
 use serde_json::Value;
 
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{fencepost, unwrapped, words};
 
 const CROWDED: &str = "tests/cli/models/crowded.toml";
 
 /// The exit code, and the output with its lines unwrapped.
 fn run(line: &str) -> (i32, String) {
-    let output = fencepost(&line.split(' ').collect::<Vec<_>>());
-    let text = stdout(&output) + &stderr(&output);
-    let words: Vec<_> = text.split_whitespace().collect();
-    (output.status.code().unwrap(), words.join(" "))
+    unwrapped(&fencepost(&words(line)))
 }
 
 fn first_run(line: &str) -> Value {

@@ -5,20 +5,17 @@ use std::process::Output;
 
 use serde_json::{Value, json};
 
-use crate::process::{command, fencepost, stderr, stdout};
+use crate::process::{command, fencepost, stderr, stdout, with_file};
 
 const EXAMPLE: &str = "docs/examples/paused-holder.jsonl";
 
 /// Audits a file `log.jsonl` with this content.
 fn audit(history: &str, options: &[&str]) -> Output {
-    let directory = tempfile::tempdir().unwrap();
-    std::fs::write(directory.path().join("log.jsonl"), history).unwrap();
-    let mut command = command(&["audit", "log.jsonl"]);
-    command
-        .args(options)
-        .current_dir(&directory)
-        .output()
-        .unwrap()
+    with_file(
+        "log.jsonl",
+        history,
+        &[&["audit", "log.jsonl"], options].concat(),
+    )
 }
 
 fn example() -> String {

@@ -6,7 +6,7 @@ use std::process::Output;
 
 use tempfile::TempDir;
 
-use crate::process::{command, stderr, stdout};
+use crate::process::{run_in, stderr, stdout};
 
 const MODEL: &str = r#"name = "same"
 
@@ -30,11 +30,6 @@ fn directory(files: &[(&str, &str)]) -> TempDir {
         fs::write(directory.path().join(name), text).unwrap();
     }
     directory
-}
-
-fn run(directory: &TempDir, line: &str) -> Output {
-    let arguments: Vec<_> = line.split(' ').collect();
-    command(&arguments).current_dir(directory).output().unwrap()
 }
 
 /// The class, name and error message of each case.
@@ -65,7 +60,7 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
         ("locks/b.toml", MODEL),
         ("locks/c.TOML", "name = \n"),
     ]);
-    let output = run(&directory, &format!("check locks gone.toml {FOR_CI}"));
+    let output = run_in(&directory, &format!("check locks gone.toml {FOR_CI}"));
     assert_eq!(output.status.code(), Some(2));
     assert_eq!(
         annotated_places(&output),
@@ -90,7 +85,7 @@ fn each_model_that_does_not_load_has_an_annotation_and_a_case() {
 fn an_option_that_does_not_fit_is_reported_at_the_model() {
     let directory = directory(&[("a.toml", MODEL)]);
     for option in ["--set lock.tll=3", "--variant x", "--property lost-update"] {
-        let output = run(&directory, &format!("check a.toml {option} {FOR_CI}"));
+        let output = run_in(&directory, &format!("check a.toml {option} {FOR_CI}"));
         assert_eq!(output.status.code(), Some(2));
         assert_eq!(
             annotated_places(&output),
@@ -109,7 +104,7 @@ fn the_report_of_a_load_error_replaces_no_model() {
     let directory = directory(&files);
     for (name, text) in files {
         let line = format!("check good.toml bad.toml --format junit --out {name}");
-        let errors = stderr(&run(&directory, &line));
+        let errors = stderr(&run_in(&directory, &line));
         assert!(errors.contains("this is not TOML"), "{errors}");
         assert!(errors.contains("would overwrite a model"), "{errors}");
         let kept = fs::read_to_string(directory.path().join(name));
@@ -120,10 +115,10 @@ fn the_report_of_a_load_error_replaces_no_model() {
 #[test]
 fn models_with_one_name_have_distinct_cases() {
     let directory = directory(&[("locks/a.toml", MODEL), ("locks/b.toml", MODEL)]);
-    run(&directory, &format!("check locks/a.toml {FOR_CI}"));
+    run_in(&directory, &format!("check locks/a.toml {FOR_CI}"));
     let alone = cases(&directory);
     assert_eq!(alone[0][0], "same");
-    run(&directory, &format!("check locks locks/a.toml {FOR_CI}"));
+    run_in(&directory, &format!("check locks locks/a.toml {FOR_CI}"));
     let all = cases(&directory);
     assert_eq!(all.iter().collect::<HashSet<_>>().len(), 3 * alone.len());
     assert_eq!(all[0][0], "same (locks/a)");
@@ -133,7 +128,7 @@ fn models_with_one_name_have_distinct_cases() {
 #[test]
 fn a_timeout_takes_seconds_or_a_unit() {
     let directory = directory(&[("a.toml", MODEL)]);
-    let with = |limit| run(&directory, &format!("check a.toml --timeout={limit}"));
+    let with = |limit| run_in(&directory, &format!("check a.toml --timeout={limit}"));
     for limit in ["5m", "1h30m", "90000ms", "2.5m"] {
         assert_eq!(with(limit).status, with("300").status, "{limit}");
         assert_eq!(stderr(&with(limit)), "", "{limit}");
@@ -147,7 +142,7 @@ fn a_timeout_takes_seconds_or_a_unit() {
         let errors = stderr(&with(limit));
         assert!(errors.contains(cause), "{limit}: {errors}");
     }
-    let stopped = run(&directory, "check --fencing on --timeout 1ns");
+    let stopped = run_in(&directory, "check --fencing on --timeout 1ns");
     assert_eq!(stopped.status.code(), Some(3));
 }
 
@@ -155,9 +150,9 @@ fn a_timeout_takes_seconds_or_a_unit() {
 fn help_is_also_a_command() {
     let directory = directory(&[]);
     for (command, option) in [("help check", "check --help"), ("help", "--help")] {
-        let output = run(&directory, command);
+        let output = run_in(&directory, command);
         assert!(output.status.success());
-        assert_eq!(stdout(&output), stdout(&run(&directory, option)));
+        assert_eq!(stdout(&output), stdout(&run_in(&directory, option)));
     }
 }
 
@@ -181,7 +176,7 @@ fn a_file_name_stays_on_one_line_in_every_report() {
     ] {
         let directory = directory(&[(NAME, text)]);
         let gap = if line.ends_with('/') { "" } else { " " };
-        let output = run(&directory, &format!("{line}{gap}{NAME}"));
+        let output = run_in(&directory, &format!("{line}{gap}{NAME}"));
         texts.push((line.to_string(), stdout(&output) + &stderr(&output)));
         for name in ["out/p.txt", "out/index.html"]
             .iter()

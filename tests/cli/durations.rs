@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::process::{check_text, fencepost, stderr, stdout};
+use crate::process::{check_text, fencepost, run, stderr, stdout};
 
 const DRIFT: &str = "tests/timed/drift.toml --property belief-overlap";
 const GAP: &str = "tests/timed/pause-gap.toml --property belief-overlap";
@@ -10,14 +10,7 @@ const GAP: &str = "tests/timed/pause-gap.toml --property belief-overlap";
 /// Asserts the exit code and that the unwrapped output has these parts. Returns the output.
 #[track_caller]
 fn shows(line: &str, code: i32, parts: &[&str]) -> String {
-    let output = fencepost(&line.split_whitespace().collect::<Vec<_>>());
-    let text = stdout(&output) + &stderr(&output);
-    assert_eq!(output.status.code(), Some(code), "{line}\n{text}");
-    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    for part in parts {
-        assert!(unwrapped.contains(part), "no {part:?} in {text}");
-    }
-    text
+    crate::process::shows(&run(line), code, parts)
 }
 
 fn json(line: &str) -> Value {

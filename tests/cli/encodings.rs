@@ -1,10 +1,8 @@
 //! Models, code files and schedules mean the same in each encoding, and `fmt` keeps the encoding.
 
 use std::fs;
-use std::path::Path;
-use std::process::Output;
 
-use crate::process::{command, stderr, stdout};
+use crate::process::{command, fencepost_in, stderr, stdout};
 
 const MODEL: &str = r#"# Größe 🔒
 name = "stored"
@@ -61,10 +59,6 @@ const ENCODINGS: [(&str, Encode); 6] = [
     ("UTF-16LE without a mark", |it| utf16(it, u16::to_le_bytes)),
 ];
 
-fn run(directory: &Path, arguments: &[&str]) -> Output {
-    command(arguments).current_dir(directory).output().unwrap()
-}
-
 /// The counterexample of the model, and the run of the schedule.
 fn results(encode: Encode) -> [String; 2] {
     let directory = tempfile::tempdir().unwrap();
@@ -73,7 +67,7 @@ fn results(encode: Encode) -> [String; 2] {
     }
     let check = "check m.toml --property belief-overlap --trace-format mermaid";
     [check, "run s.toml"].map(|line| {
-        let output = run(directory.path(), &line.split(' ').collect::<Vec<_>>());
+        let output = fencepost_in(directory.path(), &line.split(' ').collect::<Vec<_>>());
         assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
         stdout(&output).replace('\u{a0}', " ")
     })
@@ -103,7 +97,7 @@ fn formatting_changes_only_the_layout_of_the_code() {
             let filtered = filter.stdin(fs::File::open(&path).unwrap()).output();
             assert_eq!(filtered.unwrap().stdout, encode(text), "{name}: {file}");
 
-            assert!(run(directory.path(), &["fmt"]).status.success());
+            assert!(fencepost_in(directory.path(), &["fmt"]).status.success());
             assert_eq!(fs::read(&path).unwrap(), encode(text), "{name}: {file}");
         }
     }
@@ -120,7 +114,7 @@ fn another_encoding_is_named_and_left_alone() {
     ] {
         fs::write(&path, bytes).unwrap();
         for subcommand in ["check", "run", "fmt"] {
-            let errors = stderr(&run(directory.path(), &[subcommand, "m.toml"]));
+            let errors = stderr(&fencepost_in(directory.path(), &[subcommand, "m.toml"]));
             assert!(
                 errors.contains(cause) && errors.contains("save it as UTF-8"),
                 "{errors}"

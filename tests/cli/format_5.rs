@@ -1,6 +1,6 @@
 //! What format 5 requires, what the report advises, and what only warns in an older file.
 
-use crate::process::{check_text, stderr, stdout};
+use crate::process::{check_text, shows, words};
 
 fn model(path: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/{path}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -12,12 +12,7 @@ fn in_format_4(model: &str) -> String {
 
 /// Asserts the exit code and a phrase, and returns the output with its lines unwrapped.
 fn assert_check(model: &str, arguments: &[&str], code: i32, phrase: &str) -> String {
-    let output = check_text(model, arguments);
-    let text = stdout(&output) + &stderr(&output);
-    assert_eq!(output.status.code(), Some(code), "{text}");
-    let words = Vec::from_iter(text.split_whitespace()).join(" ");
-    assert!(words.contains(phrase), "no {phrase:?} in\n{text}");
-    words
+    words(&shows(&check_text(model, arguments), code, &[phrase])).join(" ")
 }
 
 #[test]

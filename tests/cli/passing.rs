@@ -4,21 +4,13 @@ use fencepost::Checker;
 use fencepost_loader::template;
 use serde_json::Value;
 
-use crate::process::{command, fencepost, stderr, stdout};
+use crate::process::{fencepost, stdout, unwrapped, with_file, words};
 
 /// Runs a subcommand on this model. Returns the exit code, and the output with its lines unwrapped.
 fn run(model: &str, line: &str) -> (i32, String) {
-    let directory = tempfile::tempdir().unwrap();
-    std::fs::write(directory.path().join("model.toml"), model).unwrap();
-    let mut arguments: Vec<_> = line.split(' ').chain(["--threads", "1"]).collect();
-    arguments.insert(1, "model.toml");
-    let output = command(&arguments)
-        .current_dir(&directory)
-        .output()
-        .unwrap();
-    let text = stdout(&output) + &stderr(&output);
-    let words: Vec<_> = text.split_whitespace().collect();
-    (output.status.code().unwrap(), words.join(" "))
+    let mut arguments = words(line);
+    arguments.splice(1..1, ["model.toml", "--threads", "1"]);
+    unwrapped(&with_file("model.toml", model, &arguments))
 }
 
 fn json(model: &str, line: &str) -> Value {

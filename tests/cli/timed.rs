@@ -4,29 +4,13 @@ use std::process::Output;
 
 use serde_json::{Value, json};
 
-use crate::process::{check_text, fencepost, stderr, stdout};
+use crate::process::{check_text, fencepost, run, shows, stdout};
 use crate::server::{browse, request};
 use crate::stateright::{get, last_step, path_of};
 use crate::user_properties::assert_valid;
 
 /// One client acquires at 0 and writes 60 times, and the other acquires at 3 s.
 const BUSY: &str = "tests/timed/busy.toml --property belief-overlap";
-
-fn run(line: &str) -> Output {
-    fencepost(&line.split_whitespace().collect::<Vec<_>>())
-}
-
-/// Asserts the exit code and that the unwrapped output has these parts. Returns the output.
-#[track_caller]
-fn shows(output: &Output, code: i32, parts: &[&str]) -> String {
-    let text = stdout(output) + &stderr(output);
-    assert_eq!(output.status.code(), Some(code), "{text}");
-    let unwrapped = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    for part in parts {
-        assert!(unwrapped.contains(part), "no {part:?} in {text}");
-    }
-    text
-}
 
 #[track_caller]
 fn assert_no_ticks(text: &str) {

@@ -6,12 +6,10 @@ use std::process::Output;
 
 use tempfile::TempDir;
 
-use crate::process::{command, stderr, stdout};
+use crate::process::{fencepost_in, stderr, stdout};
 
 fn check(directory: &Path, arguments: &[&str]) -> Output {
-    let mut command = command(&[&["check"], arguments].concat());
-    let output = command.current_dir(directory).output();
-    output.expect("the binary starts")
+    fencepost_in(directory, &[&["check"], arguments].concat())
 }
 
 fn empty() -> TempDir {

@@ -11,7 +11,7 @@ use fencepost_search::Limits;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::process::{check_text, command, stderr, stdout};
+use crate::process::{check_text, run_in, stderr, stdout};
 
 /// Two clients each borrow from a pool once, for more than one tick. No built-in property applies.
 pub(crate) const POOL: &str = r#"name = "pool"
@@ -56,13 +56,6 @@ fn directory(model: &str) -> TempDir {
     let directory = tempfile::tempdir().unwrap();
     fs::write(directory.path().join("model.toml"), model).unwrap();
     directory
-}
-
-fn run(directory: &TempDir, arguments: &str) -> Output {
-    command(&arguments.split(' ').collect::<Vec<_>>())
-        .current_dir(directory)
-        .output()
-        .unwrap()
 }
 
 /// Asserts the exit code, and that the output has these parts, ignoring line breaks and padding.
@@ -154,7 +147,7 @@ fn exit_codes_follow_the_selected_property() {
         ("starvation", 2, "cannot be checked"),
     ] {
         assert_output(
-            &run(&home, &format!("check model.toml --property {options}")),
+            &run_in(&home, &format!("check model.toml --property {options}")),
             code,
             &[part],
         );
@@ -198,7 +191,7 @@ fn expectations_are_enforced() {
 #[test]
 fn every_format_names_the_property_even_for_an_empty_path() {
     let home = directory(&format!("{POOL}report.always = \"pool.used > 0\""));
-    let output = run(
+    let output = run_in(
         &home,
         "check model.toml --report out --format github --format junit --out junit.xml",
     );
@@ -252,7 +245,7 @@ fn every_format_names_the_property_even_for_an_empty_path() {
 #[test]
 fn a_sweep_finds_the_boundaries_of_user_properties() {
     let home = directory(POOL);
-    let sweep = |options| run(&home, &format!("sweep size=1..3 model.toml {options}"));
+    let sweep = |options| run_in(&home, &format!("sweep size=1..3 model.toml {options}"));
     assert_output(
         &sweep("--threads 2"),
         0,
@@ -294,7 +287,7 @@ fn a_schedule_fails_on_a_violation_but_not_on_a_missed_goal() {
             "model = 'model.toml'\n[[client]]\nname = 'A'\narrives = 0\n[[client]]\nname = 'B'\narrives = {tick}"
         );
         fs::write(home.path().join("schedule.toml"), schedule).unwrap();
-        run(&home, "run schedule.toml")
+        run_in(&home, "run schedule.toml")
     };
     assert_output(
         &with_arrival(1),
@@ -326,7 +319,7 @@ fn an_export_holds_one_user_property_and_names_the_others() {
         (" --property reused", 2, "liveness property"),
     ] {
         assert_output(
-            &run(
+            &run_in(
                 &home,
                 &format!("export model.toml --format promela{options}"),
             ),

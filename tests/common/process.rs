@@ -2,6 +2,7 @@
 
 #![allow(dead_code, reason = "every test file uses its own part of this")]
 
+use std::path::Path;
 use std::process::{Child, Command, Output};
 use std::sync::mpsc;
 use std::time::Duration;
@@ -23,15 +24,65 @@ pub(crate) fn fencepost(arguments: &[&str]) -> Output {
     command(arguments).output().expect("the binary starts")
 }
 
-/// Runs `check` on a file `model.toml` with this content.
-pub(crate) fn check_text(model: &str, options: &[&str]) -> Output {
-    let directory = tempfile::tempdir().expect("a temporary directory");
-    std::fs::write(directory.path().join("model.toml"), model).expect("the model is written");
-    command(&["check", "model.toml"])
-        .args(options)
-        .current_dir(&directory)
+pub(crate) fn words(line: &str) -> Vec<&str> {
+    line.split_whitespace().collect()
+}
+
+/// Runs a command line that needs no quotes.
+pub(crate) fn run(line: &str) -> Output {
+    fencepost(&words(line))
+}
+
+pub(crate) fn run_in(directory: impl AsRef<Path>, line: &str) -> Output {
+    fencepost_in(directory, &words(line))
+}
+
+pub(crate) fn fencepost_in(directory: impl AsRef<Path>, arguments: &[&str]) -> Output {
+    command(arguments)
+        .current_dir(directory)
         .output()
         .expect("the binary starts")
+}
+
+/// Runs in a directory that has only this file.
+pub(crate) fn with_file(name: &str, content: &str, arguments: &[&str]) -> Output {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    std::fs::write(directory.path().join(name), content).expect("the file is written");
+    fencepost_in(&directory, arguments)
+}
+
+/// Runs `check` on a file `model.toml` with this content.
+pub(crate) fn check_text(model: &str, options: &[&str]) -> Output {
+    with_file(
+        "model.toml",
+        model,
+        &[&["check", "model.toml"], options].concat(),
+    )
+}
+
+/// The exit code, and both streams.
+pub(crate) fn outcome(output: &Output) -> (i32, String) {
+    (
+        output.status.code().expect("no signal ends it"),
+        stdout(output) + &stderr(output),
+    )
+}
+
+/// The same, with the lines unwrapped.
+pub(crate) fn unwrapped(output: &Output) -> (i32, String) {
+    let (code, text) = outcome(output);
+    (code, words(&text).join(" "))
+}
+
+/// Asserts the exit code and that the unwrapped output has these parts. Returns the output.
+#[track_caller]
+pub(crate) fn shows(output: &Output, code: i32, parts: &[&str]) -> String {
+    let ((found, text), flat) = (outcome(output), unwrapped(output).1);
+    assert_eq!(found, code, "{text}");
+    for part in parts {
+        assert!(flat.contains(part), "no {part:?} in\n{text}");
+    }
+    text
 }
 
 /// Waits for the process and returns its output. Kills it and panics after [`WATCHDOG`].

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::process::{command, stderr, stdout};
+use crate::process::{command, outcome, with_file, words};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -65,16 +65,9 @@ fn replace(text: &str, old: &str, new: &str) -> String {
 
 /// Saves `text` as the `.toml` file in `arguments`, runs the command, and returns its exit code and output.
 fn run(text: &str, arguments: &str) -> (i32, String) {
-    let arguments: Vec<_> = arguments.split_whitespace().collect();
+    let arguments = words(arguments);
     let file = arguments.iter().find(|it| it.contains(".toml")).unwrap();
-    let directory = tempfile::tempdir().unwrap();
-    fs::write(directory.path().join(file), text).unwrap();
-    let output = command(&arguments)
-        .current_dir(&directory)
-        .output()
-        .unwrap();
-    let printed = stderr(&output) + &stdout(&output);
-    (output.status.code().unwrap(), printed)
+    outcome(&with_file(file, text, &arguments))
 }
 
 /// Asserts a property's verdict and returns its entry in the JSON report.

@@ -1,8 +1,6 @@
 //! What newcomers write: it either works, or its error shows what to write instead.
 
-use std::fs;
-
-use crate::process::{command, stderr, stdout};
+use crate::process::{outcome, with_file};
 
 const STATE: &str = "record job\n  who: client\n  due: timer\n\
                      state\n  last: counter\n  n: 0..3\n  jobs: queue of job at most 2\n  mode: idle or busy\n";
@@ -19,11 +17,7 @@ fn check(text: &str) -> (i32, String) {
 }
 
 fn run(text: &str, arguments: &[&str]) -> (i32, String) {
-    let directory = tempfile::tempdir().unwrap();
-    fs::write(directory.path().join("m.toml"), text).unwrap();
-    let output = command(arguments).current_dir(&directory).output().unwrap();
-    let printed = stderr(&output) + &stdout(&output);
-    (output.status.code().unwrap(), printed)
+    outcome(&with_file("m.toml", text, arguments))
 }
 
 fn assert_error(text: &str, expected: &str) {
