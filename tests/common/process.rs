@@ -34,7 +34,7 @@ pub(crate) fn run(line: &str) -> Output {
 }
 
 pub(crate) fn run_in(directory: impl AsRef<Path>, line: &str) -> Output {
-    fencepost_in(directory, &words(line))
+    fencepost_in(directory, &Vec::from_iter(line.split(' ')))
 }
 
 pub(crate) fn fencepost_in(directory: impl AsRef<Path>, arguments: &[&str]) -> Output {

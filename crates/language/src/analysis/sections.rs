@@ -161,9 +161,9 @@ impl Program {
         self.helpers()
             .into_iter()
             .find_map(|(helper, asker, lock)| {
-                let only_renews = self.granted_by(helper).contains(&lock)
+                let only_keeps = self.granted_by(helper).contains(&lock)
                     && self.guards_of_writes(helper).is_empty();
-                let (_, pc) = mark(helper).filter(|_| only_renews && mark(asker).is_none())?;
+                let (_, pc) = mark(helper).filter(|_| only_keeps && mark(asker).is_none())?;
                 Some(((helper, *pc, lock), asker))
             })
     }
