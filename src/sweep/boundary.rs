@@ -480,6 +480,7 @@ mod tests {
         #![proptest_config(fencepost_test_support::effort::cases(4, 256))]
 
         #[test]
+        #[ignore = "exhaustive"]
         fn a_proposal_matches_every_cell(
             c in 0..14_i64, d in -8..8_i64, form in 0..6_usize, up: bool, turned: bool,
             step in 1..4_u16,

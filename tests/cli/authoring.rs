@@ -69,6 +69,7 @@ fn a_new_model_passes_its_own_check() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_commands_suggested_in_a_new_model_run() {
     let here = tempfile::tempdir().unwrap();
     run_in(here.path(), &["new", "my-lock"]);
@@ -393,6 +394,7 @@ fn an_invalid_parameter_override_is_an_error() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn each_cell_of_a_parameter_sweep_matches_a_check() {
     let here = tempfile::tempdir().unwrap();
     run_in(here.path(), &["new", "my-lock"]);

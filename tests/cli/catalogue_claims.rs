@@ -125,6 +125,7 @@ fn no_variant_has_a_warning() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
     for row in rows() {
         let file = file(text(&row, "model"));

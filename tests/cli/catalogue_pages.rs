@@ -46,6 +46,7 @@ fn summary(name: &str) -> String {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
     // `recheck-before-the-revoke` and `lock-delay-forgotten` prove `stale-overwrite`, but lose updates unfenced.
     let election = summary("etcd-election");

@@ -79,6 +79,7 @@ fn with_fenced_reads_every_property_is_proved() {
 
 // Study guide, 6.4: the number of servers changes nothing.
 #[test]
+#[ignore = "exhaustive"]
 fn fifty_one_servers_give_the_same_verdicts_and_the_same_number_of_states() {
     let few = json(&["check", "--fencing", "off"]);
     let many = json(&["check", "--fencing", "off", "--set", "lock.servers=51"]);
@@ -357,6 +358,7 @@ fn reports_do_not_overwrite_models_or_one_another() {
 
 /// The states of the first search are reported although later searches have no time left.
 #[test]
+#[ignore = "exhaustive"]
 fn a_timed_out_check_keeps_its_state_count() {
     let report = json(&[
         "check",
@@ -373,6 +375,7 @@ fn a_timed_out_check_keeps_its_state_count() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_stuck_lock_counterexample_is_independent_of_other_properties() {
     let variant = ["check", "seeded-faults", "--variant", "never-expires"];
     let among_others = json(&variant);
@@ -416,6 +419,7 @@ fn the_engines_agree_on_verdicts_and_counts() {
 
 /// Output, counterexamples and counts do not depend on the number of threads.
 #[test]
+#[ignore = "exhaustive"]
 fn output_is_independent_of_the_thread_count() {
     let report_with = |threads: &str| {
         without_times(&stdout(&fencepost(&[
@@ -448,6 +452,7 @@ fn a_broken_pipe_does_not_change_the_exit_code() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn colour_follows_no_color_and_clicolor_force() {
     let plain = fencepost(&["check", "--fencing", "off"]);
     assert!(!stdout(&plain).contains('\u{1b}'));

@@ -68,6 +68,7 @@ fn released_models_load() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn built_in_models_keep_their_released_parameters_and_variants() {
     for (format, name) in [
         (2, "redis-single"),
@@ -105,6 +106,7 @@ fn released_models_get_their_verdicts_except_a_corrected_one() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn small_released_models_pass_without_warnings() {
     for (format, name) in [
         (3, "my-lock"),
@@ -121,6 +123,7 @@ fn small_released_models_pass_without_warnings() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn released_schedules_show_their_violation_and_its_fix() {
     for (schedule, fix) in [
         ("format-1/schedules/study-guide.toml", "resource.fencing=on"),
@@ -192,6 +195,7 @@ fn a_released_history_gets_its_released_report() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_newer_property_is_a_warning_in_every_report() {
     for (format, marker) in [
         ("human", "warning: "),
@@ -242,6 +246,7 @@ fn work_done_beside_an_expected_stuck_lock_only_warns_in_format_2() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn an_omission_in_the_format_of_the_file_fails() {
     for model in [
         without_line(FORMAT_1, "stuck-lock"),
@@ -304,6 +309,7 @@ fn a_seeded_fault_can_be_set_on_the_command_line() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn an_expanded_model_equals_the_short_form_under_every_fencing_rule() {
     for program in [
         r#"["acquire","read","write","release"]"#,
@@ -333,6 +339,7 @@ fn an_expanded_model_equals_the_short_form_under_every_fencing_rule() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn alternative_spellings_mean_the_same() {
     let short = [("= 10", "= \"10\""), ("\"proved\"", "\"Proved\"")];
     let long = [

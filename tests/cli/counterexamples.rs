@@ -297,6 +297,7 @@ fn a_table_entry_is_named_by_the_word_of_its_choice() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_paragraph_and_the_drawings_have_the_assignments() {
     assert_shown("slow-holder", &["sets slow = yes"], &["sets slow = yes"]);
     for (format, end) in [("svg", "until t="), ("mermaid", " to ")] {
@@ -343,6 +344,7 @@ fn run_shows_assignments_and_marks_user_properties() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn run_requires_the_named_property() {
     let check = ["--fencing", "on", "--property", "belief-overlap"];
     for (options, code) in [

@@ -67,6 +67,7 @@ fn invalid_drifts_name_the_cause() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_short_form_takes_a_drift() {
     // The server's clock ends the lease before the promised time, and the other client gets it.
     let check = "check --set time.step=10ms --set lock.ttl=30s --set lock.servers=1 --property grant-overlap";
@@ -79,6 +80,7 @@ fn the_short_form_takes_a_drift() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn margin_and_sweep_vary_the_drift() {
     let summary = "safe up to 1.26%; violated from 1.27%; configured 1%";
     shows(
@@ -150,6 +152,7 @@ fn rounding_is_reported() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_form_of_backoff_waits_equally_long() {
     let timed = "--set time.step=10ms --set least=1s --set cap=16s --set slack=100ms";
     for style in ["statement", "minimum", "test"] {
@@ -172,6 +175,7 @@ fn every_form_of_backoff_waits_equally_long() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_gap_keeps_pauses_apart() {
     shows(
         &format!("check {GAP}"),

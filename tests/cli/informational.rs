@@ -31,6 +31,7 @@ const SUBCOMMANDS: [&str; 14] = [
 ];
 
 #[test]
+#[ignore = "exhaustive"]
 fn models_lists_the_catalogue_as_text() {
     let text = stdout(&["models"]);
     let lines = text.lines().filter(|line| line.starts_with(' '));

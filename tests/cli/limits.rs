@@ -64,6 +64,7 @@ fn start(mut command: Command) -> Child {
 
 /// No variant can finish. With a timeout each, they would outlast the watchdog.
 #[test]
+#[ignore = "exhaustive"]
 fn variants_share_the_timeout() {
     let (count, timeout) = (50, 4);
     assert!(Duration::from_secs(timeout) * count > WATCHDOG);

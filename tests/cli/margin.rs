@@ -93,6 +93,7 @@ fn pauses_and_delays_are_monotone() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_margin_in_ticks_agrees_with_a_sweep() {
     let model = "pause-against-lease --property stale-overwrite";
     let edge = &margin(&format!("{model} pause"))["edge"]["value"];

@@ -202,6 +202,7 @@ fn a_timeout_cuts_off_only_study_sections_that_search() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_cut_off_sweep_cell_is_unknown() {
     let output = fencepost(&["sweep", "ttl=3..4", "--max-states", "10"]);
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));

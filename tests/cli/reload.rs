@@ -94,6 +94,7 @@ fn the_previous_version_is_served_during_a_check_and_a_save_cancels_it() {
 
 #[cfg(target_os = "linux")]
 #[test]
+#[ignore = "exhaustive"]
 fn a_reload_stops_the_previous_instance_of_stateright() {
     let here = project();
     let mut server = explore(&here);

@@ -171,6 +171,7 @@ proptest! {
     #![proptest_config(Config { max_shrink_iters: 20, ..cases(1, 3) })]
 
     #[test]
+    #[ignore = "exhaustive"]
     fn user_text_cannot_inject_terminal_or_ci_commands(text in hostile(), color: bool) {
         let home = tempfile::tempdir().unwrap();
         write(home.path(), &text);

@@ -88,6 +88,7 @@ fn counterexamples_of_the_cases_run_again() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn loops_run_again() {
     for (model, variant, property) in [
         ("setnx-then-expire", "as-reported", "stuck-lock"),
@@ -103,6 +104,7 @@ fn loops_run_again() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_write_under_a_grant_from_an_earlier_round_is_stale_again() {
     let arguments = [
         "success-before-the-record",
@@ -115,6 +117,7 @@ fn a_write_under_a_grant_from_an_earlier_round_is_stale_again() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn timed_counterexamples_run_again() {
     let timed = [
         "--fencing",

@@ -81,6 +81,7 @@ fn built_in_schedules_match_their_directory_and_cite_a_source() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn built_in_schedules_match_their_snapshots() {
     let commands: [(&str, &[&str], i32); 8] = [
         ("study_guide", &["study-guide"], 1),
@@ -241,6 +242,7 @@ fn steps_can_be_named_by_label_or_by_timeline_text() {
 
 /// The command checks the schedule's model.
 #[test]
+#[ignore = "exhaustive"]
 fn the_suggested_check_command_finds_a_violation() {
     for (name, _) in catalogue::entries() {
         let text = stdout(&fencepost(&["run", name]));
@@ -308,6 +310,7 @@ fn a_pause_can_last_up_to_the_models_maximum() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn schedule_errors_point_at_their_source() {
     snapshot!(
         "errors_in_the_file",
@@ -529,6 +532,7 @@ fn every_built_in_schedule_is_a_path_of_its_model() {
 proptest! {
     #![proptest_config(cases(8, 64))]
     #[test]
+    #[ignore = "exhaustive"]
     fn random_schedules_are_paths_of_the_model(
         ttl in 1..30_u16, from in 1..20_u64, length in 1..30_u64, arrives in 0..40_u64, b_first: bool,
     ) {

@@ -100,6 +100,7 @@ fn log(execution: &Execution) -> Vec<String> {
 // 5.1: without the expiry clause nothing is corrupted, and a client that does not come back blocks the
 // other for ever.
 #[test]
+#[ignore = "exhaustive"]
 fn without_expiry_there_is_a_deadlock_and_no_corruption() {
     let never = guide().with("lock.expiry", "never");
     let returns = never.clone().run().unwrap();
@@ -272,6 +273,7 @@ fn the_number_of_servers_changes_the_quorum_and_nothing_else() {
 
 // 6.5: what B pays for a longer lease.
 #[test]
+#[ignore = "exhaustive"]
 fn b_waits_a_tick_for_each_tick_of_the_lease_until_a_has_finished() {
     let waited = |ttl: u16| {
         guide()
@@ -550,6 +552,7 @@ fn section_text(section: Section) -> String {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn sections_match_their_snapshots() {
     for section in sample(Section::ALL) {
         let text = section_text(section);

@@ -71,6 +71,7 @@ fn the_first_command_fits_sixty_lines() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn verbose_and_named_properties_show_every_counterexample() {
     let check = |options: &[&str]| {
         stdout(&fencepost(

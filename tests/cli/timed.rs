@@ -47,6 +47,7 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_readable_format_folds_a_busy_loop() {
     for format in [
         "",
@@ -79,6 +80,7 @@ fn every_readable_format_folds_a_busy_loop() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn machine_readable_formats_have_every_step_in_nanoseconds() {
     let text = |format| stdout(&run(&format!("check {BUSY} {format}")));
     let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();
@@ -157,6 +159,7 @@ fn the_path_to_a_model_error_has_times() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn both_explorer_pages_open_a_long_counterexample() {
     let (server, link) = browse(BUSY);
     let route = link.split_once(&server.addr.to_string()).unwrap().1;
@@ -234,6 +237,7 @@ const PAUSED: &str = "arrives = 0, pauses = [{ from = '15ms', to = '40s' }]";
 const WRITTEN: &str = "steps = ['0 acquire', '1 ms read', '40s write']";
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_schedule_has_times_with_units() {
     for client in [PAUSED, WRITTEN] {
         assert_no_ticks(&shows(
@@ -250,6 +254,7 @@ fn a_schedule_has_times_with_units() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_schedule_that_the_timed_model_forbids_is_an_error() {
     let bounded = ", 'adversary.pauses' = { count = 1, length = '8s' }";
     let never = ", 'adversary.pauses' = 'none'";

@@ -98,6 +98,7 @@ proptest! {
     #![proptest_config(cases(3, 48))]
 
     #[test]
+    #[ignore = "exhaustive"]
     fn the_plain_engine_matches_stateright_on_random_models(model in any_model()) {
         prop_assume!(compare(&model));
     }

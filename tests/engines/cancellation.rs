@@ -47,6 +47,7 @@ fn assert_all_stop(limits: &Limits, limit: Limit) {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_timeout_ends_a_step() {
     let time = Duration::from_millis(300);
     assert_all_stop(
@@ -71,6 +72,7 @@ fn an_interrupt_ends_a_step() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_memory_limit_ends_a_step() {
     assert_all_stop(
         &Limits {

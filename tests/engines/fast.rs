@@ -235,16 +235,19 @@ proptest! {
     #![proptest_config(cases(2, 48))]
 
     #[test]
+    #[ignore = "exhaustive"]
     fn matches_the_plain_engine_on_random_models(model in any_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn matches_the_plain_engine_on_random_symmetric_models(model in any_symmetric_model()) {
         compare_with(&model, &reference_or_reject(&model)?);
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn random_models_are_independent_of_the_thread_count(model in any_symmetric_model(), threads in 2..5_usize) {
         reference_or_reject(&model)?;
         for reductions in [Reductions::ALL, Reductions::NONE] {

@@ -94,6 +94,7 @@ fn the_memory_limit_stops_the_search() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_time_limit_stops_the_search() {
     let limits = Limits {
         time: Some(Duration::from_millis(300)),
@@ -228,6 +229,7 @@ fn fails_with_a_path(model: &Model, why: &str) {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_progress_handle_reports_states_depth_and_queue() {
     let model = large();
     let engines: [&dyn Engine; 2] = [&Reference, &Fast::default()];

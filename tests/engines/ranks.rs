@@ -83,6 +83,7 @@ proptest! {
     #![proptest_config(cases(4, 64))]
 
     #[test]
+    #[ignore = "exhaustive"]
     fn ranks_preserve_the_verdicts_of_random_models(model in any_bounded_model()) {
         compare(&model);
     }

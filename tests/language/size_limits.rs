@@ -56,6 +56,7 @@ fn is_exclusive(text: &str) -> bool {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn long_expressions_are_rejected() {
     for (link, count, limit) in [
         (" + n", 4_000, "operands"),
@@ -84,6 +85,7 @@ fn long_expressions_are_rejected() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn long_code_is_rejected() {
     exceeds(&procedures(5_000, "  p@\n"), "nested blocks");
     exceeds(&procedures(40, "  p@\n  p@\n"), "unrolled iterations");

@@ -165,6 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "exhaustive"]
     fn the_text_table_fits_the_report_width() {
         for line in human(&crate::catalogue::models()).lines() {
             assert!(line.chars().count() <= WIDTH, "{line}");

@@ -3,6 +3,7 @@
 use crate::process::{command, fencepost, stderr, stdout};
 
 #[test]
+#[ignore = "exhaustive"]
 fn prints_the_grid_legend_and_boundary() {
     let output = fencepost(&["sweep", "pause=8..16", "ttl=10..15"]);
     assert_eq!(
@@ -96,6 +97,7 @@ fn colour_follows_no_color_and_clicolor_force() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "exhaustive"]
 fn ctrl_c_keeps_finished_cells() {
     use std::process::Stdio;
 

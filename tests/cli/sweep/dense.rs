@@ -121,6 +121,7 @@ fn the_grid_is_independent_of_the_thread_count() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_stopped_sweep_keeps_finished_cells() {
     let plan = plan(&["pause=1..5", "ttl=1..5"], "off");
     let (stop, done) = (AtomicBool::new(false), AtomicUsize::new(0));

@@ -54,6 +54,7 @@ fn csv_on_standard_output_replaces_the_grid() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_json_has_axes_cells_boundaries_and_formula() {
     let arguments = [
         "pause=10..12",

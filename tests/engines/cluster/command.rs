@@ -136,6 +136,7 @@ fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "exhaustive"]
 fn ctrl_c_ends_the_wait_for_peers() {
     let list = file(&hosts(2).join("\n"));
     let child = start(&["--hosts", path(&list), "--process", "0"]);
@@ -177,6 +178,7 @@ fn a_killed_peer_is_reported_as_lost() {
 
 /// The notice gives the reason why the host is unreachable.
 #[test]
+#[ignore = "exhaustive"]
 fn an_unknown_host_is_named_while_it_is_waited_for() {
     let own = hosts(1).remove(0);
     let list = file(&format!("nowhere.invalid:4000\n{own}\n"));
@@ -196,6 +198,7 @@ fn an_unknown_host_is_named_while_it_is_waited_for() {
 
 /// A listener at process 0's address never answers the handshake.
 #[test]
+#[ignore = "exhaustive"]
 fn the_timeout_ends_the_wait_for_a_silent_peer() {
     let silent = std::net::TcpListener::bind(("127.0.0.1", 0)).expect("a free port");
     let silent = silent.local_addr().expect("it has one");

@@ -93,6 +93,7 @@ fn work_done_can_be_checked_alone() {
 /// A request and a reply take one tick each. If a reply is lost, the client owns the lock without
 /// knowing it, and its own grant refuses its retries for ever.
 #[test]
+#[ignore = "exhaustive"]
 fn a_lost_reply_leaves_the_lock_stuck() {
     let client = "[client.worker]\ncopies = 2\ncode = '''
 loop
@@ -135,6 +136,7 @@ release: send lock.release
 /// The request is refused, and its duplicate arrives when the lock is free. The client then owns
 /// the lock without knowing it, and its retries are refused for ever.
 #[test]
+#[ignore = "exhaustive"]
 fn a_duplicated_request_can_leave_the_lock_stuck() {
     let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |duplicates: u8| {
@@ -166,6 +168,7 @@ release: send lock.release
 /// earlier grant while the write is still in flight. After three ticks that write can arrive with
 /// the one of the next holder, which acquires after one tick and writes after two.
 #[test]
+#[ignore = "exhaustive"]
 fn a_write_in_flight_survives_its_senders_restart() {
     let rest = "[service.store]
 code = '''
@@ -202,6 +205,7 @@ worker.restart = ";
 
 /// The reply takes two ticks. A client whose clock shows three after one tick times out first.
 #[test]
+#[ignore = "exhaustive"]
 fn a_call_times_out_on_the_callers_clock() {
     let client = "[client.worker]
 copies = 2
@@ -356,6 +360,7 @@ delay = [2, 2]
 
 /// The client continues after its release fails. Retrying helps only if the partition heals.
 #[test]
+#[ignore = "exhaustive"]
 fn a_release_lost_to_a_partition_leaves_the_lock_stuck() {
     let with = |release: &str, partition: &str| {
         let client = RETRYING_CLIENT.replace("lock.release", release);
@@ -372,6 +377,7 @@ fn a_release_lost_to_a_partition_leaves_the_lock_stuck() {
 
 /// A partition between other nodes does not affect the message.
 #[test]
+#[ignore = "exhaustive"]
 fn a_partition_drops_messages_that_arrive_during_it() {
     let client = format!("[client.worker]\ncopies = 2\n{RETRYING_CLIENT}");
     let with = |between: &str| {

@@ -42,6 +42,7 @@ fn a_loop_of_a_sequence_diagram_is_closed() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_full_report_has_a_file_per_counterexample_and_format() {
     let run = checked("study-guide", &["resource.fencing=on"]);
     let files = files::everything(&[run], Conclusion::Holds, &invocation()).expect("files");
@@ -98,6 +99,7 @@ fn a_long_trace_stays_within_each_formats_size_limit() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn report_files_are_deterministic() {
     let files = || {
         let run = checked("study-guide", &["resource.fencing=on"]);

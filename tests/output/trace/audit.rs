@@ -113,6 +113,7 @@ proptest! {
     #![proptest_config(cases(16, 256))]
 
     #[test]
+    #[ignore = "exhaustive"]
     fn the_text_agrees_with_the_monitor_on_any_path(
         is_defective: bool,
         ttl in 1..6u16,

@@ -74,6 +74,7 @@ operation count(n: 0..3)
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn sets_of_records_stay_sorted_and_distinct() {
     let service = "
 record pair

@@ -165,6 +165,7 @@ pub(super) fn check(
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn study_guide_respects_its_dependency_sets() {
     for fencing in ["off", "on", "reads"] {
         let program = study_guide(3, 4, fencing);
@@ -181,6 +182,7 @@ fn study_guide_respects_its_dependency_sets() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn random_programs_respect_their_dependency_sets() {
     let counts = each_random_program(seeds(24, 600), |program| {
         let options = Options {

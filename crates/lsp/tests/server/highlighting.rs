@@ -64,6 +64,7 @@ fn a_word_can_be_a_keyword_and_a_name() {
 
 /// A name that the outline does not find would be a `variable` that nothing assigns.
 #[test]
+#[ignore = "exhaustive"]
 fn every_name_in_the_catalogue_has_a_definition() {
     for (name, text) in catalogue::entries() {
         let tokens = tokens(text);

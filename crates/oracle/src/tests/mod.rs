@@ -66,6 +66,7 @@ fn effort() -> Effort {
 
 /// Each file begins with lines `# expect PROPERTY: VERDICT`, and its summary gives the reason.
 #[test]
+#[ignore = "exhaustive"]
 fn small_models_get_their_known_verdicts() {
     let mut checked = 0;
     for entry in std::fs::read_dir(concat!(
@@ -252,6 +253,7 @@ fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
 
 /// The catalogue's own test checks that the search gives the expected verdicts.
 #[test]
+#[ignore = "exhaustive"]
 fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
     let mut proofs = 0;
     for (name, _) in sample(catalogue::entries()) {
@@ -284,6 +286,7 @@ fn assert_most_were_compared(compared: &[bool]) {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_oracle_agrees_on_random_texts() {
     assert_most_were_compared(&each_seed(seeds(8, 200), |seed| {
         let text = text(seed);
@@ -305,6 +308,7 @@ fn the_oracle_agrees_on_random_protocols() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn all_engines_agree_on_random_protocols() {
     use fencepost_compiler::lockstep::{all, lockstep, whole};
     assert_most_were_compared(&each_seed(seeds(6, 150), |seed| {

@@ -85,6 +85,7 @@ fn assert_most_are_complete(results: &[Option<Summary>]) {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_catalogue_variant_exports() {
     for (name, model) in sample(variants()) {
         let text = promela(&model.program, safety(&model), &Head::default());

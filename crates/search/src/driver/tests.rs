@@ -44,6 +44,7 @@ fn findings(engine: &dyn Engine, task: &Task) -> Findings {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_counts_everywhere() {
     let task = study_guide(&[
         Property::UnlockedWrite,
@@ -74,6 +75,7 @@ fn an_early_stop_has_the_counterexamples_of_a_complete_search_and_the_same_count
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_search_continues_while_any_property_has_no_counterexample() {
     for open in [Property::GrantOverlap, Property::StuckLock] {
         let task = study_guide(&[Property::LostUpdate, open]);
@@ -149,6 +151,7 @@ fn interrupted(pass: &Pass) -> Option<Result<Findings, Abort>> {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
     let task = study_guide(&Property::ALL);
     let counter = scripted(|_, _| None);

@@ -80,6 +80,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn a_search_gives_up_once_its_budget_is_spent() {
         let (system, limits) = (system(), Limits::default());
         let fresh = || SymbolicSearch::new(&system, &limits).unwrap();

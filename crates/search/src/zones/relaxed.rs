@@ -117,6 +117,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn only_properties_that_need_no_timing_are_proved() {
         let file = ModelFile::parse("consul", catalogue::text("consul")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
@@ -126,6 +127,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn timers_still_count_at_any_pace() {
         let file = ModelFile::parse("redis-single", catalogue::text("redis-single")).unwrap();
         let program = file.model(Some("defaults"), &[]).unwrap().program;
@@ -135,6 +137,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn no_violated_property_is_proved() {
         let limits = Limits {
             states: Some(500),

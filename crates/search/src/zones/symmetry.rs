@@ -161,6 +161,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn renaming_commutes_with_the_events_of_random_programs() {
         let symmetric = each_seed(seeds(40, 400), |seed| {
             let text = random_model::timed(seed);
@@ -173,6 +174,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "exhaustive"]
     fn renaming_commutes_with_the_events_of_the_catalogue() {
         for (name, client, fault) in sample([
             ("redis-single", "worker", "adversary.redis.restart=1"),

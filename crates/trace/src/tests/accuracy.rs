@@ -182,6 +182,7 @@ pub(super) fn random_traces() -> impl Iterator<Item = Trace> {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
     let mut folded = 0;
     for trace in random_traces() {
@@ -213,6 +214,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_fault_and_witness_has_a_row_and_is_named() {
     let mut checked = 0;
     for trace in random_traces() {

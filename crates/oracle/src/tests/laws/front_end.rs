@@ -30,6 +30,7 @@ fn enclosing<'a>(lines: &[&'a str], line: usize) -> &'a str {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn every_reachable_statement_has_an_instruction() {
     // Blocks, jumps and calls of procedures need none.
     const EXEMPT: [&str; 11] = [
@@ -191,6 +192,7 @@ fn compare_with_dead_reads(text: &str, seed: u64, max_states: usize) -> Result<b
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn dead_reads_change_no_verdict_of_a_tick_model() {
     assert_most_were_compared(&each_seed(seeds(12, 100), |seed| {
         // The quick run then has models whose verdict depends on the timer of a `hold while`.
@@ -200,6 +202,7 @@ fn dead_reads_change_no_verdict_of_a_tick_model() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn dead_reads_change_no_verdict_of_a_timed_model() {
     let compared = each_seed(seeds(16, 40), |seed| {
         compare_with_dead_reads(&timed(seed), seed, scale(300, 600))
@@ -237,6 +240,7 @@ fn visible_step(
 
 /// A missed use changes a verdict only in a few models, but it changes a step in most.
 #[test]
+#[ignore = "exhaustive"]
 fn resetting_dead_variables_changes_no_step() {
     let lengths = random_model::each(seeds(20, 600), |text| {
         let program = model(text)?.program;

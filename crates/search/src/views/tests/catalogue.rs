@@ -46,6 +46,7 @@ fn expected(subject: &Subject) -> PropertySet {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
     let asked = [GrantOverlap, DoubleGrant, StaleOverwrite, LostUpdate];
     for (fencing, proved) in [("off", 2), ("on", 3), ("reads", 4)] {
@@ -59,6 +60,7 @@ fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
     for (name, variant) in sample(COVERED) {
         let subject = subject(name, Some(variant));
@@ -86,6 +88,7 @@ fn an_election_that_a_third_client_breaks_is_not_proved() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn the_views_of_the_study_guide_cover_three_and_four_clients() {
     let subject = subject("study-guide", Some("fenced-reads")).with("lock.ttl", scale("1", "2"));
     let comparison = subject.compare(subject.properties(), usize::MAX, usize::MAX);

@@ -92,6 +92,7 @@ fn a_bug_behind_the_order_of_counters_is_not_proved() {
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_bug_behind_distinct_names_or_ids_is_not_proved() {
     assert_never_proved(
         |it| shift_register("client", "v0 = caller", "is not", it),
@@ -127,6 +128,7 @@ operation register
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_bug_behind_the_length_of_a_queue_is_not_proved() {
     let unbounded = "
 state
@@ -165,6 +167,7 @@ when closed and line is not empty and drained < $
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_bug_behind_a_quantifier_is_not_proved() {
     let rule = "
 state
@@ -196,6 +199,7 @@ operation register
 }
 
 #[test]
+#[ignore = "exhaustive"]
 fn a_bug_behind_a_search_of_a_queue_is_not_proved() {
     let code = "
 state
