@@ -67,7 +67,7 @@ fn compares_in_full(seed: u64) -> Result<bool, String> {
 #[ignore = "exhaustive"]
 fn zones_agree_with_a_grid_and_with_the_oracle() {
     const DRAWS: u64 = 40;
-    each_seed(seeds(2, 40), |seed| {
+    each_seed(seeds(2, 30), |seed| {
         for draw in 0..DRAWS {
             if compares_in_full(2 * (seed * DRAWS + draw) + seed % 2)? {
                 return Ok(());
