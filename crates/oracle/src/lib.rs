@@ -28,8 +28,12 @@ use history::History;
 use progress::Cycle;
 pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 
-/// The properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
-fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Property, Witness> {
+/// The asked properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
+fn violations(
+    execution: &Execution,
+    asked: &[Property],
+    loop_from: Option<usize>,
+) -> BTreeMap<Property, Witness> {
     let history = &History::of(execution);
     let grants = &Grants::of(history);
     let cycle = loop_from.and_then(|from| Cycle::fair(history, grants, &execution.steps, from));
@@ -74,9 +78,9 @@ fn violations(execution: &Execution, loop_from: Option<usize>) -> BTreeMap<Prope
         Property::StuckLock => cycle.as_ref().and_then(Cycle::stuck_lock),
         Property::WorkDone => cycle.as_ref().and_then(Cycle::no_work_done),
     };
-    Property::ALL
-        .into_iter()
-        .filter_map(|it| Some((it, witness(it)?)))
+    asked
+        .iter()
+        .filter_map(|it| Some((*it, witness(*it)?)))
         .collect()
 }
 
@@ -116,7 +120,7 @@ pub fn witness(
         }
         execution.push(event).map_err(|error| error.message)?;
     }
-    violations(&execution, second_round)
+    violations(&execution, &[property], second_round)
         .remove(&property)
         .ok_or_else(|| "the history does not violate the property".to_owned())
 }

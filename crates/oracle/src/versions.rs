@@ -1,6 +1,7 @@
 //! `lost-update` and `stale-read`, with a number for every version and the full set of its ancestors.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
@@ -64,14 +65,15 @@ type Version = Position;
 /// A call is one write, wherever it is applied. It is numbered by the position at which it begins.
 type CallNumber = Position;
 
+/// Copies share their sets, because every call makes several.
 #[derive(Clone, Default)]
 struct Basis {
     /// The version and its ancestors.
-    versions: BTreeSet<Version>,
+    versions: Rc<BTreeSet<Version>>,
     /// The calls that its thread has made since its last read.
-    issued: BTreeSet<CallNumber>,
+    issued: Rc<BTreeSet<CallNumber>>,
     /// The calls that it descends from, which may still have to reach some replicas.
-    inherited: BTreeSet<CallNumber>,
+    inherited: Rc<BTreeSet<CallNumber>>,
     /// Where it was read or written.
     origin: Option<Position>,
     /// Whether it is the snapshot in a variable, of which only the age is known.
@@ -116,7 +118,7 @@ struct Versions<'a> {
     /// The call whose answers are being taken.
     answered: Option<CallNumber>,
     /// The latest acknowledged write, with the calls that it descends from.
-    acknowledged: Option<(CallNumber, BTreeSet<CallNumber>)>,
+    acknowledged: Option<(CallNumber, Rc<BTreeSet<CallNumber>>)>,
     divergence: Option<Witness>,
 }
 
@@ -267,7 +269,7 @@ impl<'a> Versions<'a> {
                 let runner = self.runner(call.thread);
                 self.end_call(runner);
                 let basis = self.bases.entry(Holder::Agent(runner)).or_default();
-                basis.issued.insert(at);
+                Rc::make_mut(&mut basis.issued).insert(at);
                 let basis = basis.clone();
                 self.bases.insert(Holder::Call(runner), basis);
                 self.requests.entry(Holder::Call(runner)).or_default().call = at;
@@ -360,7 +362,9 @@ impl<'a> Versions<'a> {
         let is_behind =
             |a, b| (0..self.replicas.len()).any(|it| self.lacks(a, it) && !self.lacks(b, it));
         let conflict = is_behind(&a, &b) && is_behind(&b, &a);
-        let merge = |a: &BTreeSet<Position>, b| if conflict { a & b } else { a | b };
+        let merge = |a: &BTreeSet<Position>, b: &BTreeSet<Position>| {
+            Rc::new(if conflict { a & b } else { a | b })
+        };
         Basis {
             versions: merge(&a.versions, &b.versions),
             issued: merge(&a.issued, &b.issued),
@@ -377,10 +381,10 @@ impl<'a> Versions<'a> {
     fn snapshot(&self, replica: usize, is_current: bool) -> Basis {
         let mut basis = self.basis(Holder::Replica(replica));
         if !is_current {
-            basis.inherited = self.acknowledged.iter().map(|it| it.0).collect();
-            basis.versions = self.applied.iter().flatten().map(|it| it.0).collect();
+            basis.inherited = Rc::new(self.acknowledged.iter().map(|it| it.0).collect());
+            basis.versions = Rc::new(self.applied.iter().flatten().map(|it| it.0).collect());
             if let Some((current, _)) = self.applied[replica].last() {
-                basis.versions.remove(current);
+                Rc::make_mut(&mut basis.versions).remove(current);
             }
         }
         Basis {
@@ -395,7 +399,7 @@ impl<'a> Versions<'a> {
         let request = self.requests.entry(by).or_default();
         request.has_accessed = true;
         let basis = Basis {
-            issued: [request.call].into(),
+            issued: Rc::new([request.call].into()),
             origin: Some(at),
             ..self.basis(Holder::Replica(replica))
         };
@@ -431,7 +435,7 @@ impl<'a> Versions<'a> {
             && own.inherited.contains(&call);
         let mut basis = match (from, self.source.take()) {
             (Provenance::LastRead, _) => Basis {
-                inherited: &own.inherited | &own.issued,
+                inherited: Rc::new(&*own.inherited | &*own.issued),
                 ..own
             },
             (Provenance::Kept(_), _) if is_shared && own.inherited.contains(&call) => own,
@@ -450,20 +454,18 @@ impl<'a> Versions<'a> {
         for (holder, other) in &mut self.bases {
             let is_own = other.issued.contains(&call) && !request.has_read;
             if is_own || is_shared && other.inherited.contains(&call) {
-                other.versions.insert(at);
+                Rc::make_mut(&mut other.versions).insert(at);
             }
             if is_own && matches!(holder, Holder::Agent(_)) {
                 other.origin = Some(at);
             }
         }
-        basis.versions.insert(at);
+        Rc::make_mut(&mut basis.versions).insert(at);
         if is_shared {
-            basis
-                .versions
-                .extend(self.applied.iter().filter_map(stores_it));
+            Rc::make_mut(&mut basis.versions).extend(self.applied.iter().filter_map(stores_it));
         }
-        basis.inherited.insert(call);
-        basis.issued.clear();
+        Rc::make_mut(&mut basis.inherited).insert(call);
+        basis.issued = Rc::default();
         basis.is_snapshot = false;
         self.applied[replica].push((at, call));
         self.bases.insert(Holder::Replica(replica), basis.clone());

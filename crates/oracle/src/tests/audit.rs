@@ -190,7 +190,10 @@ fn the_audit_agrees_with_the_oracle_and_widening_adds_no_violation() {
         for variant in &file.variants {
             let program = file.model(Some(&variant.name), &[]).unwrap().program;
             for execution in executions(&program, dice) {
-                let (expected, events) = (violations(&execution, None), export(&execution));
+                let (expected, events) = (
+                    violations(&execution, &Property::ALL, None),
+                    export(&execution),
+                );
                 let exact = verdicts(&events, None);
                 let wide = verdicts(&widened(&events, dice), Some(SKEW));
                 for (ours, theirs) in shared() {

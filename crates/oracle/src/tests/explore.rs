@@ -106,7 +106,7 @@ pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
 }
 
 fn judge(execution: &Execution, loop_from: Option<usize>, found: &mut Found) {
-    for property in violations(execution, loop_from).into_keys() {
+    for property in violations(execution, &Property::ALL, loop_from).into_keys() {
         found.entry(property).or_insert_with(|| {
             let steps = execution
                 .steps
