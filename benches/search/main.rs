@@ -15,6 +15,7 @@ mod memory;
 mod models;
 mod speed;
 mod spin;
+mod symbolic;
 mod table;
 
 use clap::{Parser, ValueEnum};
@@ -32,7 +33,7 @@ struct Options {
     /// Measure this model instead of a table's own, such as 'zookeeper --variant pauses' (repeatable)
     #[arg(long, value_name = "ARGUMENTS")]
     model: Vec<String>,
-    /// How often `spin`, `threads`, `properties` and `systems` repeat each row
+    /// How often `spin`, `threads`, `properties`, `symbolic` and `systems` repeat each row
     #[arg(long, default_value_t = 3, value_parser = clap::value_parser!(u8).range(1..))]
     rounds: u8,
     /// The time limit of each row of `three`
@@ -50,6 +51,8 @@ enum Name {
     Threads,
     /// All properties against safety, per state
     Properties,
+    /// Searches with a symbolic attempt against those without
+    Symbolic,
     /// Bytes per state
     Bytes,
     /// Four processes against one, by peak memory
@@ -89,6 +92,7 @@ fn main() -> Fallible<()> {
             Name::Spin => speed::against_spin(&options),
             Name::Threads => speed::two_threads(&options),
             Name::Properties => speed::all_properties(&options),
+            Name::Symbolic => symbolic::against_explicit(&options),
             Name::Bytes => memory::bytes_per_state(&options),
             Name::Cluster => memory::cluster(&options),
             Name::Systems => catalogue::systems(&options),

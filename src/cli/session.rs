@@ -78,10 +78,6 @@ impl Engine for SharedThreads {
     fn allows_splitting(&self) -> bool {
         self.engine.allows_splitting()
     }
-
-    fn prove_symbolically(&self, pass: &Pass, limits: &Limits) -> Option<Findings> {
-        self.engine.prove_symbolically(pass, limits)
-    }
 }
 
 impl Session {

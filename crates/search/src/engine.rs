@@ -40,6 +40,8 @@ pub struct Pass {
     pub renames_clients: bool,
     /// Whether the other processes of a cluster take no part.
     pub is_local: bool,
+    /// Whether a large search may be replaced by a symbolic proof.
+    pub tries_symbolically: bool,
     /// What connects the search to those of similar timed programs.
     pub hints: Hints,
     /// Why the search is needed.
@@ -61,6 +63,7 @@ impl Pass {
             derives_promises: true,
             renames_clients: true,
             is_local: false,
+            tries_symbolically: false,
             hints: Hints::default(),
             reason: "first search",
             log: Log::default(),
@@ -179,10 +182,5 @@ pub trait Engine {
     /// Whether the driver may split a large search by property.
     fn allows_splitting(&self) -> bool {
         false
-    }
-
-    /// Tries to show, without enumerating states, that no safety property is violated.
-    fn prove_symbolically(&self, _pass: &Pass, _limits: &Limits) -> Option<Findings> {
-        None
     }
 }

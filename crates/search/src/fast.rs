@@ -45,31 +45,54 @@ impl Default for Fast {
 impl Engine for Fast {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let parallel = self.parallel(pass);
-        let search = |system: &_| parallel.search(system, limits, Goal::of(pass)).map(Some);
+        let (mut proof, mut next_attempt) = (None, symbolic::FIRST_ATTEMPT);
+        let mut is_proved = |states: u64| {
+            // The models of the crate's tests count as large.
+            let states = if cfg!(test) { states << 11 } else { states };
+            if pass.tries_symbolically && states >= next_attempt {
+                next_attempt = states.saturating_mul(symbolic::GROWTH);
+                let attempt = pass.clone().because("a symbolic proof");
+                let found = attempt.logged(|it| prove_symbolically(it, limits, states).ok_or(()));
+                proof = found
+                    .ok()
+                    .filter(|it| !pass.builds_lassos || it.open().is_empty());
+            }
+            proof.is_some()
+        };
+        let search = |system: &_| {
+            parallel
+                .search_unless(system, limits, Goal::of(pass), &mut is_proved)
+                .map(Some)
+        };
         // This covers the work on the calling thread: compiling, and replaying an error.
         let deadline = Deadline::new(limits, Instant::now()).with_grace(GRACE);
         let findings = deadline.run(|| self.compile_and(pass, search));
+        if let Some(proof) = proof {
+            return Ok(proof);
+        }
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
     fn allows_splitting(&self) -> bool {
         self.reductions == Reductions::ALL
     }
+}
 
-    fn prove_symbolically(&self, pass: &Pass, limits: &Limits) -> Option<Findings> {
-        let options = Options {
-            derives_promises: false,
-            ..Options::default()
-        };
-        let prove = || {
-            let compiled = Compiled::new(&pass.program, pass.asked, options).ok()?;
-            // The explicit search meets a panic or a reason to restart too, and reports it.
-            let findings = guarded(|| symbolic::explore(&compiled, limits), Vec::new).ok()??;
-            let is_valid = restart_reason(pass, &compiled).is_none();
-            is_valid.then(|| with_observations(findings, pass, &compiled))
-        };
-        Deadline::new(limits, Instant::now()).run(prove).ok()?
-    }
+/// Tries to show that no safety property is violated, after the explicit search has visited this many states.
+pub(crate) fn prove_symbolically(pass: &Pass, limits: &Limits, visited: u64) -> Option<Findings> {
+    let options = Options {
+        derives_promises: false,
+        ..Options::default()
+    };
+    let prove = || {
+        let compiled = Compiled::new(&pass.program, pass.asked, options).ok()?;
+        // The explicit search meets a panic or a reason to restart too, and reports it.
+        let findings =
+            guarded(|| symbolic::explore(&compiled, limits, visited), Vec::new).ok()??;
+        let is_valid = restart_reason(pass, &compiled).is_none();
+        is_valid.then(|| with_observations(findings, pass, &compiled))
+    };
+    Deadline::new(limits, Instant::now()).run(prove).ok()?
 }
 
 /// [`Fast`] on a cluster. Process 0 gets the findings; the others get empty ones.
@@ -262,8 +285,12 @@ delay = [1, 2]
             reductions: Reductions::NONE,
             ..Fast::default()
         };
-        let symbolic = fast.prove_symbolically(&pass, &limits);
-        let symbolic = symbolic.expect("nothing is violated");
+        let trying = Pass {
+            tries_symbolically: true,
+            ..pass.clone()
+        };
+        let symbolic = fast.search(&trying, &limits).expect("no error");
+        assert_eq!(symbolic.statistics.depth, 0, "the proof is symbolic");
         let explicit = crate::driver::run_pass(&fast, &pass, &limits).expect("no error");
         let seen = |it: Findings| {
             let counts = (it.statistics.states, it.statistics.transitions);

@@ -32,11 +32,11 @@ pub(super) enum Probe {
 impl Driver<'_> {
     pub(super) fn search_or_split(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let can_split = has_monitors(pass) && pass.asked.iter().count() > 1;
-        if !self.engine.allows_splitting()
-            || self.limits.states.is_some()
-            || !(can_split || reaches_several_servers(pass) || can_omit_pauses(pass))
-        {
+        if !self.engine.allows_splitting() || self.limits.states.is_some() {
             return self.search(pass, &self.limits.clone());
+        }
+        if !can_split && !can_omit_pauses(pass) {
+            return self.search_or_prove(pass.clone());
         }
         let mut all = match self.probe(pass, MANY_STATES)? {
             Probe::Finished(findings) => return Ok(findings),
@@ -48,10 +48,8 @@ impl Driver<'_> {
             groups = vec![rest.asked];
         }
         for group in groups {
-            let next = self.dropping_violated(
-                &pass.asking(group).because("a part of a large search"),
-                group == pass.asked,
-            )?;
+            let next =
+                self.dropping_violated(&pass.asking(group).because("a part of a large search"))?;
             if pass.until == Until::AnyViolated && next.stop == Stop::Answered {
                 return Ok(next);
             }
@@ -90,10 +88,10 @@ impl Driver<'_> {
     }
 
     /// Starts again without each property that it finds violated, and counts the states of the last search.
-    fn dropping_violated(&mut self, pass: &Pass, is_probed: bool) -> Result<Findings, Abort> {
+    fn dropping_violated(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let (mut all, mut rest) = (Findings::default(), pass.clone());
         loop {
-            let next = self.until_first_violation(&rest, is_probed && rest.asked == pass.asked)?;
+            let next = self.until_first_violation(&rest)?;
             rest.asked = next.open();
             let is_answered = match pass.until {
                 Until::Complete => false,
@@ -108,8 +106,7 @@ impl Driver<'_> {
         }
     }
 
-    /// `is_probed` if the pass is known to be large, and to have no early violation.
-    fn until_first_violation(&mut self, pass: &Pass, is_probed: bool) -> Result<Findings, Abort> {
+    fn until_first_violation(&mut self, pass: &Pass) -> Result<Findings, Abort> {
         let mut pass = pass.clone();
         if has_monitors(&pass) {
             pass.until = Until::AnyViolated;
@@ -117,19 +114,11 @@ impl Driver<'_> {
         if can_omit_pauses(&pass) {
             return self.search_without_pauses(&pass);
         }
-        if reaches_several_servers(&pass) {
-            if !is_probed && let Probe::Finished(findings) = self.probe(&pass, MANY_STATES)? {
-                return Ok(findings);
-            }
-            let proof = pass
-                .clone()
-                .because("a symbolic proof")
-                .logged(|it| self.engine.prove_symbolically(it, &self.limits).ok_or(()))
-                .ok();
-            if let Some(it) = proof.filter(|it| !pass.builds_lassos || it.open().is_empty()) {
-                return Ok(it);
-            }
-        }
+        self.search_or_prove(pass)
+    }
+
+    fn search_or_prove(&mut self, mut pass: Pass) -> Result<Findings, Abort> {
+        pass.tries_symbolically = reaches_several_servers(&pass);
         self.search(&pass, &self.limits.clone())
     }
 }

@@ -170,9 +170,20 @@ impl ParallelSearch {
         limits: &Limits,
         goal: Goal,
     ) -> Result<Findings, Failure> {
+        self.search_unless(system, limits, goal, &mut |_| false)
+    }
+
+    /// While nothing is violated, `is_proved` gets the number of states after each level, and can end the search.
+    pub(crate) fn search_unless(
+        &self,
+        system: &Arc<dyn NextState>,
+        limits: &Limits,
+        goal: Goal,
+        is_proved: &mut dyn FnMut(u64) -> bool,
+    ) -> Result<Findings, Failure> {
         let job = Job::new(system, limits, *self, goal)?;
         threads::check(job.threads)?;
-        let explored = explore::explore(&job, None)?;
+        let explored = explore::explore(&job, None, is_proved)?;
         job.conclude(explored.store, &explored.summary, explored.edges)
     }
 }

@@ -827,7 +827,8 @@ fn all_engines_agree_on_properties_with_several_loops() {
                 assert_eq!(fast.loop_from, plain.loop_from, "seed {seed}");
             }
         }
-        let symbolic = crate::symbolic::explore(&*system, &Limits::default()).unwrap();
+        let symbolic =
+            crate::symbolic::explore(&*system, &Limits::default(), crate::symbolic::AMPLE).unwrap();
         assert_eq!(symbolic.open(), violated, "seed {seed}");
         verdicts.extend(
             system

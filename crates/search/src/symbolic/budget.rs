@@ -1,7 +1,8 @@
 //! How much [work](super::mdd::Diagrams::work) a symbolic search may do.
 //!
-//! It may take about as long as the explicit search needs for the states found so far, so a failed attempt about doubles
-//! the time at worst. The budget counts operations, so it is deterministic.
+//! The explicit search waits for an attempt, and continues if that fails. An attempt starts with a small share of the
+//! time spent so far, and then lasts as long as it finds states faster than the explicit search would. The budget
+//! counts operations, so it is deterministic.
 
 use std::collections::BTreeSet;
 
@@ -10,17 +11,22 @@ use fencepost_semantics::next_state::{NextState, Owner};
 /// With messages to several servers, a state of the explicit search takes about as long as this much work.
 const WORK_PER_STATE: u64 = 16;
 
-/// The states that the explicit search has visited before the attempt.
-const PROBED_STATES: u64 = 1 << 19;
+/// The states that the explicit search visits before the first attempt.
+pub(crate) const FIRST_ATTEMPT: u64 = 1 << 19;
+
+/// There is another attempt whenever they have grown by this factor.
+pub(crate) const GROWTH: u64 = 16;
 
 pub(super) struct Budget {
     /// The most states that symmetry reduction stores as one.
     symmetries: u64,
+    /// One unit of work for each state that the explicit search has visited.
+    initial: u64,
     work: u64,
 }
 
 impl Budget {
-    pub(super) fn new(system: &dyn NextState) -> Budget {
+    pub(super) fn new(system: &dyn NextState, visited: u64) -> Budget {
         let servers = system.like_servers().iter().map(|service| {
             let owners = system.slots().iter().filter_map(|slot| match slot.owner {
                 Owner::Server(of, server) | Owner::ServerOfClient(of, server, _) => {
@@ -34,14 +40,15 @@ impl Budget {
         let factors = classes.flat_map(|size| 1..=size as u64);
         Budget {
             symmetries: factors.fold(1, u64::saturating_mul),
-            work: WORK_PER_STATE * PROBED_STATES,
+            initial: visited,
+            work: visited,
         }
     }
 
     /// Takes into account that the model has this many states without symmetry reduction.
     pub(super) fn raise_for(&mut self, states: u64) {
-        let explicit = PROBED_STATES.saturating_add(states / self.symmetries);
-        self.work = self.work.max(explicit.saturating_mul(WORK_PER_STATE));
+        let earned = (states / self.symmetries).saturating_mul(WORK_PER_STATE);
+        self.work = self.work.max(earned.saturating_add(self.initial));
     }
 
     pub(super) fn covers(&self, work: u64) -> bool {
@@ -73,9 +80,9 @@ mod tests {
 
     #[test]
     fn states_that_symmetry_would_merge_earn_work_once() {
-        let mut budget = Budget::new(&system());
+        let mut budget = Budget::new(&system(), 10);
         budget.raise_for(2 * 6 * 1000);
-        let earned = WORK_PER_STATE * (PROBED_STATES + 1000);
+        let earned = 10 + WORK_PER_STATE * 1000;
         assert!(budget.covers(earned) && !budget.covers(earned + 1));
     }
 
@@ -83,7 +90,7 @@ mod tests {
     #[ignore = "exhaustive"]
     fn a_search_gives_up_once_its_budget_is_spent() {
         let (system, limits) = (system(), Limits::default());
-        let fresh = || SymbolicSearch::new(&system, &limits).unwrap();
+        let fresh = || SymbolicSearch::new(&system, &limits, crate::symbolic::AMPLE).unwrap();
         assert!(fresh().explore().is_some());
         let mut search = fresh();
         let edges: Vec<_> = (0..1 << 10).map(|it| (it, crate::symbolic::END)).collect();

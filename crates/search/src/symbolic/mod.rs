@@ -24,12 +24,17 @@ use fencepost_semantics::next_state::{Group, NextState, SlotSet, TransitionLabel
 
 use self::blocks::Blocks;
 use self::budget::Budget;
+pub(crate) use self::budget::{FIRST_ATTEMPT, GROWTH};
 use self::mdd::{Diagrams, END, NONE, Set};
 use self::normalise::Normaliser;
 use self::relation::{Relation, size};
 use self::tick::TickImage;
 use super::findings::{Findings, Statistics};
 use super::{Limits, Progress, memory};
+
+/// A number of visited states that gives the tests enough of a budget.
+#[cfg(test)]
+pub(crate) const AMPLE: u64 = 1 << 23;
 
 struct SymbolicSearch<'a> {
     system: &'a dyn NextState,
@@ -50,9 +55,10 @@ struct SymbolicSearch<'a> {
     ticks: usize,
 }
 
-/// `None` unless all safety properties were proved. Unproved liveness properties are left open.
-pub(crate) fn explore(system: &dyn NextState, limits: &Limits) -> Option<Findings> {
-    let mut search = SymbolicSearch::new(system, limits)?;
+/// `None` unless all safety properties were proved. Unproved liveness properties are left open. The budget grows
+/// with the states that the explicit search has `visited`.
+pub(crate) fn explore(system: &dyn NextState, limits: &Limits, visited: u64) -> Option<Findings> {
+    let mut search = SymbolicSearch::new(system, limits, visited)?;
     let (all, transitions) = search.explore()?;
     if search.has_zero_time_cycle(all)? {
         return None; // The explicit search decides whether the cycle can be left.
@@ -76,7 +82,11 @@ pub(crate) fn explore(system: &dyn NextState, limits: &Limits) -> Option<Finding
 
 impl<'a> SymbolicSearch<'a> {
     /// `None` if the model cannot be encoded in blocks.
-    fn new(system: &'a dyn NextState, limits: &'a Limits) -> Option<SymbolicSearch<'a>> {
+    fn new(
+        system: &'a dyn NextState,
+        limits: &'a Limits,
+        visited: u64,
+    ) -> Option<SymbolicSearch<'a>> {
         if !system.derived().is_empty() {
             return None;
         }
@@ -118,7 +128,7 @@ impl<'a> SymbolicSearch<'a> {
                 .collect(),
             done: vec![NONE; groups.len()],
             begin: Instant::now(),
-            budget: Budget::new(system),
+            budget: Budget::new(system, visited),
             diagrams: Diagrams::new(),
             names: Normaliser::new(system),
             ticks: 0,

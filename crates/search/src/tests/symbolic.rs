@@ -36,7 +36,12 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let summary = walk(&system, MAX_STATES)
         .ok()
         .filter(|summary| summary.is_complete);
-    let search = |summary| Some((summary, symbolic::explore(&system, &Limits::default())?));
+    let search = |summary| {
+        Some((
+            summary,
+            symbolic::explore(&system, &Limits::default(), symbolic::AMPLE)?,
+        ))
+    };
     let Some((summary, found)) = summary.and_then(search) else {
         return Ok(0);
     };
@@ -83,7 +88,8 @@ fn matches_the_explicit_search_on_a_table_of_counters() {
 fn detects_safety_violations_in_random_programs() {
     let found = each_random_program(seeds(12, 150), |program| {
         let bare = compiled(program, PropertySet::EMPTY)?;
-        let is_representable = || symbolic::explore(&bare, &Limits::default()).is_some();
+        let is_representable =
+            || symbolic::explore(&bare, &Limits::default(), symbolic::AMPLE).is_some();
         let system = compiled(program, properties(|property| !property.is_about_loops()))?;
         let summary = walk(&system, MAX_STATES)
             .ok()
@@ -91,7 +97,7 @@ fn detects_safety_violations_in_random_programs() {
         let Some(summary) = summary.filter(|_| is_representable()) else {
             return Ok(None);
         };
-        let holds = symbolic::explore(&system, &Limits::default()).is_some();
+        let holds = symbolic::explore(&system, &Limits::default(), symbolic::AMPLE).is_some();
         match holds == (summary.violated == 0) {
             true => Ok(Some(holds)),
             false => Err(format!("the symbolic search says {holds}, and {summary:?}")),
@@ -148,7 +154,7 @@ fn decision_diagrams_decide_work_done() {
     for (ttl, pace, holds) in [(4, "", true), (1, "", false), (4, "pace = 'any'", false)] {
         let program = leased_writer(ttl, pace);
         let system = compiled(&program, properties(|it| it == Property::WorkDone)).unwrap();
-        let found = symbolic::explore(&system, &Limits::default()).unwrap();
+        let found = symbolic::explore(&system, &Limits::default(), symbolic::AMPLE).unwrap();
         assert_eq!(found.open().is_empty(), holds, "ttl {ttl} {pace}");
         assert!(agrees(&program).unwrap() > 1);
     }
@@ -160,6 +166,6 @@ fn decision_diagrams_assume_that_slow_threads_are_scheduled_fairly() {
     let program = leased_writer(4, "pace = 'any'");
     let system = compiled(&program, properties(|it| it == Property::StuckLock)).unwrap();
     assert!(!system.loops().is_empty());
-    let found = symbolic::explore(&system, &Limits::default()).unwrap();
+    let found = symbolic::explore(&system, &Limits::default(), symbolic::AMPLE).unwrap();
     assert!(found.open().is_empty());
 }

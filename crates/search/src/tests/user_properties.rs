@@ -20,7 +20,11 @@ fn agree(program: &Arc<Program>) -> Result<bool, String> {
     if agree_on(program, asked, 600)? <= 1 {
         return Ok(false);
     }
-    if let Some(found) = symbolic::explore(&Compiled::new(program, asked, whole())?, &limits) {
+    if let Some(found) = symbolic::explore(
+        &Compiled::new(program, asked, whole())?,
+        &limits,
+        symbolic::AMPLE,
+    ) {
         let explicit = super::findings(&Fast::default(), program, asked, &limits).unwrap();
         if explicit.bounds.is_empty()
             && explicit.cutoffs.is_empty()

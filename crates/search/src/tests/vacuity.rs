@@ -85,7 +85,7 @@ fn assert_vacuous(text: &str, expected: &[Property]) {
         asked: asked(),
     });
     assert_eq!(
-        vacuous(&fast.prove_symbolically(&pass, &limits).unwrap()),
+        vacuous(&crate::fast::prove_symbolically(&pass, &limits, u64::MAX).unwrap()),
         expected,
         "symbolic"
     );

@@ -66,7 +66,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
             "expected {expected}: {interpreted:?}, {fast:?}, {compiled:?}"
         ));
     }
-    if expected && symbolic::explore(&system, &limits).is_some() {
+    if expected && symbolic::explore(&system, &limits, symbolic::AMPLE).is_some() {
         return Err("decision diagrams miss that time stops".into());
     }
     Ok(Some(expected))

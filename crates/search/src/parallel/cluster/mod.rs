@@ -116,7 +116,7 @@ impl ParallelSearch {
 /// Explores with the other processes, and sums up their results. `None` if cycle detection must follow. That needs
 /// all states in one process, and exploring them there costs less than sending them.
 fn explore_all(job: &Job, channel: &mut Channel) -> Result<Option<Explored>, Failure> {
-    let mut explored = explore(job, Some(channel))?;
+    let mut explored = explore(job, Some(channel), &mut |_| false)?;
     let (system, mut all) = (&job.system, Summary::default());
     let own = (explored.summary, system.doubts(), system.executed());
     for (summary, doubts, executed) in channel.broadcast(&own)? {

@@ -91,7 +91,10 @@ impl<'scope, 'env> Leader<'scope, 'env> {
     }
 
     /// Returns what the workers do not know of the summary, and the levels that a cluster keeps.
-    pub(super) fn run(mut self) -> Result<(Summary, Vec<(Cost, Queue)>), Failure> {
+    pub(super) fn run(
+        mut self,
+        is_proved: &mut dyn FnMut(u64) -> bool,
+    ) -> Result<(Summary, Vec<(Cost, Queue)>), Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
         if job.locality.owner_of(&job.initial, processes) == process {
@@ -112,6 +115,10 @@ impl<'scope, 'env> Leader<'scope, 'env> {
                 break;
             }
             if !status.is_busy && (self.is_last(status) || !self.open(status, &mut workers)) {
+                break;
+            }
+            if !status.is_busy && status.violated == 0 && is_proved(status.states) {
+                self.summary.is_answered = true;
                 break;
             }
             self.begin_round(workers)?;

@@ -71,7 +71,11 @@ impl Shared<'_> {
 }
 
 /// Explores this process's states.
-pub(super) fn explore(job: &Job, channel: Option<&mut Channel>) -> Result<Explored, Failure> {
+pub(super) fn explore(
+    job: &Job,
+    channel: Option<&mut Channel>,
+    is_proved: &mut dyn FnMut(u64) -> bool,
+) -> Result<Explored, Failure> {
     let shared = Shared {
         job,
         store: Store::new(job),
@@ -82,7 +86,8 @@ pub(super) fn explore(job: &Job, channel: Option<&mut Channel>) -> Result<Explor
         is_halted: AtomicBool::new(false),
     };
     let _deadline = job.budget.deadline().enter();
-    let (mut summary, levels) = thread::scope(|scope| Leader::new(&shared, scope, channel).run())?;
+    let (mut summary, levels) =
+        thread::scope(|scope| Leader::new(&shared, scope, channel).run(is_proved))?;
     let workers = shared.workers.into_iter().filter_map(OnceLock::into_inner);
     let logs: Vec<_> = workers
         .filter_map(|worker| worker.into_inner().ok())
