@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{check_text, fencepost, stderr, stdout};
 
 const POLLING: &str =
     "check tests/soundness/polling-for-a-long-lease.toml --property belief-overlap";
@@ -108,4 +108,27 @@ fn the_margin_of_a_pause_goes_straight_to_its_edge() {
     let safe = points.filter(|it| it["verdict"] == "safe");
     let safe = Vec::from_iter(safe.map(|it| it["value"].as_u64().unwrap()));
     assert_eq!(safe, [8_000_000_000, 24_282_000_000]);
+}
+
+#[test]
+fn a_wait_lasts_exactly_its_length_on_a_drifting_clock() {
+    let model = include_str!("../timed/wait-on-a-drifting-clock.toml");
+    for (wait, code) in [("wait 5s", 0), ("wait 4.999999999s", 1)] {
+        let output = check_text(
+            &model.replace("wait 5s", wait),
+            &["--property", "assertions"],
+        );
+        assert_eq!(output.status.code(), Some(code), "{}", stdout(&output));
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn short_pauses_add_up_unless_their_gap_outlasts_a_step() {
+    let check = "check tests/timed/many-short-pauses.toml --property belief-overlap";
+    assert_eq!(run(check).0, Some(1));
+    assert_eq!(
+        run(&format!("{check} --set adversary.pauses.gap=11ms")).0,
+        Some(0)
+    );
 }

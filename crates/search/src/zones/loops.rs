@@ -110,10 +110,22 @@ impl Automaton {
             .timers(at)
             .iter()
             .any(|it| it.site == Site::Step(thread));
+        // The next pause can begin before the thread has to take its step.
+        let is_short_gap = |timer: usize| {
+            let (timer, timing) = (&self.timers(at)[timer], self.program().timing.as_ref());
+            matches!(timer.site, Site::PauseGap(of) if targets.contains(&of))
+                && timing.is_some_and(|it| timer.most <= it.step)
+        };
         let actions = self.actions(at);
         let ranked = actions.iter().enumerate().filter_map(|(number, action)| {
             let rank = match &action.event {
                 Event::Resume(of) if targets.contains(of) => 0,
+                _ if loops == Loops::All
+                    && !may_pause
+                    && action.guard.is_some_and(is_short_gap) =>
+                {
+                    0
+                }
                 event if self.thread(at, event, action.guard) != Some(thread) => return None,
                 Event::Deliver { .. } | Event::Proceed { .. } => 1,
                 Event::Act { .. } => has_deadline.then_some(2)?,

@@ -40,6 +40,7 @@ impl Abstraction {
     pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> Rc<[Window]> {
         match &self.rates {
             Rates::Any => Rc::clone(automaton.windows(at)),
+            Rates::Fixed(rates) if rates.is_empty() => Rc::clone(automaton.windows(at)),
             rates => rates.windows(automaton.program(), automaton.timers(at)),
         }
     }
@@ -82,6 +83,8 @@ impl Abstraction {
             let end = match &self.rates {
                 // A lease that a whole jump has overtaken expires before anything else happens.
                 Rates::Fixed(rates) => timer.bounds(rates).1,
+                // An event at a whole nanosecond before the rounded end is before the exact end too.
+                Rates::RelativeTo(own) if timer.clock == Some(*own) => timer.most + timer.back,
                 _ => windows[clock].max?,
             };
             Zone::below(zone, clock, end)
