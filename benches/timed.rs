@@ -1,6 +1,7 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
 //! `cargo bench --bench timed -- [question] [two] [three] [scale]` selects tables; without arguments it prints all.
+//! `-- --against BINARY --models DIR` instead compares with another version, on the model files of that version.
 
 #![allow(
     clippy::print_stdout,
@@ -9,7 +10,10 @@
 
 mod command;
 
-use fencepost_loader::Override;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
@@ -41,12 +45,26 @@ struct Options {
     /// The tables to print
     #[arg(value_parser = TABLES, default_values = TABLES)]
     tables: Vec<String>,
+    /// Compare `check` and `margin` with this executable
+    #[arg(long, value_name = "PATH", requires = "models")]
+    against: Option<PathBuf>,
+    /// The directory of model files that both get
+    #[arg(long, value_name = "DIR", requires = "against")]
+    models: Option<PathBuf>,
     #[command(flatten)]
     fencepost: Fencepost,
 }
 
 fn main() -> Fallible<()> {
-    let Options { tables, fencepost } = command::options();
+    let Options {
+        tables,
+        against,
+        models,
+        fencepost,
+    } = command::options();
+    if let Some((other, models)) = against.zip(models) {
+        return compare(&fencepost, &other, &models);
+    }
     tables.iter().try_for_each(|table| match table.as_str() {
         "question" => question(&fencepost),
         "two" => sizes(&fencepost, 2),
@@ -218,5 +236,43 @@ fn scale(fencepost: &Fencepost) -> Fallible<()> {
             after.seconds / before.seconds
         );
     }
+    Ok(())
+}
+
+/// The speed and the peak memory of each `defaults` variant, as multiples of those of another executable.
+fn compare(fencepost: &Fencepost, other: &Path, models: &Path) -> Fallible<()> {
+    let row = |name: &str, ratios: &[f64]| {
+        let cells = Vec::from_iter(ratios.iter().map(|it| format!("{it:.2}")));
+        println!("| {name} | {} |", cells.join(" | "));
+    };
+    println!("\n| Model | `check`: speed | Memory | `margin … pause`: speed | Memory |");
+    println!("|---|--:|--:|--:|--:|");
+    let mut all = Vec::new();
+    for (system, _) in fencepost::catalogue::entries() {
+        let path = models.join(format!("{system}.toml"));
+        if !ModelFile::read(&path).is_ok_and(|it| it.variant("defaults").is_ok()) {
+            continue;
+        }
+        let (path, mut ratios) = (path.to_string_lossy(), Vec::new());
+        for words in [&["check", &path][..], &["margin", &path, "pause"]] {
+            let arguments = [words, &["--variant=defaults", "--threads=1"]].concat();
+            let mut older = Command::new(other);
+            older.args(&arguments);
+            let before = command::Run::of(&mut [older])?;
+            let after = command::Run::of(&mut [fencepost.command(arguments)])?;
+            if before.exit_code != after.exit_code {
+                return Err(format!("the exit codes of {words:?} differ").into());
+            }
+            ratios.extend([before.seconds / after.seconds, after.bytes / before.bytes]);
+        }
+        row(&format!("`{system}`"), &ratios);
+        all.push(ratios);
+    }
+    let columns = all
+        .first()
+        .ok_or("no model has a `defaults` variant")?
+        .len();
+    let mean = |at: usize| (all.iter().map(|it| it[at].ln()).sum::<f64>() / all.len() as f64).exp();
+    row("Geometric mean", &Vec::from_iter((0..columns).map(mean)));
     Ok(())
 }

@@ -30,6 +30,8 @@ macro_rules! catalogue {
                 "postgres-locks",
                 "shedlock",
                 "terraform-state",
+                "redisson",
+                "patroni",
             ],
             "study/": [
                 "server-counts",

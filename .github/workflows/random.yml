@@ -18,6 +18,7 @@ jobs:
       PROPTEST_CASES: 1000
       PROPTEST_RNG_SEED: ${{ github.run_id }}
       FENCEPOST_RANDOM: 0..2000
+      FENCEPOST_ALL_TIMINGS: 1
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors

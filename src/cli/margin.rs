@@ -18,10 +18,12 @@ use super::{CliError, CliResult};
 ///
 /// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
 /// the upper bound of a pause, a delay or a partition, the result covers every value. For other keys,
-/// it covers the values that were checked. The configuration as it stands is checked too.
+/// it covers the values that were checked. The configuration as it stands is checked too. With real
+/// durations, it also prints the inequality under which the counterexample is possible.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost margin pause-against-lease pause
+  fencepost margin my-lock.toml pause --tolerate 8s
   fencepost margin my-lock.toml network.delay --variant defaults
   fencepost margin my-lock.toml ttl --to 5m --resolution 100ms --format json
 
@@ -46,6 +48,9 @@ pub(super) struct Margin {
     /// Highest value to check [default: 4 times the model's longest duration or largest parameter]
     #[arg(long, value_name = "VALUE")]
     to: Option<String>,
+    /// Suggest and prove settings with which this value of the key is safe
+    #[arg(long, value_name = "VALUE")]
+    tolerate: Option<String>,
     /// Output format
     #[arg(long, value_name = "FORMAT", value_enum, default_value_t = Format::Human)]
     format: Format,
@@ -76,11 +81,16 @@ impl Margin {
             )
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
+        let target = plan.target(self.tolerate.as_deref()).map_err(plan_error)?;
         let mut session = self.search.local_session("margin")?;
-        let found = plan.bisect(range, |plan| {
+        let mut check = |plan| {
             self.search.check_plan(&plan)?;
-            session.check_one(plan).map(Some)
-        })?;
+            session.check_one(plan)
+        };
+        let mut found = plan.bisect(range, |plan| check(plan).map(Some))?;
+        if let Some(target) = target {
+            found.tolerate(target, check)?;
+        }
         let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),

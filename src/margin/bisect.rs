@@ -122,7 +122,7 @@ impl<E> Bisection<'_, E> {
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
         let (ends, range) = (low..=high, self.range);
         if self.extends_proofs && self.points[&low] == Verdict::Safe {
-            if low == 0 {
+            if low == 0 && (self.likely_edge)().is_none() {
                 self.narrow(range.resolution, &mut low, &mut high)?;
             }
             if let Some((safe, violated)) = (self.likely_edge)() {

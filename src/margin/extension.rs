@@ -1,7 +1,6 @@
 //! The extension of a proof to longer pauses, which saves checking them.
 
 use fencepost_search::{LongestPause, pause_length};
-use fencepost_semantics::property::PropertyId;
 
 use super::Verdict;
 use crate::check::{CheckPlan, CheckResult};
@@ -34,13 +33,21 @@ impl Extension {
         (self.longest.length, self.longest.next)
     }
 
-    /// Whether the check of another value would be safe.
-    pub(super) fn proves(&self, plan: &CheckPlan, value: i64) -> bool {
+    /// Removes the properties that it proves from the check of another value, and returns whether there are any.
+    pub(super) fn remove_proved(&self, plan: &mut CheckPlan, value: i64) -> bool {
         let LongestPause { length, proved, .. } = self.longest;
-        let is_proved = |id: &PropertyId| id.built_in().is_some_and(|it| proved.contains(it));
-        self.is_conclusive
-            && value <= length
-            && is_pause_length(plan, value)
-            && plan.properties.iter().all(is_proved)
+        let before = plan.properties.len();
+        if self.is_conclusive && value <= length && is_pause_length(plan, value) {
+            plan.properties
+                .retain(|id| !id.built_in().is_some_and(|it| proved.contains(it)));
+        }
+        plan.properties.len() < before
     }
+}
+
+/// The part of a check whose proofs can be extended.
+pub(super) fn extensible(mut plan: CheckPlan) -> Option<CheckPlan> {
+    plan.properties
+        .retain(|id| id.built_in().is_some_and(|it| !it.is_about_loops()));
+    (!plan.properties.is_empty()).then_some(plan)
 }

@@ -3,6 +3,7 @@
 use fencepost_loader::Override;
 use serde_json::{Value, json};
 
+use super::inequality::{Reason, Term};
 use super::{Margin, Verdict};
 use crate::check::CheckResult;
 use crate::report::{self, Invocation};
@@ -36,6 +37,34 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         Some(check) => json!({ "verdict": Verdict::reported(check).word(), "check": view(check)? }),
         None => Value::Null,
     };
+    let mut tolerate = Value::Null;
+    if let Some(remedies) = &margin.remedies {
+        let (mut suggestions, mut rejected) = (Vec::new(), Vec::new());
+        for it in &remedies.attempts {
+            let list = if it.is_proved() {
+                &mut suggestions
+            } else {
+                &mut rejected
+            };
+            list.push(json!({
+                "key": it.key,
+                "value": it.value,
+                "set": it.setting(),
+                "verdict": Verdict::reported(&it.check).word(),
+                "check": it.is_proved().then(|| view(&it.check)).transpose()?,
+            }));
+        }
+        let any_pause = margin
+            .variant_for_any_pause()
+            .map(|it| json!({ "variant": it.0.name, "property": it.1.name() }));
+        tolerate = json!({
+            "value": remedies.value,
+            "verdict": Verdict::reported(&remedies.unchanged).word(),
+            "suggestions": suggestions,
+            "rejected": rejected,
+            "any_pause": any_pause,
+        });
+    }
     let report = json!({
         "format": FORMAT,
         "fencepost": env!("CARGO_PKG_VERSION"),
@@ -56,8 +85,32 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         "intervals": Value::from_iter(intervals),
         "points": Value::from_iter(points),
         "edge": edge,
+        "reason": margin.reason.as_ref().map(reason),
+        "tolerate": tolerate,
         "as_configured": as_configured,
         "warnings": Value::from_iter(margin.warnings()),
     });
     serde_json::to_string_pretty(&report).map(|text| text + "\n")
+}
+
+fn reason(reason: &Reason) -> Value {
+    let term = |it: &Term| {
+        json!({
+            "key": it.key,
+            "coefficient": it.coefficient.terms(),
+            "value": it.value,
+            "multiple_of": it.unit,
+        })
+    };
+    match reason {
+        Reason::Order(property) => json!({ "property": property.name(), "inequality": null }),
+        Reason::Timing(it) => json!({
+            "property": it.property.name(),
+            "inequality": {
+                "text": it.to_string(),
+                "strict": it.is_strict,
+                "terms": Value::from_iter(it.terms.iter().map(term)),
+            },
+        }),
+    }
 }

@@ -2,10 +2,14 @@
 //! unless the proof of a shorter pause extends to it.
 
 mod bisect;
+mod cycle;
 mod extension;
+mod inequality;
 mod json;
 mod plan;
 mod released;
+mod remedy;
+mod schedule;
 mod text;
 
 use std::cell::RefCell;
@@ -20,9 +24,13 @@ use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
 use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
-use extension::{Extension, is_pause_length};
+use extension::{Extension, extensible, is_pause_length};
+use inequality::Reason;
 pub use json::json;
 pub use plan::Plan;
+use remedy::Remedies;
+pub use remedy::Target;
+use schedule::Schedule;
 pub use text::text;
 
 /// The result of a margin search.
@@ -31,13 +39,16 @@ pub struct Margin<'a> {
     plan: Plan<'a>,
     range: Range,
     points: BTreeMap<i64, Verdict>,
-    /// The check at each valid point at which some property applies, and to which no other proof extends.
+    /// The check at each valid point at which some property applies, without those to which another proof extends.
     checks: BTreeMap<i64, CheckResult>,
     /// The points to which the proof of a shorter pause extends. It is not vacuous.
     extended: BTreeSet<i64>,
     /// The check of the configuration as it stands, if that is none of the points: its value can be absent, unbounded
     /// or out of range.
     as_configured: Option<CheckResult>,
+    /// What makes the reported counterexample possible.
+    reason: Option<Reason>,
+    remedies: Option<Remedies>,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -65,9 +76,22 @@ impl<'a> Plan<'a> {
         let extension = RefCell::new(None::<Extension>);
         let extends_proofs = range.tries_ends
             && matches!(self.check_at(range.to), Ok(Some(plan)) if is_pause_length(&plan, range.to));
-        let mut search = |plan: CheckPlan, pauses| {
-            let sketch = sketch.borrow().clone();
-            search(plan.refuting(Hints { sketch, pauses }))
+        let mut search = |plan: CheckPlan, pauses: Option<PauseRange>| {
+            let hints = Hints {
+                sketch: sketch.borrow().clone(),
+                pauses,
+            };
+            let Some(check) = search(plan.refuting(hints))? else {
+                return Ok(None);
+            };
+            if pauses.is_some() {
+                extension.replace(Extension::of(&check));
+            }
+            let mut searches = check.searches.iter();
+            if let Some(latest) = searches.find_map(|it| it.findings.sketches.first()) {
+                sketch.replace(Some(Arc::clone(latest)));
+            }
+            Ok::<_, E>(Some(check))
         };
         let seems_violated = |value| {
             let fits = |it: &Arc<Sketch>| matches!(self.check_at(value), Ok(Some(plan)) if it.fits(&plan.model.program));
@@ -80,15 +104,14 @@ impl<'a> Plan<'a> {
             let Ok(plan) = self.check_at(value) else {
                 return Ok(Verdict::Invalid);
             };
-            // A report that has no edge shows the check at the end of the range.
-            let is_proved = |plan: &CheckPlan| {
-                let extension = extension.borrow();
-                value < range.to && extension.as_ref().is_some_and(|it| it.proves(plan, value))
-            };
-            let Some(plan) = plan else {
+            let Some(mut plan) = plan else {
                 return Ok(Verdict::Safe);
             };
-            if is_proved(&plan) {
+            // A report that has no edge shows the check at the end of the range.
+            let is_extended = value < range.to
+                && (extension.borrow().as_ref())
+                    .is_some_and(|it| it.remove_proved(&mut plan, value));
+            if plan.properties.is_empty() {
                 extended.insert(value);
                 return Ok(Verdict::Safe);
             }
@@ -102,15 +125,16 @@ impl<'a> Plan<'a> {
             let Some(check) = search(plan, pauses).map_err(Some)? else {
                 return Ok(Verdict::Safe);
             };
-            if pauses.is_some() {
-                extension.replace(Extension::of(&check));
-            }
-            if let Some(latest) = check
-                .searches
-                .iter()
-                .find_map(|it| it.findings.sketch.clone())
+            let is_safe = Verdict::of(&check) == Verdict::Safe;
+            extended.extend((is_extended && is_safe).then_some(value));
+            // A proof without pauses cannot be extended, but that of the shortest one can.
+            if value == 0
+                && is_safe
+                && pauses.is_some_and(|it| it.longest > range.resolution)
+                && let Ok(Some(plan)) = self.check_at(range.resolution)
+                && let Some(plan) = extensible(plan)
             {
-                sketch.replace(Some(latest));
+                search(plan, pauses).map_err(Some)?;
             }
             is_stopped = check.cut_off().is_some() || check.error.is_some();
             Ok(Verdict::of(checks.entry(value).or_insert(check)))
@@ -134,14 +158,18 @@ impl<'a> Plan<'a> {
             .is_some_and(|it| points.contains_key(&it));
         let plan = self.check_as_configured().ok().flatten();
         let plan = plan.filter(|_| !is_point && !is_stopped);
-        Ok(Margin {
+        let mut margin = Margin {
             as_configured: plan.map(|it| search(it, None)).transpose()?.flatten(),
             points,
             plan: self,
             range,
             checks,
             extended,
-        })
+            reason: None,
+            remedies: None,
+        };
+        margin.reason = margin.find_reason();
+        Ok(margin)
     }
 }
 
@@ -180,11 +208,13 @@ impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
+        let target = self.remedies.as_ref().map(|it| &it.unchanged);
         if self.all_checks().any(|it| it.error.is_some()) {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
             || self.values(Verdict::Unknown).next().is_some()
             || self.as_configured.as_ref().map(Verdict::of) == Some(Verdict::Unknown)
+            || target.map(Verdict::of) == Some(Verdict::Unknown)
         {
             Conclusion::Unknown
         } else if self
@@ -241,7 +271,19 @@ impl Margin<'_> {
     }
 
     fn cut_off(&self) -> Option<Limit> {
-        self.all_checks().find_map(CheckResult::cut_off)
+        let further = self.remedies.iter().flat_map(Remedies::checks);
+        self.all_checks()
+            .chain(further)
+            .find_map(CheckResult::cut_off)
+    }
+
+    fn find_reason(&self) -> Option<Reason> {
+        let (value, checks) = self.shown()?;
+        let check = self.unexplained_check().or(checks.first())?;
+        let safe = self
+            .values(Verdict::Safe)
+            .min_by_key(|it| it.abs_diff(value));
+        Schedule::of(&self.plan, check)?.reason(if safe > Some(value) { 1 } else { -1 })
     }
 
     fn values(&self, verdict: Verdict) -> impl Iterator<Item = i64> {

@@ -6,6 +6,7 @@ use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
+use super::remedy::Target;
 use crate::check::{CheckPlan, Request, RequestError, is_progress};
 
 /// A configuration, the key to vary and the properties to require.
@@ -96,6 +97,36 @@ impl<'a> Plan<'a> {
         })
     }
 
+    /// Parses `--tolerate`.
+    ///
+    /// # Errors
+    /// If the value does not suit the key, or the model is not timed.
+    pub fn target(&self, text: Option<&str>) -> Result<Option<Target>, RequestError> {
+        if text.is_some()
+            && self
+                .file
+                .model(self.variant, self.overrides)?
+                .program
+                .timing
+                .is_none()
+        {
+            let error = SpecError::new("--tolerate needs a model with real durations");
+            return Err(error.help([self.way_to_durations()]).into());
+        }
+        let Some(value) = self.value("--tolerate", text, *self.tunable.range.start())? else {
+            return Ok(None);
+        };
+        let check = self.check_of_all(&self.tunable.overrides(value))?;
+        Ok(Some(Target { value, check }))
+    }
+
+    fn way_to_durations(&self) -> &'static str {
+        match self.file.model(Some("defaults"), &[]) {
+            Ok(model) if model.program.timing.is_some() => "pass `--variant defaults`",
+            _ => "set `time.step` and give durations a unit",
+        }
+    }
+
     fn value(&self, option: &str, text: Option<&str>, min: i64) -> Result<Option<i64>, SpecError> {
         let (Some(text), key) = (text, &self.tunable) else {
             return Ok(None);
@@ -125,7 +156,11 @@ impl<'a> Plan<'a> {
             ),
             Err(cause) => cause,
         };
-        Err(SpecError::new(format!("invalid {option}: {cause}")))
+        let model = self.file.model(self.variant, self.overrides);
+        let needs_timing =
+            duration::has_unit(text) && model.is_ok_and(|it| it.program.timing.is_none());
+        let error = SpecError::new(format!("invalid {option}: {cause}"));
+        Err(error.help(needs_timing.then(|| self.way_to_durations())))
     }
 
     /// Checks that the search has a valid start and something to require.
@@ -159,6 +194,23 @@ impl<'a> Plan<'a> {
     /// The same, with the key left as it is.
     pub(super) fn check_as_configured(&self) -> Result<Option<CheckPlan>, RequestError> {
         self.check_with(self.overrides)
+    }
+
+    /// The check of the properties that the model requires, and of the named ones too.
+    pub(super) fn check_of_all(&self, overrides: &[Override]) -> Result<CheckPlan, RequestError> {
+        let mut whole = Request::new(self.file, overrides, &[]).plan(self.variant)?;
+        let mut ids = whole.properties.clone();
+        ids.retain(|id| whole.requires(*id));
+        whole.properties.clone_from(&ids);
+        ids.extend(
+            self.by_name
+                .iter()
+                .filter(|id| !whole.requires(**id) && whole.model.why_inapplicable(**id).is_none()),
+        );
+        match ids == whole.properties {
+            true => Ok(whole),
+            false => Request::new(self.file, overrides, &ids).plan(self.variant),
+        }
     }
 
     fn check_with(&self, overrides: &[Override]) -> Result<Option<CheckPlan>, RequestError> {

@@ -1,11 +1,15 @@
 //! The text report of `margin`.
 
+use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
+use fencepost_semantics::property::Property;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
+use super::inequality::{PAUSE_KEY, Reason};
+use super::remedy::{Attempt, Remedies};
 use super::{Margin, Verdict};
-use crate::check::CheckResult;
+use crate::check::{CheckResult, PropertyResult};
 use crate::report::formats::text::models;
 use crate::report::{Paint, ReportOptions, ruled, warning, wrapped};
 
@@ -31,6 +35,17 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
         wrapped(&printable(&title), "", ""),
         paint.strong(&wrapped(&margin.summary(), "  ", "  "))
     );
+    let remedies = margin.remedies.iter().map(|it| remedies(margin, it));
+    for lines in margin.reason.iter().map(reason).chain(remedies) {
+        for line in lines {
+            text += &match line {
+                Line::Prose(it) => wrapped(&printable(&it), "", "  "),
+                Line::Answer(it) => paint.strong(&wrapped(&printable(&it), "  ", "    ")),
+            };
+            text.push('\n');
+        }
+        text.push('\n');
+    }
     text.extend(
         notes(margin)
             .iter()
@@ -54,6 +69,106 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
         text += &format!("\n{heading}\n\n{}", models(checks, options, false));
     }
     text
+}
+
+enum Line {
+    Prose(String),
+    Answer(String),
+}
+
+fn reason(reason: &Reason) -> Vec<Line> {
+    let harm = |property: Property| match property {
+        Property::LostUpdate => "an update is lost".to_owned(),
+        _ => format!("{} is violated", property.name()),
+    };
+    let inequality = match reason {
+        Reason::Timing(inequality) => inequality,
+        Reason::Order(property) => {
+            let harm = harm(*property);
+            let text = format!(
+                "No duration matters: in the schedule below, {harm} by the order of events."
+            );
+            return vec![Line::Prose(text)];
+        }
+    };
+    let mut values = format!("Here that is {}", inequality.in_values());
+    for term in inequality.terms.iter().filter(|it| it.unit > 1) {
+        let (key, unit) = (
+            term.key.as_deref().unwrap_or_default(),
+            duration::format(term.unit),
+        );
+        values += &format!(", with {key} rounded down to a multiple of {unit}");
+    }
+    vec![
+        Line::Prose(format!(
+            "In the schedule below, {} when",
+            harm(inequality.property)
+        )),
+        Line::Answer(inequality.to_string()),
+        Line::Prose(values + ". Other schedules have other conditions."),
+    ]
+}
+
+fn remedies(margin: &Margin, remedies: &Remedies) -> Vec<Line> {
+    let key = &margin.plan.tunable;
+    let target = match key.key == PAUSE_KEY {
+        true => format!("a pause of {}", key.describe(remedies.value)),
+        false => format!("{} = {}", key.key, key.describe(remedies.value)),
+    };
+    let (proved, others): (Vec<_>, Vec<_>) =
+        remedies.attempts.iter().partition(|it| it.is_proved());
+    let unchanged = outcome(&remedies.unchanged);
+    let mut lines = vec![Line::Prose(match Verdict::reported(&remedies.unchanged) {
+        Verdict::Safe => format!("The configuration already tolerates {target} ({unchanged})."),
+        _ if proved.is_empty() => {
+            format!("No single setting was found that tolerates {target} ({unchanged}).")
+        }
+        _ => format!("To tolerate {target}, set one of:"),
+    })];
+    let describe = |it: &&Attempt| format!("{} ({})", it.setting(), outcome(&it.check));
+    lines.extend(proved.iter().map(describe).map(Line::Answer));
+    if let Some(check) = remedies
+        .checks()
+        .find(|it| Verdict::reported(it) == Verdict::Safe)
+    {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name)).join(", ");
+        lines.push(Line::Prose(format!(
+            "Proved within the model's bounds, for: {names}."
+        )));
+    }
+    if !others.is_empty() {
+        let others = Vec::from_iter(others.iter().map(describe)).join(", ");
+        lines.push(Line::Prose(format!("Tried without success: {others}.")));
+    }
+    if let Some((variant, property)) = margin.variant_for_any_pause() {
+        let summary = variant.summary.as_ref().map(|it| format!(": {it}"));
+        lines.push(Line::Prose(format!(
+            "For pauses of any length, see --variant {}, which expects a proof of {}{}.",
+            variant.name,
+            property.name(),
+            summary.unwrap_or_default()
+        )));
+    }
+    lines
+}
+
+fn outcome(check: &CheckResult) -> String {
+    let failure = check.rows_by_weight().find(|it| it.status.is_failure());
+    match (Verdict::reported(check), failure) {
+        _ if check.error.is_some() => "a model error; `check --set` shows it".to_owned(),
+        (_, Some(row)) => format!("{} fails", row.name()),
+        (Verdict::Safe, _) => {
+            let bounds = check
+                .searches
+                .iter()
+                .flat_map(|it| it.findings.all_bounds(&[]));
+            let bounds: IndexSet<_> = bounds.collect();
+            bounds.iter().fold("proved".to_owned(), |text, it| {
+                format!("{text}; bound: {it}")
+            })
+        }
+        (verdict, _) => verdict.word().to_owned(),
+    }
 }
 
 fn notes(margin: &Margin) -> Vec<String> {

@@ -26,8 +26,11 @@ const SLOW_WITH_THREE: [(&str, &str); 12] = [
     ("redlock", "defaults"),
 ];
 
+/// Likewise, any claim with this setting.
+const SLOW_SETTING: &str = "adversary.zk.lose-leader=1";
+
 /// The model file of a system. The tests share these, because loading all of them takes seconds.
-fn file(name: &str) -> &'static ModelFile {
+pub(crate) fn file(name: &str) -> &'static ModelFile {
     static FILES: LazyLock<Vec<ModelFile>> = LazyLock::new(|| {
         let load = |row: &Value| catalogue::get(text(row, "model")).unwrap();
         rows().iter().map(load).collect()
@@ -35,15 +38,15 @@ fn file(name: &str) -> &'static ModelFile {
     FILES.iter().find(|it| it.name == name).expect(name)
 }
 
-fn rows() -> Vec<Value> {
+pub(crate) fn rows() -> Vec<Value> {
     serde_json::from_str(include_str!("../../models/comparison.json")).unwrap()
 }
 
-fn text<'a>(value: &'a Value, key: &str) -> &'a str {
+pub(crate) fn text<'a>(value: &'a Value, key: &str) -> &'a str {
     value[key].as_str().unwrap()
 }
 
-fn settings(value: &Value) -> impl Iterator<Item = &str> {
+pub(crate) fn settings(value: &Value) -> impl Iterator<Item = &str> {
     let list = value["set"].as_array().into_iter().flatten();
     list.map(|it| it.as_str().unwrap())
 }
@@ -75,7 +78,11 @@ fn tolerated(claim: &Value, extra: &str) -> Option<String> {
 }
 
 /// Checks the property of a claim with further settings. Panics if it is unknown.
-fn holds<'a>(row: &Value, claim: &'a Value, more: impl IntoIterator<Item = &'a str>) -> bool {
+pub(crate) fn holds<'a>(
+    row: &Value,
+    claim: &'a Value,
+    more: impl IntoIterator<Item = &'a str>,
+) -> bool {
     let mut arguments = vec!["check", text(row, "model"), "--format=json"];
     arguments.extend(["--variant", text(claim, "variant")]);
     arguments.extend(["--property", property(claim)]);
@@ -209,7 +216,9 @@ fn proofs_hold_with_three_clients_or_as_claimed_with_any_number() {
                     holds(&row, claim, more.chain(["clients=any"])),
                     "{model}: {claim}"
                 );
-            } else if !SLOW_WITH_THREE.contains(&(model, text(claim, "variant"))) {
+            } else if !SLOW_WITH_THREE.contains(&(model, text(claim, "variant")))
+                && !settings(claim).any(|it| it == SLOW_SETTING)
+            {
                 let more = three_clients(model, claim);
                 assert!(
                     holds(&row, claim, more.iter().map(String::as_str)),

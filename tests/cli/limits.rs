@@ -282,7 +282,7 @@ fn no_message_has_the_debug_form_of_an_error() {
 
 #[test]
 fn a_cut_off_search_names_its_largest_variable_and_the_setting_behind_it() {
-    let line = "check redis-single --variant no-pauses --set ttl=600 --max-states 500";
+    let line = "check redis-single --variant as-documented --set ttl=600 --max-states 500";
     let output = crate::process::fencepost(&line.split(' ').collect::<Vec<_>>());
     let note = stderr(&output);
     assert_eq!(output.status.code(), Some(3), "{note}");

@@ -17,6 +17,7 @@ mod audit;
 mod authoring;
 mod catalogue_claims;
 mod catalogue_pages;
+mod catalogue_timing;
 mod check;
 mod ci_output;
 mod compatibility;

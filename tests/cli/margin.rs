@@ -26,9 +26,13 @@ drop
 
 /// Runs a command line in which `MODEL` stands for the model above.
 fn run(line: &str) -> (i32, String) {
+    run_on(MODEL, line)
+}
+
+fn run_on(model: &str, line: &str) -> (i32, String) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("lease.toml");
-    std::fs::write(&path, MODEL).unwrap();
+    std::fs::write(&path, model).unwrap();
     let words = line.split(' ').map(|it| {
         if it == "MODEL" {
             path.to_str().unwrap()
@@ -196,5 +200,128 @@ fn an_empty_check_is_not_safe() {
         assert_eq!(report["exit_code"], 1);
         assert_eq!(report["points"][0]["verdict"], "vacuous");
         assert_eq!(report["as_configured"]["verdict"], "vacuous");
+    }
+}
+
+fn inequality(arguments: &str) -> Value {
+    margin(arguments)["reason"]["inequality"]["text"].clone()
+}
+
+fn suggestions(report: &Value) -> Value {
+    let all = report["tolerate"]["suggestions"].as_array().unwrap();
+    all.iter().map(|it| it["set"].clone()).collect()
+}
+
+#[test]
+fn the_inequality_names_the_durations_of_the_counterexample() {
+    for (arguments, expected) in [
+        ("pause", "pause + work + 2 steps >= ttl"),
+        ("ttl", "work + 1 step >= ttl"),
+        // Far from the edge, the holder is still in its wait.
+        ("pause --set work=5s", "work >= ttl"),
+        // Equal values stay apart.
+        ("pause --set work=10ms", "pause + work + 2 steps >= ttl"),
+        (
+            "ttl --set clock.drift=1%",
+            "work / 0.99 + 1 step >= ttl / 1.01",
+        ),
+    ] {
+        assert_eq!(
+            inequality(&format!("MODEL {arguments} --property belief-overlap")),
+            expected
+        );
+    }
+    assert_eq!(
+        inequality("shedlock pause --variant defaults-node-time --property lost-update"),
+        "pause + task + clock.offset + 3 steps >= at-most"
+    );
+}
+
+#[test]
+fn the_reason_covers_constants_rounding_and_plain_order() {
+    for (wait, expected) in [
+        ("wait work + 4s", "4 s + work >= ttl"),
+        (
+            "wait round-down(work, 1s)",
+            "1 s + 2 * 10 ms >= 3 s, with work rounded down",
+        ),
+        (
+            "wait work\nelse\n  hold\n  wait work",
+            "No duration matters",
+        ),
+    ] {
+        let line = "margin MODEL pause --property belief-overlap --set work=1.9s";
+        let (_, text) = run_on(&MODEL.replace("wait work", wait), line);
+        assert!(text.contains(expected), "{text}");
+    }
+    let (code, text) = run_on(
+        &MODEL.replace("wait work", "wait round-down(work, 0)"),
+        "check MODEL",
+    );
+    assert!(
+        code == 2 && text.contains("the unit must be greater than 0"),
+        "{text}"
+    );
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn suggestions_are_round_and_proved() {
+    let shedlock = "shedlock pause --variant defaults --property lost-update --tolerate";
+    let report = margin(&format!("{shedlock} 570s"));
+    assert_eq!(suggestions(&report), json!(["at-most=640s", "task=29s"]));
+    let run = &report["tolerate"]["suggestions"][0]["check"]["runs"][0];
+    let mut properties = run["properties"].as_array().unwrap().iter();
+    assert!(
+        properties.any(|it| it["name"] == "stuck-lock" && it["verdict"] == "proved within bounds")
+    );
+    // No task is short enough.
+    assert_eq!(
+        suggestions(&margin(&format!("{shedlock} 20m"))),
+        json!(["at-most=1300s"])
+    );
+    let report = margin(&format!("{shedlock} 8s"));
+    assert_eq!(report["tolerate"]["verdict"], "safe");
+    assert_eq!(suggestions(&report), json!([]));
+}
+
+/// The inequality is about a long task, but a duplicate unlock frees the lock whatever its length.
+#[test]
+#[ignore = "exhaustive"]
+fn a_setting_that_another_schedule_breaks_is_not_suggested() {
+    let report = margin(
+        "shedlock pause --variant defaults --set task=11m --tolerate 1s \
+         --set network.delay=[0,'1ms'] --set network.table.duplicates=1",
+    );
+    assert_eq!(suggestions(&report), json!([]));
+    assert_eq!(report["tolerate"]["rejected"][0]["verdict"], "violated");
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn a_configuration_that_fails_without_a_pause_gets_remedies() {
+    let report = margin(
+        "kubernetes-lease pause --variant defaults --tolerate 8s \
+         --set lease-duration=35s --set renew-deadline=30s --set retry-period=5s",
+    );
+    assert_eq!(
+        suggestions(&report),
+        json!(["lease-duration=44s", "renew-deadline=21s"])
+    );
+    assert_eq!(
+        report["tolerate"]["any_pause"]["variant"],
+        "pauses-resource-version"
+    );
+}
+
+#[test]
+fn a_duration_for_a_model_in_ticks_suggests_the_timed_variant() {
+    for line in [
+        "check shedlock --set at-most=14m",
+        "margin shedlock pause --to 8s",
+        "margin shedlock pause --tolerate 8s",
+    ] {
+        let (code, text) = run(line);
+        assert!(code == 2 && text.contains("`--variant defaults`"), "{text}");
     }
 }

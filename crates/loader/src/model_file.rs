@@ -216,9 +216,16 @@ impl ModelFile {
         let cause = (0..overrides.len())
             .find(is_cause)
             .filter(|_| !is_incomplete);
+        let timed = self.variants.iter().filter(|it| {
+            Some(&*it.name) != variant && it.settings.iter().any(|it| it.key == STEP_KEY)
+        });
+        let timed = timed.min_by_key(|it| it.name != "defaults");
+        let flag = match timed {
+            Some(it) => format!("or pass `--variant {}`, which has real durations", it.name),
+            None => "or pass `--set time.step=10ms`".to_owned(),
+        };
         let attributed = errors.iter().cloned().map(|error| {
-            let flag = "or pass `--set time.step=10ms`";
-            let help = error.suggests(NEEDS_STEP).then_some(flag);
+            let help = error.suggests(NEEDS_STEP).then_some(flag.as_str());
             match cause {
                 Some(change) => error.because_of(&overrides[change].entry().node.place),
                 None => error,

@@ -74,10 +74,55 @@ impl Tunable {
         overrides: &[Override],
         word: &str,
     ) -> Result<Tunable, Vec<SpecError>> {
-        let values = Values {
-            model: file.model(variant, overrides)?,
-            settings: file.settings(variant, overrides).map_err(|it| vec![it])?,
+        let values = Values::of(file, variant, overrides)?;
+        Tunable::among(&values, file, variant, overrides, word)
+    }
+
+    /// Every key that is set to a positive duration, and not computed from another key.
+    ///
+    /// # Errors
+    /// If the configuration is invalid.
+    pub fn durations(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Vec<Tunable>, Vec<SpecError>> {
+        let values = Values::of(file, variant, overrides)?;
+        let is_literal = |key: &&str| {
+            let node = values.node(key);
+            let ends = node
+                .as_ref()
+                .and_then(Node::list)
+                .unwrap_or(node.as_slice());
+            let text = ends.last().and_then(Node::text);
+            text.is_some_and(|it| duration::parse(it).is_ok())
         };
+        let keys = values.settings.iter().map(|it| it.0).filter(is_literal);
+        let all = keys.filter_map(|key| {
+            let of_copy = key
+                .split_once(".copies.")
+                .map(|it| format!("client.{}", it.1));
+            Tunable::among(
+                &values,
+                file,
+                variant,
+                overrides,
+                of_copy.as_deref().unwrap_or(key),
+            )
+            .ok()
+        });
+        Ok(all
+            .filter(|it| it.is_duration && it.configured > Some(0))
+            .collect())
+    }
+
+    fn among(
+        values: &Values,
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+        word: &str,
+    ) -> Result<Tunable, Vec<SpecError>> {
         let quantity = file
             .quantity(word)
             .filter(|_| !word.contains('='))
@@ -220,6 +265,17 @@ struct Values {
 }
 
 impl Values {
+    fn of(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Values, Vec<SpecError>> {
+        Ok(Values {
+            model: file.model(variant, overrides)?,
+            settings: file.settings(variant, overrides).map_err(|it| vec![it])?,
+        })
+    }
+
     fn node(&self, key: &str) -> Option<Node> {
         // `client.A.length` is stored as `client.KIND.copies.A.length`.
         let of_copy = key

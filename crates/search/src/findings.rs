@@ -22,8 +22,8 @@ pub struct Findings {
     pub asked: PropertySet,
     /// A counterexample for each violated property.
     pub violations: BTreeMap<Property, Counterexample>,
-    /// The outline of a timed counterexample to a built-in safety property, perhaps with a longer pause.
-    pub sketch: Option<Arc<Sketch>>,
+    /// The outlines of the timed counterexamples to built-in safety properties, or of one with a longer pause.
+    pub sketches: Vec<Arc<Sketch>>,
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
     pub longest_pause: Option<LongestPause>,
     /// Whether some counterexample may not have the fewest faults and steps.
@@ -210,7 +210,7 @@ impl Findings {
         let Findings {
             asked,
             violations,
-            sketch,
+            sketches,
             longest_pause,
             may_be_suboptimal,
             unviolated,
@@ -228,7 +228,7 @@ impl Findings {
         for (property, counterexample) in violations {
             self.violations.entry(property).or_insert(counterexample);
         }
-        self.sketch = self.sketch.take().or(sketch);
+        self.sketches.extend(sketches);
         self.longest_pause = self.longest_pause.or(longest_pause);
         self.may_be_suboptimal |= may_be_suboptimal;
         self.unviolated = self.unviolated.union(unviolated);

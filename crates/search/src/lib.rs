@@ -42,4 +42,4 @@ pub use limits::{Limit, Limits, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;
 pub use verdict::Verdict;
-pub use zones::{Hints, LongestPause, PauseRange, Sketch, pause_length};
+pub use zones::{Constraint, Hints, LongestPause, PauseRange, Sketch, pause_length};

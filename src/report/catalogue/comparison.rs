@@ -32,6 +32,22 @@ struct Row {
     #[serde(default)]
     notes: Vec<Claim>,
     untimed: Option<Untimed>,
+    /// The real system's options, each with what stands for it in the model.
+    #[serde(default)]
+    options: Vec<(String, String)>,
+    inequality: Option<Inequality>,
+}
+
+/// What `margin` prints for lost updates in the `defaults` variant. `tests/cli/catalogue_timing.rs` verifies it.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Inequality {
+    text: String,
+    /// The shortest pause that loses an update.
+    pause: String,
+    /// Overrides, if the variant tolerates no pause without them.
+    #[serde(default)]
+    set: Vec<String>,
 }
 
 /// Why a system's safety does not depend on time.
@@ -82,11 +98,37 @@ pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error>
     Ok(text)
 }
 
-/// The paragraphs on a system's page about time: what delay and drift break, or why it has no real durations.
+/// The paragraphs on a system's page about its options and about time: its inequality and what delay and drift break,
+/// or why it has no real durations.
 pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
     let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
     let mut text = String::new();
     for row in rows.iter().filter(|it| it.model == model.name) {
+        if !row.options.is_empty() {
+            text += "| In the real system | In the model (`--set`) |\n|---|---|\n";
+            for (option, parameter) in &row.options {
+                let _ = writeln!(text, "| {} | `{parameter}` |", cell(option));
+            }
+            text.push('\n');
+        }
+        if let Some(Inequality {
+            text: sum,
+            pause,
+            set,
+        }) = &row.inequality
+        {
+            let set = options(set);
+            let _ = write!(
+                text,
+                "**Margin.** `defaults{set}` loses an update from a pause of {pause}, \
+                 by a schedule that is possible when\n\n\
+                 ```text\n{sum}\n```\n\n\
+                 For [your settings](../docs/margin.md#the-inequality), \
+                 add `--set` and `--tolerate` to \
+                 `fencepost margin {} pause --variant defaults{set} --property lost-update`.\n\n",
+                model.name
+            );
+        }
         for note in &row.notes {
             let _ = write!(text, "**Delay and drift.** {}.\n\n", entry(model, note));
         }

@@ -49,7 +49,7 @@ impl Lower<'_, '_> {
     /// The expression as a call, if it is one: `store.read` parses as a field.
     pub(super) fn as_call(&mut self, expr: &SpannedExpr) -> Option<ast::Call> {
         match &expr.node {
-            ast::Expr::Call(_) if constant::extremum(expr).is_some() => None,
+            ast::Expr::Call(_) if constant::function_call(expr).is_some() => None,
             ast::Expr::Call(call) => Some((**call).clone()),
             ast::Expr::Field(base, operation) if self.context != Context::Property => {
                 let ast::Expr::Name(service) = &base.node else {
@@ -92,7 +92,7 @@ impl Lower<'_, '_> {
 
     pub(super) fn has_call(&mut self, expr: &SpannedExpr) -> bool {
         match &expr.node {
-            ast::Expr::Call(_) => constant::extremum(expr).is_none(),
+            ast::Expr::Call(_) => constant::function_call(expr).is_none(),
             ast::Expr::Field(..) => self.as_call(expr).is_some(),
             ast::Expr::Not(inner) | ast::Expr::Minus(inner) | ast::Expr::IsState(inner, ..) => {
                 self.has_call(inner)

@@ -49,24 +49,24 @@ impl Function<'_, '_> {
 impl Lower<'_, '_> {
     /// `None` unless the expression is arithmetic that the program cannot do itself.
     pub(super) fn tabulated(&mut self, expr: &SpannedExpr, usage: Usage) -> Option<Typed> {
-        let is_extremum = constant::extremum(expr).is_some();
+        let is_function = constant::function_call(expr).is_some();
         let is_sum = match &expr.node {
             ast::Expr::Binary(_, operator, _) => match operator.node {
                 BinaryOp::Plus | BinaryOp::Minus if self.is_timed() => true,
                 BinaryOp::Times | BinaryOp::Over => false,
                 _ => return None,
             },
-            _ if is_extremum => false,
+            _ if is_function => false,
             _ => return None,
         };
         let tabulated = self.table_of(expr, usage, is_sum);
         tabulated.or_else(|| {
             let error = NotConstant::new(
                 &expr.span,
-                "`min` and `max` take numbers or durations, with at most one variable between them",
+                "`min`, `max` and `round-down` take numbers or durations, with at most one variable between them",
             );
             let error = error.help("otherwise write `a if a < b else b`");
-            is_extremum.then(|| self.reject_if_reachable(error))
+            is_function.then(|| self.reject_if_reachable(error))
         })
     }
 
@@ -139,7 +139,7 @@ impl Lower<'_, '_> {
                 return Some(());
             }
             ast::Expr::Binary(one, _, other) => (&**one, &**other),
-            _ => constant::extremum(expr).map(|it| (it.0, it.1))?,
+            _ => constant::function_call(expr).map(|it| (it.0, it.1))?,
         };
         self.find_variables(one, parameters, found)?;
         self.find_variables(other, parameters, found)

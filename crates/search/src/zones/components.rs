@@ -3,10 +3,11 @@
 //! Every step here only removes locations and edges that no fault-free run with diverging time passes infinitely
 //! often. If nothing is left, the property holds. What is left need not contain such a run.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::marks;
+use foldhash::fast::FixedState;
 use petgraph::graph::DiGraph;
 
 use super::automaton::{Automaton, EdgeId, LocationId};
@@ -14,7 +15,7 @@ use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 
 /// What is known of each reachable location.
-pub(super) type Facts = BTreeMap<LocationId, Known>;
+pub(super) type Facts = HashMap<LocationId, Known, FixedState>;
 
 pub(super) struct Known {
     /// Its liveness facts, one bit each.
@@ -88,10 +89,7 @@ impl Acceptance<'_> {
     pub(super) fn components(&self, automaton: &Automaton, reachable: &Reach) -> Vec<Component> {
         automaton.reserve_for_graph();
         let whole = Component {
-            locations: self
-                .facts
-                .keys()
-                .copied()
+            locations: (0..automaton.locations())
                 .filter(|it| self.allows_location(*it))
                 .collect(),
             edges: reachable
@@ -159,7 +157,8 @@ impl Acceptance<'_> {
             };
             without.edges.retain(|it| class.binary_search(it).is_err());
             let without = self.split(automaton, without);
-            let kept: HashSet<EdgeId> = without.into_iter().flat_map(|it| it.edges).collect();
+            let kept: HashSet<EdgeId, FixedState> =
+                without.into_iter().flat_map(|it| it.edges).collect();
             part.edges
                 .retain(|it| after.has_taken(*it) || kept.contains(it));
         }
@@ -211,7 +210,7 @@ impl Component {
 
     /// Removes the locations with a timer that no path in the component ends: time cannot pass its deadline.
     fn remove_blocked(&mut self, automaton: &Automaton) -> bool {
-        let mut incoming: BTreeMap<LocationId, Vec<_>> = BTreeMap::new();
+        let mut incoming: HashMap<LocationId, Vec<_>, FixedState> = HashMap::default();
         let mut waiting = Vec::new();
         for edge in self.edges.iter().map(|it| &automaton.edges[*it]) {
             incoming.entry(edge.to).or_default().push(edge);
@@ -219,7 +218,7 @@ impl Component {
                 (0..automaton.timers(edge.from).len()).filter(|it| edge.carry(*it).is_none());
             waiting.extend(ended.map(|it| (edge.from, it)));
         }
-        let mut can_end = HashSet::new();
+        let mut can_end = HashSet::with_hasher(FixedState::default());
         while let Some((at, timer)) = waiting.pop() {
             if can_end.insert((at, timer)) {
                 let edges = incoming.get(&at).into_iter().flatten();

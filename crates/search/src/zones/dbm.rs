@@ -68,6 +68,10 @@ impl Zone {
         self.bounds[i * self.size + j]
     }
 
+    fn row(&self, i: usize) -> &[Bound] {
+        &self.bounds[i * self.size..][..self.size]
+    }
+
     /// The supremum of a clock.
     pub(super) fn latest(&self, clock: usize) -> Nanos {
         self.at(clock + 1, 0) >> 1
@@ -124,7 +128,8 @@ impl Zone {
         let rows: smallvec::SmallVec<[usize; 24]> = rows.collect();
         let mut bounds = Vec::with_capacity(rows.len() * rows.len());
         for i in &rows {
-            bounds.extend(rows.iter().map(|j| self.at(*i, *j)));
+            let row = self.row(*i);
+            bounds.extend(rows.iter().map(|j| row[*j]));
         }
         Zone {
             size: rows.len(),
@@ -134,11 +139,14 @@ impl Zone {
 
     /// Lets any amount of time pass, while the first clocks stay within their limits. They must be within them now.
     pub(super) fn delay(&mut self, limits: &[Option<Nanos>]) {
-        for i in 1..self.size {
-            let each = (1..)
-                .zip(limits)
-                .filter_map(|(j, limit)| Some(add(self.at(i, j), 2 * (*limit)? + 1)));
-            self.bounds[i * self.size] = each.min().unwrap_or(UNBOUNDED);
+        for row in self.bounds.chunks_exact_mut(self.size).skip(1) {
+            let mut latest = UNBOUNDED;
+            for (bound, limit) in row[1..].iter().zip(limits) {
+                if let Some(limit) = limit {
+                    latest = latest.min(add(*bound, 2 * limit + 1));
+                }
+            }
+            row[0] = latest;
         }
     }
 
@@ -169,13 +177,15 @@ impl Zone {
     /// Whether every behaviour from `other` is possible from this zone. This is the LU-simulation test of Herbreteau,
     /// Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks within their upper bounds.
     pub(super) fn subsumes(&self, other: &Zone, windows: &[Window]) -> bool {
+        let lowest = other.row(0);
         (0..self.size).all(|y| {
             let min = y.checked_sub(1).map_or(0, |it| windows[it].min);
+            let mut pairs = self.row(y).iter().zip(other.row(y)).enumerate();
             y > 0 && !windows[y - 1].is_awaited
-                || (0..self.size).all(|x| {
-                    self.at(y, x) >= other.at(y, x)
+                || pairs.all(|(x, (own, other))| {
+                    own >= other
                         || x > 0 && windows[x - 1].max.is_none()
-                        || add(self.at(y, x), -2 * min) >= other.at(0, x)
+                        || add(*own, -2 * min) >= lowest[x]
                 })
         })
     }

@@ -45,6 +45,7 @@ pub use self::longer_pauses::{LongestPause, PauseRange, pause_length};
 pub(crate) use self::round::FIRST_PROBE;
 use self::round::{Round, Strategy};
 pub use self::sketch::Sketch;
+pub use self::times::Constraint;
 use crate::cancel::Deadline;
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
@@ -141,7 +142,7 @@ impl Engine for Zones {
                         deadline.run(|| longer_pauses::longest(&mut automaton, reach, range))
                 {
                     findings.longest_pause = Some(longest);
-                    findings.sketch = sketch.map(Arc::new);
+                    findings.sketches.extend(sketch.map(Arc::new));
                 }
                 return Ok(findings);
             }

@@ -1,6 +1,6 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
 
-use std::collections::btree_map::Entry;
+use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -107,7 +107,7 @@ impl<'a> Round<'a> {
             automaton,
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             is_complete: false,
-            facts: Facts::new(),
+            facts: Facts::default(),
             scout: None,
             suspects: BTreeMap::new(),
             strategy,
@@ -475,7 +475,7 @@ impl<'a> Round<'a> {
             &self.automaton.product,
             self.is_large(),
         );
-        self.findings.sketch = self.findings.sketch.take().or(sketch.map(Arc::new));
+        self.findings.sketches.extend(sketch.map(Arc::new));
         self.record(property, witness.into(), is_cheapest);
     }
 

@@ -3,25 +3,22 @@
 use std::sync::Arc;
 
 use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::interpreter::{Event, Product};
 use fencepost_semantics::property::{Property, PropertySet};
 
-use super::acceleration::Loops;
 use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
-use super::outline::Outline;
-use super::times::Constraints;
-use super::witness::{self, Witness};
+use super::times::{Constraint, Constraints};
+use super::witness::{self, Origin, Witness};
 
 /// The events of a timed counterexample, without its times and the rounds of its busy loops.
 #[derive(Debug)]
 pub struct Sketch {
-    pub(super) property: Property,
+    /// The property that it violates.
+    pub property: Property,
     /// Some events end a timer of their monitors.
     asked: PropertySet,
-    loops: Loops,
-    events: Vec<Event>,
-    outline: Outline,
+    origin: Origin,
     pub(super) is_from_large_search: bool,
 }
 
@@ -33,14 +30,12 @@ impl Sketch {
         product: &Product,
         is_from_large_search: bool,
     ) -> Option<Sketch> {
-        let (events, outline, loops) = witness.origin.take()?;
+        let origin = witness.origin.take()?;
         let is_built_in = product.world.program.properties.selected.is_none();
         is_built_in.then_some(Sketch {
             property,
             asked: product.asked,
-            loops,
-            events,
-            outline,
+            origin,
             is_from_large_search,
         })
     }
@@ -51,10 +46,33 @@ impl Sketch {
         self.follow(program).is_some_and(|(mut automaton, path)| {
             let mut choices = witness::clock_choices(&mut automaton, &path).into_iter();
             choices.any(|(path, clocks)| {
-                let constraints = Constraints::of(&mut automaton, &path, &clocks, self.loops);
+                let constraints =
+                    Constraints::of(&mut automaton, &path, &clocks, self.origin.loops);
                 constraints.solve_with(1).is_some()
             })
         })
+    }
+
+    /// The constraints on the times of the events, at the rates of the counterexample. Threads in busy loops have no
+    /// deadlines. `None` if the program cannot take these events.
+    #[must_use]
+    pub fn constraints(&self, program: &Arc<Program>) -> Option<Vec<Constraint>> {
+        let (mut automaton, path) = self.follow(program)?;
+        Some(
+            Constraints::of(
+                &mut automaton,
+                &path,
+                &self.origin.clocks,
+                self.origin.loops,
+            )
+            .all,
+        )
+    }
+
+    /// Whether a program has an execution with this outline that violates the property.
+    #[must_use]
+    pub fn replays(&self, program: &Arc<Program>) -> bool {
+        self.witness(&Product::new(program, self.asked)).is_some()
     }
 
     /// An execution of a product with this outline that violates the property.
@@ -62,7 +80,10 @@ impl Sketch {
         let product = Product::new(&product.world.program, product.asked);
         let mut automaton = Automaton::new(product, &Interchangeable::default());
         let is_goal = |automaton: &Automaton, at| self.is_goal(automaton, at);
-        let witness = self.outline.witness(&mut automaton, self.loops, &is_goal);
+        let witness = self
+            .origin
+            .outline
+            .witness(&mut automaton, self.origin.loops, &is_goal);
         witness.filter(|_| automaton.inexact_ranks.is_none())
     }
 
@@ -78,12 +99,15 @@ impl Sketch {
         let product = Product::new(program, self.asked);
         let mut automaton = Automaton::new(product, &Interchangeable::default());
         let (mut at, mut path) = (INITIAL, Vec::new());
-        for event in &self.events {
-            let edge = (0..automaton.actions(at).len()).find_map(|action| {
-                automaton
-                    .take(at, action)
-                    .find(|it| automaton.edges[*it].event == *event)
-            })?;
+        for event in &self.origin.events {
+            let listed = [event, &event.without_choices()];
+            let action = automaton
+                .actions(at)
+                .iter()
+                .position(|it| listed.contains(&&it.event))?;
+            let edge = automaton
+                .take(at, action)
+                .find(|it| automaton.edges[*it].event == *event)?;
             path.push(edge);
             at = automaton.edges[edge].to;
         }

@@ -17,18 +17,39 @@ const MAX_PASSES: usize = 300;
 #[derive(Clone)]
 pub(super) struct Constraints {
     times: usize,
-    all: Vec<Constraint>,
+    pub(super) all: Vec<Constraint>,
     /// The time at which each timer of the last location has started.
     pub(super) starts: Vec<usize>,
 }
 
 /// `time[later] ≥ time[earlier] + distance`. The distance may be negative.
-#[derive(Clone, Copy)]
-struct Constraint {
-    earlier: usize,
-    later: usize,
-    distance: Nanos,
-    is_strict: bool,
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Constraint {
+    /// The number of an event, or 0 for the start.
+    pub earlier: usize,
+    /// Likewise.
+    pub later: usize,
+    /// In true time.
+    pub distance: Nanos,
+    /// Whether equality is excluded.
+    pub is_strict: bool,
+    /// The distance on the clock of the timer that causes it.
+    pub local: Nanos,
+    /// The rate of that clock.
+    pub rate: Rate,
+}
+
+impl Constraint {
+    fn new(earlier: usize, later: usize, distance: Nanos) -> Constraint {
+        Constraint {
+            earlier,
+            later,
+            distance,
+            is_strict: false,
+            local: distance,
+            rate: Rate::TRUE,
+        }
+    }
 }
 
 /// The choices that turn a path of the automaton into an execution.
@@ -76,17 +97,23 @@ impl Constraints {
                     // The response is late exactly if its timer expires.
                     match guard == Some(number) {
                         true => constraints.all.push(Constraint {
-                            earlier: *start,
-                            later: now,
-                            distance: min,
                             is_strict: true,
+                            ..Constraint::new(*start, now, min)
                         }),
                         false => constraints.at_least(now, *start, -min),
                     }
                     continue;
                 }
+                let rate = timer
+                    .clock
+                    .map_or(Rate::TRUE, |it| clocks.rates[usize::from(it)]);
+                let local = |length: Nanos| (length + timer.back - timer.ahead).max(0);
                 if guard == Some(number) {
-                    constraints.at_least(*start, now, min);
+                    constraints.all.push(Constraint {
+                        local: local(timer.least),
+                        rate,
+                        ..Constraint::new(*start, now, min)
+                    });
                 }
                 if clocks.jumps_expire
                     && timer.ahead > 0
@@ -97,10 +124,10 @@ impl Constraints {
                     let is_strict =
                         timer.site.is_half_open() && !ends_lease || repetition.is_some();
                     constraints.all.push(Constraint {
-                        earlier: now,
-                        later: *start,
-                        distance: -max,
                         is_strict,
+                        local: -local(timer.most),
+                        rate,
+                        ..Constraint::new(now, *start, -max)
                     });
                 }
             }
@@ -117,12 +144,7 @@ impl Constraints {
     }
 
     pub(super) fn at_least(&mut self, earlier: usize, later: usize, distance: Nanos) {
-        self.all.push(Constraint {
-            earlier,
-            later,
-            distance,
-            is_strict: false,
-        });
+        self.all.push(Constraint::new(earlier, later, distance));
     }
 
     /// The earliest times, as round as possible; `None` if none were found.

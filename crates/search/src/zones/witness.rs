@@ -20,13 +20,21 @@ const ROUNDS: usize = 4;
 /// How many periods are tried for a cycle.
 const MAX_PERIODS: usize = 16;
 
+/// The accelerated path from which an execution was made.
+#[derive(Debug)]
+pub(super) struct Origin {
+    pub(super) events: Vec<Event>,
+    pub(super) outline: Outline,
+    pub(super) loops: Loops,
+    pub(super) clocks: Clocks,
+}
+
 /// A concrete execution.
 pub(super) struct Witness {
     pub(super) choices: Vec<usize>,
     pub(super) faults: u32,
     end: ProductState,
-    /// The events and the outline of the accelerated path that it was made from, and the level of that acceleration.
-    pub(super) origin: Option<(Vec<Event>, Outline, Loops)>,
+    pub(super) origin: Option<Origin>,
     /// The model error that its last event raises.
     pub(super) error: Option<ModelError>,
 }
@@ -159,7 +167,12 @@ pub(super) fn finite(
         .into_iter()
         .find_map(|(path, clocks)| {
             let events = path.iter().map(|it| automaton.edges[*it].event.clone());
-            let origin = Some((events.collect(), Outline::of(automaton, &path), loops));
+            let origin = Some(Origin {
+                events: events.collect(),
+                outline: Outline::of(automaton, &path),
+                loops,
+                clocks: clocks.clone(),
+            });
             let (path, _) = Accelerated {
                 path: &path,
                 loops,

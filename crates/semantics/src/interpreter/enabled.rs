@@ -268,7 +268,7 @@ impl Interpreter {
         let (mut script, mut is_cut) = (Some(Choices::new()), false);
         while let Some(next) = script {
             cancel::checkpoint();
-            let (mut state, mut seen) = (state.clone(), Vec::new());
+            let (mut state, mut seen) = (state.clone(), Vec::with_capacity(16));
             let mut run = Run::new(self, &mut state, &mut seen, next, highest);
             let result = run.dispatch(event);
             run.cutoff.into_iter().for_each(|it| cutoffs.note(it));

@@ -359,10 +359,12 @@ impl Product {
         let facts = self
             .monitors
             .facts_with(&node.memory, &is_running, &activity);
-        let responses = self
-            .response_loops()
-            .into_iter()
-            .zip(self.user_memory(node));
+        let loops = program
+            .properties
+            .selected
+            .is_some()
+            .then(|| self.response_loops());
+        let responses = loops.into_iter().flatten().zip(self.user_memory(node));
         let facts = responses
             .filter(|it| *it.1 != 0)
             .fold(facts, |facts, it| facts | it.0.with);
@@ -395,8 +397,10 @@ impl Product {
         };
         let threads = (0..).take(program.threads.len()).filter(is_slow);
         let marked = threads.filter_map(|thread| Some((thread, marks::acted(thread)?)));
-        let facts =
-            (self.monitors.facts_used() + self.response_loops().len()..64).map(|bit| 1_u64 << bit);
+        // Most programs have no such thread, and so never need this.
+        let first =
+            std::iter::once_with(|| self.monitors.facts_used() + self.response_loops().len());
+        let facts = first.flat_map(|it| it..64).map(|bit| 1_u64 << bit);
         marked
             .zip(facts)
             .map(|((thread, mark), fact)| (thread, mark, fact))

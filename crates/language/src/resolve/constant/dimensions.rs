@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{NotConstant, Operand, Parameters, Value, as_amount, evaluate, extremum, find};
+use super::{NotConstant, Operand, Parameters, Value, as_amount, evaluate, find, function_call};
 use crate::document::amount::Amount;
 use crate::document::duration;
 use crate::document::fraction::Fraction;
@@ -54,7 +54,7 @@ pub(in crate::resolve) fn must_be_folded(
         Expr::Binary(left, _, right) => Some(of(right)? | of(left)?),
         Expr::Choose(yes, condition, no) => Some(of(yes)? | of(condition)? | of(no)?),
         _ => {
-            let (one, other, _) = extremum(expr)?;
+            let (one, other, _) = function_call(expr)?;
             of(one).and(of(other)).map(|_| true)
         }
     }
@@ -75,7 +75,7 @@ fn unitless<'p>(expr: &SpannedExpr, parameters: &Parameters<'p>) -> Option<&'p P
                 _ => of(no),
             }
         }
-        _ => extremum(expr).and_then(|(one, other, _)| of(one).or_else(|| of(other))),
+        _ => function_call(expr).and_then(|(one, other, _)| of(one).or_else(|| of(other))),
     }
 }
 
@@ -128,7 +128,7 @@ pub(in crate::resolve) fn operands_in_steps(
 ) -> Vec<(Span, Nanos)> {
     let of = |part: &SpannedExpr| operands_in_steps(part, parameters);
     let value = |part: &SpannedExpr| evaluate(part, parameters, &mut BTreeSet::new()).ok();
-    let (left, right, operator) = match (&expr.node, extremum(expr)) {
+    let (left, right, operator) = match (&expr.node, function_call(expr)) {
         (Expr::Minus(inner) | Expr::Not(inner), _) => return of(inner),
         (Expr::Choose(yes, condition, no), _) => {
             let is_met = value(condition) == Some(Value::YesNo(true));

@@ -96,8 +96,16 @@ impl Value {
     }
 }
 
-/// The operands of `min(a, b)` or `max(a, b)`, and whether it is the maximum.
-pub(super) fn extremum(expr: &SpannedExpr) -> Option<(&SpannedExpr, &SpannedExpr, bool)> {
+/// A built-in function of two numbers or durations.
+#[derive(Clone, Copy)]
+pub(super) enum Function {
+    Min,
+    Max,
+    RoundDown,
+}
+
+/// The operands and the function of a call such as `min(a, b)`.
+pub(super) fn function_call(expr: &SpannedExpr) -> Option<(&SpannedExpr, &SpannedExpr, Function)> {
     let Expr::Call(call) = &expr.node else {
         return None;
     };
@@ -107,7 +115,9 @@ pub(super) fn extremum(expr: &SpannedExpr) -> Option<(&SpannedExpr, &SpannedExpr
         && call.gather.is_none()
         && call.within.is_none();
     match (call.operation.node.as_str(), &call.args[..]) {
-        (name @ ("min" | "max"), [one, other]) if is_plain => Some((one, other, name == "max")),
+        ("min", [one, other]) if is_plain => Some((one, other, Function::Min)),
+        ("max", [one, other]) if is_plain => Some((one, other, Function::Max)),
+        ("round-down", [one, other]) if is_plain => Some((one, other, Function::RoundDown)),
         _ => None,
     }
 }
@@ -118,10 +128,14 @@ pub(super) fn evaluate(
     used: &mut BTreeSet<u32>,
 ) -> Result<Value, NotConstant> {
     let mut of = |part| evaluate(part, parameters, used);
-    if let Some((left, right, is_max)) = extremum(expr) {
+    if let Some((left, right, function)) = function_call(expr) {
         let (one, other) = (of(left)?, of(right)?);
         let [one, other] = dimensions::alike((left, &one), (right, &other), parameters)?;
-        let is_first = (one.magnitude() > other.magnitude()) == is_max;
+        let is_first = match function {
+            Function::Min => one.magnitude() <= other.magnitude(),
+            Function::Max => one.magnitude() > other.magnitude(),
+            Function::RoundDown => return rounded_down(one, other, &right.span),
+        };
         return Ok(Value::Amount(if is_first { one } else { other }));
     }
     match &expr.node {
@@ -171,6 +185,23 @@ pub(super) fn evaluate(
             "a constant is needed here: numbers, parameters, or expressions over them",
         )),
     }
+}
+
+/// The largest multiple of a unit that is at most a value.
+fn rounded_down(value: Amount, unit: Amount, span: &Span) -> Result<Value, NotConstant> {
+    if unit.magnitude() <= 0.into() {
+        return Err(NotConstant::new(span, "the unit must be greater than 0"));
+    }
+    let quotient = value
+        .apply("/", unit)
+        .map_err(|cause| NotConstant::new(span, cause))?;
+    let (numerator, denominator) = quotient.magnitude().terms();
+    applied(
+        span,
+        unit,
+        "*",
+        Amount::number(numerator.div_euclid(denominator)),
+    )
 }
 
 /// A hint for an unknown parameter.

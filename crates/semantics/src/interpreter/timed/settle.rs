@@ -146,9 +146,9 @@ impl Run<'_> {
     }
 
     /// The threads and handlers that must take a step, and whether each has just taken one.
-    fn ready(&mut self) -> Vec<(Site, bool)> {
+    fn ready(&mut self) -> SmallVec<[(Site, bool); 8]> {
         let program = self.program();
-        let mut ready = Vec::new();
+        let mut ready = SmallVec::new();
         for id in (0..).take(program.threads.len()) {
             let has_stepped = std::mem::take(&mut self.state.threads[usize::from(id)].acted);
             if self.state.is_due_in_place(program, id) {
