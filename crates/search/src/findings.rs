@@ -24,6 +24,8 @@ pub struct Findings {
     pub violations: BTreeMap<Property, Counterexample>,
     /// The outlines of the timed counterexamples to built-in safety properties, or of one with a longer pause.
     pub sketches: Vec<Arc<Sketch>>,
+    /// The first of them, in the result of the driver.
+    pub sketch: Option<Arc<Sketch>>,
     /// How far a proof of safety extends to longer pauses, if that was [asked](crate::Hints::pauses).
     pub longest_pause: Option<LongestPause>,
     /// Whether some counterexample may not have the fewest faults and steps.
@@ -211,6 +213,7 @@ impl Findings {
             asked,
             violations,
             sketches,
+            sketch: _,
             longest_pause,
             may_be_suboptimal,
             unviolated,

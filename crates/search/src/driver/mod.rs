@@ -398,6 +398,7 @@ impl<'a> Driver<'a> {
             !findings.asked.is_empty()
         });
         findings.statistics.time = self.begin.elapsed();
+        findings.sketch = findings.sketches.first().cloned();
         findings.log = self.task.log;
         Checked {
             program: self.task.program,
