@@ -118,3 +118,102 @@ pub enum Event {
     /// The tick ends.
     Tick,
 }
+
+impl Event {
+    /// The nondeterministic choices of the event.
+    #[must_use]
+    pub fn choices(&self) -> Option<&Choices> {
+        match self {
+            Event::Act { choices, .. }
+            | Event::Proceed { choices, .. }
+            | Event::Deliver { choices, .. }
+            | Event::Handle { choices, .. }
+            | Event::Serve { choices, .. }
+            | Event::Fault { choices, .. }
+            | Event::Recover { choices, .. }
+            | Event::Restart { choices, .. }
+            | Event::Part { choices }
+            | Event::Begin { choices }
+            | Event::Jump { choices, .. } => Some(choices),
+            Event::Resume(_)
+            | Event::Pause(_)
+            | Event::Arrive { .. }
+            | Event::Crash(_)
+            | Event::Heal
+            | Event::Tick => None,
+        }
+    }
+
+    /// The event as it is listed before its choices are made.
+    #[must_use]
+    pub fn without_choices(&self) -> Event {
+        self.clone().with(Choices::new())
+    }
+
+    pub(super) fn with(self, chosen: Choices) -> Event {
+        match self {
+            Event::Act { thread, .. } => Event::Act {
+                thread,
+                choices: chosen,
+            },
+            Event::Proceed { thread, server, .. } => Event::Proceed {
+                thread,
+                server,
+                choices: chosen,
+            },
+            Event::Deliver { letter: id, .. } => Event::Deliver {
+                letter: id,
+                choices: chosen,
+            },
+            Event::Handle {
+                client, handler, ..
+            } => Event::Handle {
+                client,
+                handler,
+                choices: chosen,
+            },
+            Event::Serve {
+                service,
+                server,
+                act,
+                bound,
+                ..
+            } => Event::Serve {
+                service,
+                server,
+                act,
+                bound,
+                choices: chosen,
+            },
+            Event::Fault {
+                service,
+                server,
+                fault,
+                bound,
+                ..
+            } => Event::Fault {
+                service,
+                server,
+                fault,
+                bound,
+                choices: chosen,
+            },
+            Event::Recover { machine, .. } => Event::Recover {
+                machine,
+                choices: chosen,
+            },
+            Event::Restart { machine, .. } => Event::Restart {
+                machine,
+                choices: chosen,
+            },
+            Event::Part { .. } => Event::Part { choices: chosen },
+            Event::Begin { .. } => Event::Begin { choices: chosen },
+            Event::Jump { rule, clock, .. } if self.as_time().is_none() => Event::Jump {
+                rule,
+                clock,
+                choices: chosen,
+            },
+            other => other,
+        }
+    }
+}

@@ -5,7 +5,7 @@
 //! and search. The compiled engines are tested against them. [`Product`] adds the monitors and the
 //! normalisation that makes the state space finite.
 //!
-//! Start reading at `state`, `event`, `enabled` and `step`.
+//! Start reading at `state`, `event`, `event_list` and `step`.
 
 mod call;
 mod clock_state;
@@ -21,7 +21,9 @@ mod duplication;
 mod enabled;
 mod eval;
 pub mod event;
+mod event_list;
 mod evidence;
+mod execute;
 mod holds;
 mod initial_state;
 mod instance;

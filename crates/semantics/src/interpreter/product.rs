@@ -262,7 +262,7 @@ impl Product {
         &self,
         node: &ProductState,
         event: &Event,
-        (mut successor, signals): super::enabled::Executed,
+        (mut successor, signals): super::execute::Executed,
         seen: &[Observation],
         before: usize,
     ) -> Result<ObservedStep, ModelError> {

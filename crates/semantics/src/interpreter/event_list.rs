@@ -1,0 +1,463 @@
+//! Lists the events that are enabled in a state.
+//!
+//! The order is deterministic and must match that of the compiled model, because a path is stored
+//! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
+
+use std::cell::RefCell;
+
+use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId, ThreadId};
+
+use super::Interpreter;
+use super::cutoff::Cutoffs;
+use super::enabled::{evaluated, pause_rule};
+use super::event::{Choices, Event};
+use super::instance::{Instance, actions, faults};
+use super::run::{Fallible, Run};
+use super::state::{Message, State};
+use crate::cancel;
+
+impl Interpreter {
+    /// The enabled events, in a fixed order.
+    ///
+    /// The first of these that applies excludes the others: initialisation; urgent internal
+    /// actions; urgent deliveries, with the faults that can occur between them. Otherwise the list
+    /// has, per client: resumptions, thread steps, handlers, blocked operations, deliveries and
+    /// pauses. Then follow delayed notifications and internal actions, declared faults, crashes,
+    /// partitions, clock jumps, and the tick if nothing is urgent.
+    #[must_use]
+    pub fn events(&self, state: &State, highest: &[u16]) -> Vec<Event> {
+        self.guarded_events(state, highest, &Cutoffs::default()).0
+    }
+
+    /// The events of a state, and whether a bound or guard removed a fault-free one. Notes the guards that trip.
+    pub(super) fn guarded_events(
+        &self,
+        state: &State,
+        highest: &[u16],
+        cutoffs: &Cutoffs,
+    ) -> (Vec<Event>, bool) {
+        let mut list = EventList::new(self, state, highest, Some(cutoffs));
+        list.all();
+        if let Some(timing) = &self.program.timing {
+            state.restrict_by_timers(&self.program, timing, &mut list.events);
+        }
+        (list.events, list.is_cut)
+    }
+
+    /// The enabled events, each once and with no choices made. Timers are ignored.
+    pub(super) fn events_without_choices(&self, state: &State) -> Vec<Event> {
+        let mut list = EventList::new(self, state, &[], None);
+        list.all();
+        list.events
+    }
+}
+
+/// The events of one state.
+struct EventList<'a> {
+    /// `None` if choices are not enumerated.
+    cutoffs: Option<&'a Cutoffs>,
+    interpreter: &'a Interpreter,
+    state: &'a State,
+    highest: &'a [u16],
+    events: Vec<Event>,
+    is_cut: bool,
+    /// The copy of the state in which conditions are evaluated.
+    scratch: RefCell<Option<State>>,
+}
+
+impl<'a> EventList<'a> {
+    fn new(
+        interpreter: &'a Interpreter,
+        state: &'a State,
+        highest: &'a [u16],
+        cutoffs: Option<&'a Cutoffs>,
+    ) -> Self {
+        EventList {
+            interpreter,
+            cutoffs,
+            state,
+            highest,
+            events: Vec::new(),
+            is_cut: false,
+            scratch: RefCell::default(),
+        }
+    }
+
+    fn all(&mut self) {
+        if !self.state.has_begun {
+            self.with_choices(&Event::Begin {
+                choices: Choices::new(),
+            });
+            return;
+        }
+        let due = self.due_actions();
+        if due.is_empty() && self.state.has_to_arrive(self.program()) {
+            (0..)
+                .take(self.program().clients.len())
+                .for_each(|client| self.deliveries(client));
+            self.faults();
+            self.crashes();
+            self.partitions();
+            self.jumps();
+        } else if due.is_empty() {
+            self.clients();
+            self.late_notices();
+            self.late_actions();
+            self.faults();
+            self.crashes();
+            self.partitions();
+            self.jumps();
+            if self.can_tick() {
+                self.events.push(Event::Tick);
+            }
+        } else {
+            for instance in due {
+                self.serve(&instance);
+            }
+        }
+    }
+
+    fn program(&self) -> &Program {
+        &self.interpreter.program
+    }
+
+    /// Adds an event once per combination of its choices, except those that exceed a bound.
+    fn with_choices(&mut self, event: &Event) {
+        let Some(cutoffs) = self.cutoffs else {
+            return self.events.push(event.clone());
+        };
+        // A failing event is listed like any other; applying it reports the error.
+        self.is_cut |= self.interpreter.each_outcome(
+            self.state,
+            event,
+            self.highest,
+            cutoffs,
+            &mut |event, _, _| {
+                cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
+                self.events.push(event);
+            },
+        );
+    }
+
+    fn instances(&self, of: impl Fn(&Program, u8) -> Vec<Instance>) -> Vec<Instance> {
+        let services = (0..).take(self.program().services.len());
+        services
+            .flat_map(|service| of(self.program(), service))
+            .collect()
+    }
+
+    fn is_true(&self, check: impl Fn(&mut Run<'_>) -> Fallible<bool>) -> bool {
+        let mut scratch = self.scratch.borrow_mut();
+        let mut seen = Vec::new();
+        let mut run = Run::new(
+            self.interpreter,
+            scratch.get_or_insert_with(|| self.state.clone()),
+            &mut seen,
+            Choices::new(),
+            self.highest,
+        );
+        check(&mut run).unwrap_or(true)
+    }
+
+    fn can_act(&self, id: ThreadId) -> bool {
+        let (program, state) = (self.program(), self.state);
+        state.can_act_if(program, id, |condition| {
+            let mut scratch = self.scratch.borrow_mut();
+            let scratch = scratch.get_or_insert_with(|| state.clone());
+            evaluated(program, scratch, state.frame(program, id), condition)
+        })
+    }
+
+    /// The urgent internal actions.
+    fn due_actions(&self) -> Vec<Instance> {
+        let all = self.instances(|program, service| actions(program, service).collect());
+        all.into_iter()
+            .filter(|instance| self.is_due(instance))
+            .collect()
+    }
+
+    fn is_due(&self, instance: &Instance) -> bool {
+        let service = &self.program().services[usize::from(instance.service)];
+        match service.acts[usize::from(instance.number)].within {
+            0 => self.is_true(|run| run.is_action_enabled(instance)),
+            _ => self.countdown(instance) == Some(0),
+        }
+    }
+
+    fn countdown(&self, instance: &Instance) -> Option<u16> {
+        let place =
+            actions(self.program(), instance.service).position(|other| other == *instance)?;
+        self.state.services[usize::from(instance.service)].countdowns[place]
+    }
+
+    fn clients(&mut self) {
+        let clients = (0..).take(self.program().clients.len());
+        for client in clients {
+            let threads = self.program().clients[usize::from(client)].threads.clone();
+            let pausable = self.pausable(client);
+            for of in &pausable {
+                let is_paused = self.state.paused.iter().any(|paused| paused.of == *of);
+                if is_paused && self.state.nobody_has_acted() {
+                    self.events.push(Event::Resume(*of));
+                }
+            }
+            for thread in threads.clone() {
+                if self.can_act(thread) {
+                    self.with_choices(&Event::Act {
+                        thread,
+                        choices: Choices::new(),
+                    });
+                }
+            }
+            self.handlers(client);
+            for thread in threads {
+                self.proceed(thread);
+            }
+            self.deliveries(client);
+            for of in pausable {
+                if self.can_pause(of) {
+                    self.events.push(Event::Pause(of));
+                }
+            }
+        }
+    }
+
+    /// A client's pause targets that have a rule.
+    fn pausable(&self, client: ClientId) -> Vec<PauseTarget> {
+        let program = self.program();
+        let has_rule = |of: &PauseTarget| {
+            program
+                .adversary
+                .pauses
+                .iter()
+                .any(|rule| rule.of.contains(of))
+        };
+        program.pause_targets(client).filter(has_rule).collect()
+    }
+
+    /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
+    fn can_pause(&self, of: PauseTarget) -> bool {
+        let (program, state) = (self.program(), self.state);
+        let is_paused = state.paused.iter().any(|paused| paused.of == of);
+        let Some(rule) = pause_rule(program, state, of)
+            .filter(|_| !is_paused && !state.is_in_pause_gap(program, of))
+        else {
+            return false;
+        };
+        let is_endless = program.adversary.pauses[rule].length.is_none();
+        let delays_thread = |id: ThreadId| {
+            let thread = &state.threads[usize::from(id)];
+            self.can_act(id) && !state.is_free(program, id)
+                || is_endless && thread.running && program.may_idle_as_holder(id, thread.pc)
+        };
+        let delays_handler = |client: ClientId| {
+            let kind = &program.kinds[usize::from(program.clients[usize::from(client)].kind)];
+            kind.handlers
+                .iter()
+                .any(|it| state.can_handle(program, client, it.notice))
+        };
+        program.threads_paused_by(of).any(delays_thread)
+            || program.clients_paused_by(of).any(delays_handler)
+    }
+
+    fn handlers(&mut self, client: ClientId) {
+        let kind = self.program().clients[usize::from(client)].kind;
+        let handlers = &self.interpreter.program.kinds[usize::from(kind)].handlers;
+        for (handler, it) in (0..).zip(handlers) {
+            if self.state.can_handle(self.program(), client, it.notice) {
+                self.with_choices(&Event::Handle {
+                    client,
+                    handler,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    fn proceed(&mut self, thread: ThreadId) {
+        let Some(call) = &self.state.threads[usize::from(thread)].call else {
+            return;
+        };
+        let mut servers: Vec<(usize, ServerId)> = call
+            .replies
+            .iter()
+            .map(|(server, _)| *server)
+            .enumerate()
+            .collect();
+        servers.sort_by_key(|(_, server)| *server);
+        for (at, server) in servers {
+            if self.state.can_proceed(self.program(), thread, at).is_some() {
+                self.with_choices(&Event::Proceed {
+                    thread,
+                    server,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    fn deliveries(&mut self, client: ClientId) {
+        let program = self.program();
+        let own = program.clients[usize::from(client)].threads.clone();
+        let links = program.network.links.iter().zip(&self.state.letters);
+        let links = links.filter(|it| !it.1.is_empty() && own.contains(&it.0.from.thread));
+        let ids: Vec<ThreadId> = links.flat_map(in_flight).collect();
+        for id in ids {
+            if self.state.can_deliver(self.program(), id).is_some()
+                || self.state.can_ignore(self.program(), id)
+            {
+                self.with_choices(&Event::Deliver {
+                    letter: id,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    fn late_notices(&mut self) {
+        for (client, it) in (0..).zip(&self.state.clients) {
+            for (notice, pending) in (0..).zip(&it.notices) {
+                if pending
+                    .as_ref()
+                    .is_some_and(|pending| pending.late.is_some())
+                {
+                    self.events.push(Event::Arrive { client, notice });
+                }
+            }
+        }
+    }
+
+    fn serve(&mut self, instance: &Instance) {
+        let event = Event::Serve {
+            service: instance.service,
+            server: instance.server,
+            act: instance.number,
+            bound: instance.bound.clone(),
+            choices: Choices::new(),
+        };
+        self.with_choices(&event);
+    }
+
+    fn late_actions(&mut self) {
+        let all = self.instances(|program, service| actions(program, service).collect());
+        for instance in all {
+            if self.countdown(&instance).is_some() {
+                self.serve(&instance);
+            }
+        }
+    }
+
+    fn faults(&mut self) {
+        let all = self.instances(|program, service| faults(program, service).collect());
+        for instance in all {
+            let state = &self.state.services[usize::from(instance.service)];
+            let is_allowed = state.faults_left[usize::from(instance.number)] != Some(0);
+            if is_allowed && self.is_true(|run| run.can_fault(&instance)) {
+                let event = Event::Fault {
+                    service: instance.service,
+                    server: instance.server,
+                    fault: instance.number,
+                    bound: instance.bound.clone(),
+                    choices: Choices::new(),
+                };
+                self.with_choices(&event);
+            }
+        }
+    }
+
+    fn crashes(&mut self) {
+        for machine in self.program().adversary.machines() {
+            let may = |stays_down| {
+                let rule = self.state.crash_rule(self.program(), machine, stays_down);
+                self.state.is_up(machine) && rule.is_some()
+            };
+            let (may_restart, may_crash) = (may(false), may(true));
+            let choices = Choices::new;
+            if !self.state.is_up(machine) && self.state.nobody_has_acted() {
+                let choices = choices();
+                self.with_choices(&Event::Recover { machine, choices });
+            }
+            if may_restart {
+                let choices = choices();
+                self.with_choices(&Event::Restart { machine, choices });
+            }
+            if may_crash {
+                self.events.push(Event::Crash(machine));
+            }
+        }
+    }
+
+    fn partitions(&mut self) {
+        if self.state.partition.is_some() && self.state.nobody_has_acted() {
+            self.events.push(Event::Heal);
+        }
+        if self.state.can_partition(self.program()) {
+            let choices = Choices::new();
+            self.with_choices(&Event::Part { choices });
+        }
+    }
+
+    /// Clocks jump at the beginning of a tick.
+    fn jumps(&mut self) {
+        if !self.state.nobody_has_acted() {
+            return;
+        }
+        let rules = self.interpreter.program.adversary.clocks.jumps.iter();
+        for (rule, it) in (0..).zip(rules) {
+            if self.state.clocks.jumps_left[usize::from(rule)] == Some(0) {
+                continue;
+            }
+            for clock in &it.of {
+                self.with_choices(&Event::Jump {
+                    rule,
+                    clock: *clock,
+                    choices: Choices::new(),
+                });
+            }
+        }
+    }
+
+    /// Whether nothing urgent is left in this tick.
+    fn can_tick(&self) -> bool {
+        let program = self.program();
+        let threads = (0..).take(program.threads.len());
+        let nobody_is_due = || {
+            threads
+                .clone()
+                .all(|thread| !self.state.is_due(program, thread))
+        };
+        let nothing_proceeds = threads.clone().all(|thread: ThreadId| {
+            let call = self.state.threads[usize::from(thread)].call.as_ref();
+            let servers = call.map_or(0, |call| call.replies.len());
+            (0..servers).all(|at| self.state.can_proceed(program, thread, at) != Some(true))
+        });
+        let no_handler_is_ready = || {
+            (0..).zip(&program.clients).all(|(client, it)| {
+                let handlers = &program.kinds[usize::from(it.kind)].handlers;
+                handlers
+                    .iter()
+                    .all(|handler| !self.state.can_handle(program, client, handler.notice))
+            })
+        };
+        let mut notices = self.state.clients.iter().flat_map(|it| &it.notices);
+        let nothing_has_to_arrive = notices.all(|pending| {
+            let late = pending.as_ref().and_then(|pending| pending.late);
+            late != Some(0)
+        });
+        let links = program.network.links.iter().zip(&self.state.letters);
+        let mut messages = links.flat_map(in_flight);
+        let no_delivery_is_due =
+            messages.all(|message| self.state.can_deliver(program, message) != Some(true));
+        let no_handler_is_due = || program.annotations().has_slow_handlers || no_handler_is_ready();
+        // In continuous time, threads and handlers have deadlines instead.
+        (program.timing.is_some() || nobody_is_due() && no_handler_is_due())
+            && nothing_proceeds
+            && nothing_has_to_arrive
+            && no_delivery_is_due
+    }
+}
+
+/// The ids of the messages on a link.
+fn in_flight((link, messages): (&Link, &Vec<Message>)) -> impl Iterator<Item = ThreadId> + use<> {
+    (link.first..=ThreadId::MAX).take(messages.len())
+}
