@@ -25,6 +25,19 @@ fn main() {
         .arg(directory.join("clock.so"))
         .args(["-ldl", "-lpthread"])
         .status();
+    // Without this image, Go is only slower.
+    let image = directory.join("vdso.so");
+    let has_image = target("ARCH") == "x86_64"
+        && (compiler.to_command())
+            .args(["-O2", "-shared", "-nostdlib", "-fno-stack-protector", "-s"])
+            .arg("-Wl,-T,preload/vdso.ld,--hash-style=both,--build-id=none,-z,defs")
+            .args(["preload/vdso.c", "-o"])
+            .arg(&image)
+            .status()
+            .is_ok_and(|it| it.success());
+    if !has_image {
+        std::fs::write(image, []).expect("OUT_DIR is writable");
+    }
     // An old glibc lacks some of the functions. The other commands do not need them.
     match status.is_ok_and(|it| it.success()) {
         true => println!("cargo::rustc-cfg=virtual_time"),

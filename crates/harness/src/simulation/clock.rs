@@ -11,11 +11,13 @@ mod sys;
 mod tests;
 #[cfg_attr(not(target_arch = "x86_64"), path = "clock/no_tracer.rs")]
 mod tracer;
+mod vdso;
 
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::{Arc, Mutex};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -30,6 +32,9 @@ pub(super) const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
 
 const WORD: usize = 8;
 const NANOSECONDS: u64 = 1_000_000;
+// As in `preload/clock.c`, in nanoseconds.
+const REALTIME_ORIGIN: i64 = 1_800_000_000 * 1_000_000_000;
+const MONOTONIC_ORIGIN: i64 = 100_000 * 1_000_000_000;
 /// 25 years. The library tells a deadline's clock by its size, so the two clocks must stay far apart.
 const LARGEST_OFFSET: Millis = 25 * 365 * 86_400_000;
 
@@ -80,6 +85,7 @@ pub(super) struct Clock {
     file: File,
     path: PathBuf,
     library: PathBuf,
+    vdsos: Arc<Mutex<Vec<vdso::Vdso>>>,
 }
 
 impl Clock {
@@ -95,6 +101,7 @@ impl Clock {
             file,
             path,
             library,
+            vdsos: Arc::default(),
         };
         clock.write(DEATH_SIGNAL, death_signal as u64)?;
         Ok(clock)
@@ -102,7 +109,11 @@ impl Clock {
 
     fn write(&self, word: usize, value: u64) -> Result<()> {
         let offset = (word * WORD) as u64;
-        Ok(self.file.write_all_at(&value.to_ne_bytes(), offset)?)
+        self.file.write_all_at(&value.to_ne_bytes(), offset)?;
+        match word {
+            NOW | LEAD | WALL_OFFSET => self.update_vdsos(),
+            _ => Ok(()),
+        }
     }
 
     fn get(&self, word: usize) -> Result<u64> {

@@ -21,6 +21,7 @@ mod record;
 mod run;
 mod search;
 mod service;
+mod thread_files;
 mod trial;
 mod worker;
 

@@ -9,6 +9,7 @@ use nix::unistd::Pid;
 use super::clock::{self, Clock, Timer};
 use super::quiescence;
 use super::service::{Keys, Profile, Service};
+use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
@@ -23,6 +24,7 @@ pub(super) struct Node {
     pub(super) profile: Profile,
     pub(super) service: Box<dyn Service>,
     server: Server,
+    thread_files: ThreadFiles,
     pub(super) clock: Clock,
     stop: Arc<AtomicBool>,
     /// The time of its clock at the start of the run. All other times here count from then.
@@ -48,6 +50,7 @@ impl Node {
             server,
             clock,
             stop: Arc::clone(stop),
+            thread_files: ThreadFiles::default(),
             start: 0,
             now: 0,
             port: 0,
@@ -170,7 +173,10 @@ impl Node {
 
     fn wait(&mut self) -> Result<()> {
         if self.profile.has_timers {
-            let tree = quiescence::wait(self.process()?, &self.stop, || Ok(false))?;
+            let tree =
+                quiescence::wait(self.process()?, &mut self.thread_files, &self.stop, || {
+                    Ok(false)
+                })?;
             let tree =
                 tree.ok_or_else(|| Error::new(format!("{} never comes to rest", self.version())))?;
             self.next_timer = self.clock.timers(&tree.threads)?.into_iter().min();

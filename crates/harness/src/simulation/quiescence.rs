@@ -2,8 +2,7 @@
 //!
 //! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
 
-use std::fs::{self, File};
-use std::io::Read;
+use std::fs;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -11,6 +10,7 @@ use nix::libc;
 use nix::time::clock_getcpuclockid;
 use nix::unistd::Pid;
 
+use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 
 /// The processor time that one step may take. A worker's start is one step.
@@ -49,6 +49,10 @@ pub(super) struct Tree {
 
 impl Tree {
     pub(super) fn of(root: Pid) -> Tree {
+        Tree::read(root, &mut ThreadFiles::default())
+    }
+
+    fn read(root: Pid, files: &mut ThreadFiles) -> Tree {
         let mut tree = Tree::default();
         let mut unvisited = vec![root];
         while let Some(process) = unvisited.pop() {
@@ -59,29 +63,29 @@ impl Tree {
                 .flatten()
                 .flatten()
             {
-                tree.threads
-                    .extend(ids(&entry.file_name().to_string_lossy()));
-                let children = fs::read_to_string(entry.path().join("children"));
-                unvisited.extend(ids(&children.unwrap_or_default()));
+                for thread in ids(&entry.file_name().to_string_lossy()) {
+                    tree.threads.push(thread);
+                    unvisited.extend(ids(&files.read(thread, "children").unwrap_or_default()));
+                }
             }
         }
         tree
     }
 
-    fn running_thread(&mut self) -> Option<Pid> {
-        if let Some(thread) = self.threads.iter().find(|it| !is_asleep(**it)) {
+    fn running_thread(&mut self, files: &mut ThreadFiles) -> Option<Pid> {
+        if let Some(thread) = self.threads.iter().find(|it| !is_asleep(**it, files)) {
             return Some(*thread);
         }
         // A thread is marked as asleep before it checks whether it must wait, and may be preempted in between. The kernel
         // names its system call only once it has left the run queue. Reading that needs the right to trace the thread.
         for &thread in &self.threads {
-            match fs::read_to_string(format!("/proc/{thread}/task/{thread}/syscall")) {
-                Ok(text) if text.starts_with("running") => return Some(thread),
-                Ok(text) => self
+            match files.read(thread, "syscall") {
+                Some(text) if text.starts_with("running") => return Some(thread),
+                Some(text) => self
                     .calls
                     .extend(SystemCall::parse(&text).map(|it| (thread, it))),
-                Err(_) if is_asleep(thread) => {}
-                Err(_) => return Some(thread),
+                None if is_asleep(thread, files) => {}
+                None => return Some(thread),
             }
         }
         None
@@ -106,17 +110,18 @@ pub(super) fn processor_time(process: Pid) -> Duration {
 }
 
 /// The letter for a thread's state, unless it has vanished.
-fn state(thread: Pid) -> Option<u8> {
-    let mut status = [0; 64];
-    let file = File::open(format!("/proc/{thread}/task/{thread}/stat"));
-    let length = file.and_then(|mut it| it.read(&mut status)).ok()?;
-    let after_name = status[..length].iter().rposition(|byte| *byte == b')')?;
-    status.get(after_name + 2).copied()
+fn state(thread: Pid, files: &mut ThreadFiles) -> Option<u8> {
+    files
+        .read(thread, "stat")?
+        .rsplit_once(')')?
+        .1
+        .bytes()
+        .nth(1)
 }
 
 /// A thread that has vanished is not asleep: its end may have woken another.
-fn is_asleep(thread: Pid) -> bool {
-    match state(thread) {
+fn is_asleep(thread: Pid, files: &mut ThreadFiles) -> bool {
+    match state(thread, files) {
         Some(b'S' | b'T') => true,
         // A parent learns that its child has ended only after the tracer has.
         Some(b'Z') => {
@@ -145,6 +150,7 @@ pub(super) fn status_field(thread: Pid, name: &str) -> Option<i32> {
 /// `drain` reads what the processes have written, and returns whether that may have unblocked one.
 pub(super) fn wait(
     root: Pid,
+    files: &mut ThreadFiles,
     stop: &AtomicBool,
     mut drain: impl FnMut() -> Result<bool>,
 ) -> Result<Option<Tree>> {
@@ -155,10 +161,11 @@ pub(super) fn wait(
         if stop.load(Ordering::Relaxed) {
             return Err(Error::Interrupted);
         }
-        let mut tree = Tree::of(root);
-        let running = tree.running_thread();
+        let mut tree = Tree::read(root, files);
+        let running = tree.running_thread(files);
         let is_quiescent = running.is_none() && tree.has_not_run();
         if !drain()? && is_quiescent {
+            files.retain(&tree.threads);
             return Ok(Some(tree));
         }
         let limit = *limit.get_or_insert(tree.processor_time + PROCESSOR_LIMIT);
@@ -168,7 +175,7 @@ pub(super) fn wait(
         // Watching one thread costs far less than reading the tree.
         for _ in 0..NAPS_PER_SCAN {
             std::thread::sleep((start.elapsed() / 4).clamp(SHORTEST_NAP, LONGEST_NAP));
-            if !matches!(running.and_then(state), Some(b'R' | b't')) {
+            if !matches!(running.and_then(|it| state(it, files)), Some(b'R' | b't')) {
                 break;
             }
         }

@@ -16,6 +16,7 @@ use nix::unistd::Pid;
 
 use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
+use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 use crate::options::Options;
 use crate::runtime::{self, Setting};
@@ -64,6 +65,7 @@ pub(super) struct Worker<'a> {
     pub(super) clock: Clock,
     pub(super) mechanism: Mechanism,
     process: Option<Running>,
+    thread_files: ThreadFiles,
     variables: Vec<(&'static str, String)>,
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
@@ -96,6 +98,7 @@ impl<'a> Worker<'a> {
             clock,
             mechanism: Mechanism::for_command(&options.command)?,
             process: None,
+            thread_files: ThreadFiles::default(),
             variables: Vec::new(),
             output: Vec::new(),
             unread: Vec::new(),
@@ -213,7 +216,10 @@ impl<'a> Worker<'a> {
         if self.status.is_some() {
             return Ok(());
         }
-        self.next_timer = timers.iter().copied().min();
+        self.next_timer = self
+            .process
+            .as_ref()
+            .and_then(|it| it.child.next_timer(&tree, &timers));
         self.examine(&tree, &timers)
     }
 
@@ -227,13 +233,15 @@ impl<'a> Worker<'a> {
         else {
             return Ok(None);
         };
-        let tree = quiescence::wait(root, self.stop, || {
+        let mut files = std::mem::take(&mut self.thread_files);
+        let tree = quiescence::wait(root, &mut files, self.stop, || {
             let has_woken = self
                 .process
                 .as_ref()
                 .map_or(Ok(false), |it| it.child.allow_preemption())?;
             Ok(self.read_output()? || has_woken)
         })?;
+        self.thread_files = files;
         let Some(tree) = tree else {
             return Err(self.error(&format!(
                 "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \

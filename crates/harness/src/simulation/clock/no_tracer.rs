@@ -7,6 +7,7 @@ use nix::unistd::Pid;
 
 use super::Clock;
 use crate::error::Result;
+use crate::simulation::quiescence::Tree;
 
 const OBSTACLE: &str = "tracing needs an x86-64 processor";
 
@@ -26,6 +27,10 @@ impl Tracer {
     }
 
     pub(super) fn try_wait(&mut self) -> Result<Option<ExitStatus>> {
+        match *self {}
+    }
+
+    pub(super) fn idle_monitors(&self, _: &Tree) -> Vec<Pid> {
         match *self {}
     }
 

@@ -8,7 +8,7 @@ use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
 
 use super::tracer::Tracer;
-use super::{Clock, Mechanism, filter, sys};
+use super::{Clock, Mechanism, Timer, filter, sys};
 use crate::simulation::quiescence::Tree;
 
 /// Dropping it kills the command and its descendants.
@@ -54,6 +54,19 @@ impl Process {
             Process::Preloaded(_) => Ok(false),
             Process::Traced(tracer) => tracer.allow_preemption(),
         }
+    }
+
+    /// The first of these timers whose end can have an effect.
+    pub(in crate::simulation) fn next_timer(&self, tree: &Tree, timers: &[Timer]) -> Option<Timer> {
+        let idle = match self {
+            Process::Preloaded(_) => Vec::new(),
+            Process::Traced(tracer) => tracer.idle_monitors(tree),
+        };
+        timers
+            .iter()
+            .copied()
+            .filter(|it| !idle.contains(&it.thread))
+            .min()
     }
 
     pub(crate) fn kill_descendants(&self) {

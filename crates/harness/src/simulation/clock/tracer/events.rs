@@ -172,8 +172,8 @@ impl State {
         })
     }
 
-    /// Edits the auxiliary vector. Without a vDSO, a program reads the time and random bytes by system calls.
-    fn on_exec(&self, tracee: Tracee) -> Outcome<()> {
+    /// Edits the auxiliary vector. Without the kernel's vDSO, a program reads the time and random bytes by system calls.
+    fn on_exec(&mut self, tracee: Tracee) -> Outcome<()> {
         let stack = tracee.registers()?.stack();
         let [arguments] = tracee.read_words(stack)?;
         let mut address = stack + 8 * (arguments.cast_unsigned() + 2);
@@ -184,8 +184,12 @@ impl State {
         for entry in (address + 8..).step_by(16) {
             match tracee.read_words(entry)?.map(i64::cast_unsigned) {
                 [libc::AT_NULL, _] => break,
-                [libc::AT_SYSINFO_EHDR, _] => {
-                    tracee.write(entry, &libc::AT_IGNORE.to_ne_bytes())?;
+                [libc::AT_SYSINFO_EHDR, vdso] => {
+                    let is_replaced = self.thread(tracee).runs_go(tracee)
+                        && self.clock.install_vdso(tracee.0, vdso)?;
+                    if !is_replaced {
+                        tracee.write(entry, &libc::AT_IGNORE.to_ne_bytes())?;
+                    }
                 }
                 [libc::AT_RANDOM, bytes] => _ = self.fill_randomly(tracee, bytes, 16)?,
                 _ => {}

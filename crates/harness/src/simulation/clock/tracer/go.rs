@@ -13,15 +13,16 @@ use nix::unistd::Pid;
 use super::WAKE_SIGNAL;
 use super::events::{State, Thread};
 use super::page::{MICROSECOND, MILLISECOND};
-use super::tracee::{Outcome, Tracee};
+use super::tracee::{Call, Outcome, Tracee, int};
 use crate::error::Result;
 use crate::simulation::clock::mechanism::Linking;
 use crate::simulation::clock::sys::tracing::signal_thread;
-use crate::simulation::quiescence::processor_time;
+use crate::simulation::quiescence::{Tree, processor_time};
 
 const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
 const TIME_SLICE: i64 = 10 * MILLISECOND;
 const COLLECTOR_WAIT: i64 = 100 * MICROSECOND;
+const POLLED_EVENTS: i32 = 128;
 /// A process spins if it has used this much processor time at one instant.
 const PATIENCE: Duration = Duration::from_millis(100);
 
@@ -43,6 +44,16 @@ impl Monitor {
             self.limit = Some((now, used + PATIENCE));
         }
         is_spinning
+    }
+}
+
+/// Whether a thread is parked, or polls the network, as Go does it and glibc does not.
+fn is_scheduler_wait(call: &Call) -> bool {
+    let [_, second, third, ..] = call.arguments.map(int);
+    match call.number {
+        libc::SYS_futex => (second, third) == (libc::FUTEX_WAIT | libc::FUTEX_PRIVATE_FLAG, 0),
+        libc::SYS_epoll_pwait => third == POLLED_EVENTS,
+        _ => false,
     }
 }
 
@@ -75,6 +86,19 @@ impl State {
         Ok(duration < MONITOR_FIRST_SLEEP)
     }
 
+    /// The monitors that need not wake. While nothing runs, their only job is to take the processor from a goroutine
+    /// that is blocked in a system call.
+    pub(super) fn idle_monitors(&self, tree: &Tree) -> Vec<Pid> {
+        let monitors = self.threads.iter().filter(|it| it.1.monitor.is_some());
+        let monitors: Vec<_> = monitors.map(|it| *it.0).collect();
+        let is_idle =
+            |(thread, call): &(Pid, Call)| monitors.contains(thread) || is_scheduler_wait(call);
+        match tree.calls.len() == tree.threads.len() && tree.calls.iter().all(is_idle) {
+            true => monitors,
+            false => Vec::new(),
+        }
+    }
+
     /// Returns whether it woke a thread.
     pub(super) fn allow_preemption(&mut self) -> Result<bool> {
         let now = self.clock.now()?;
@@ -90,8 +114,11 @@ impl State {
         }
         let mut has_woken = false;
         for (id, thread) in &mut self.threads {
-            let is_affected = Tracee(*id).process().is_ok_and(|it| spinning.contains(&it));
-            let Some(wait) = thread.wait.filter(|_| is_affected) else {
+            let process = Tracee(*id)
+                .process()
+                .ok()
+                .filter(|it| spinning.contains(it));
+            let Some((wait, process)) = thread.wait.zip(process) else {
                 continue;
             };
             let is_futex = wait.call.number == libc::SYS_futex;
@@ -99,9 +126,11 @@ impl State {
                 // In an idle process, the monitor waits on a futex for the next timer.
                 Some(monitor) if !is_futex || wait.deadline <= now => {
                     monitor.time = monitor.time.max(now) + TIME_SLICE;
+                    self.clock.suspend_vdso(process, monitor.time)?;
                 }
                 None if is_futex && wait.duration == COLLECTOR_WAIT => {
                     thread.next_reading = wait.deadline;
+                    self.clock.suspend_vdso(process, wait.deadline)?;
                 }
                 _ => continue,
             }

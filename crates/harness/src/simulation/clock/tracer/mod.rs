@@ -23,6 +23,7 @@ use nix::unistd::Pid;
 use self::events::State;
 use super::{Clock, Mechanism, filter, sys};
 use crate::error::Result;
+use crate::simulation::quiescence::Tree;
 
 /// Interrupts a wait. No thread can block it, and the tracer never delivers it.
 const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
@@ -90,6 +91,10 @@ impl Tracer {
             self.outcome = Some(join(thread));
         }
         self.outcome.clone().transpose()
+    }
+
+    pub(super) fn idle_monitors(&self, tree: &Tree) -> Vec<Pid> {
+        lock(&self.state).idle_monitors(tree)
     }
 
     pub(super) fn allow_preemption(&self) -> Result<bool> {

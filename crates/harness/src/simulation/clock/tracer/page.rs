@@ -9,9 +9,9 @@ use nix::unistd::Pid;
 
 use crate::error::Result;
 use crate::simulation::clock::{
-    Clock, DEADLINE, FIRST_CLOSED_PORT, FIRST_PORT, IS_SERVER, LEAD, NOW, PORTS, RANDOM_STATE,
-    REAL_TIMER, REFUSED_PORT, SIGNAL, THREAD, TIMEOUT, WALL_OFFSET, timer_slots, too_many_timers,
-    word,
+    Clock, DEADLINE, FIRST_CLOSED_PORT, FIRST_PORT, IS_SERVER, LEAD, MONOTONIC_ORIGIN, NOW, PORTS,
+    RANDOM_STATE, REAL_TIMER, REALTIME_ORIGIN, REFUSED_PORT, SIGNAL, THREAD, TIMEOUT, WALL_OFFSET,
+    timer_slots, too_many_timers, word,
 };
 
 pub(super) const MICROSECOND: i64 = 1000;
@@ -19,8 +19,6 @@ pub(super) const MILLISECOND: i64 = 1_000_000;
 pub(super) const SECOND: i64 = 1_000_000_000;
 // As in `preload/clock.c`.
 pub(super) const NEVER: i64 = 4_000_000_000 * SECOND;
-const REALTIME_ORIGIN: i64 = 1_800_000_000 * SECOND;
-const MONOTONIC_ORIGIN: i64 = 100_000 * SECOND;
 
 impl Clock {
     pub(super) fn try_clone(&self) -> io::Result<Clock> {
@@ -28,6 +26,7 @@ impl Clock {
             file: self.file.try_clone()?,
             path: self.path.clone(),
             library: self.library.clone(),
+            vdsos: self.vdsos.clone(),
         })
     }
 

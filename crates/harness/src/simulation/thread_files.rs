@@ -1,0 +1,46 @@
+//! The files of threads in `/proc`, kept open: opening one costs several times as much as reading it.
+
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::os::fd::{AsRawFd, RawFd};
+use std::os::unix::fs::FileExt;
+
+use nix::unistd::Pid;
+
+/// Half of the usual limit of open files. A file with a higher descriptor is not kept.
+const HIGHEST_DESCRIPTOR: RawFd = 512;
+
+#[derive(Default)]
+pub(super) struct ThreadFiles(BTreeMap<(Pid, &'static str), File>);
+
+impl ThreadFiles {
+    /// `None` if the thread has vanished, or the file may not be read.
+    pub(super) fn read(&mut self, thread: Pid, name: &'static str) -> Option<String> {
+        let path = || format!("/proc/{thread}/task/{thread}/{name}");
+        let mut bytes = [0; 1024];
+        let length = match self.0.get(&(thread, name)) {
+            Some(file) => file.read_at(&mut bytes, 0),
+            None => File::open(path()).and_then(|file| {
+                let length = file.read_at(&mut bytes, 0);
+                if file.as_raw_fd() <= HIGHEST_DESCRIPTOR {
+                    self.0.insert((thread, name), file);
+                }
+                length
+            }),
+        };
+        match length {
+            Ok(length) if length == bytes.len() => fs::read_to_string(path()).ok(),
+            Ok(length) => Some(String::from_utf8_lossy(&bytes[..length]).into_owned()),
+            Err(_) => {
+                // Another thread may get its id.
+                self.0.retain(|it, _| it.0 != thread);
+                None
+            }
+        }
+    }
+
+    /// Closes the files of all other threads.
+    pub(super) fn retain(&mut self, threads: &[Pid]) {
+        self.0.retain(|it, _| threads.contains(&it.0));
+    }
+}
