@@ -23,6 +23,9 @@ jobs:
       - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
         with:
           node-version: 24
+      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes and MinIO
+        with:
+          init-shell: none
       - run: rustup component add rustfmt clippy
       - name: Lints, tests, and real clients and servers
         run: bash .ci/run

@@ -21,6 +21,41 @@ pub(crate) enum ServerKind {
     Zookeeper,
     #[value(alias = "postgresql")]
     Postgres,
+    Etcd,
+    S3,
+    #[value(alias = "k8s")]
+    Kubernetes,
+}
+
+/// The kind of server that has the data.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum StoreKind {
+    Redis,
+    #[value(alias = "postgresql")]
+    Postgres,
+    Etcd,
+    S3,
+}
+
+impl StoreKind {
+    pub(crate) fn server(self) -> ServerKind {
+        match self {
+            StoreKind::Redis => ServerKind::Redis,
+            StoreKind::Postgres => ServerKind::Postgres,
+            StoreKind::Etcd => ServerKind::Etcd,
+            StoreKind::S3 => ServerKind::S3,
+        }
+    }
+
+    /// Where it has the data.
+    pub(crate) fn place(self) -> &'static str {
+        match self {
+            StoreKind::Redis => "the key `data`, without a prefix, in database 0",
+            StoreKind::Postgres => "the column `value` of the table `data`",
+            StoreKind::Etcd => "the key `data`, without a prefix,",
+            StoreKind::S3 => "the object `data` in the bucket `fencepost`",
+        }
+    }
 }
 
 impl ServerKind {
@@ -44,6 +79,10 @@ pub struct Options {
     /// The lock server to start
     #[arg(long, value_enum, default_value = "redis", help_heading = "Servers")]
     pub(crate) server: ServerKind,
+
+    /// The data store to start; except for Redis, one of the same kind as --server is that server
+    #[arg(long, value_enum, default_value = "redis", help_heading = "Servers")]
+    pub(crate) store: StoreKind,
 
     /// Number of independent Redis servers; a lock needs a majority
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = "Servers")]
@@ -156,6 +195,15 @@ impl Options {
         if self.nodes > 1 && self.server != ServerKind::Redis {
             return Err(Error::new("only Redis can have several --nodes"));
         }
+        let empties = self
+            .schedule
+            .as_ref()
+            .is_some_and(|it| it.has(|kind| kind == Kind::RestartEmpty));
+        if self.shares_store() && (empties || self.tries(Kind::RestartEmpty)) {
+            return Err(Error::new(
+                "restart-empty would also delete the data on the lock's server; choose another --store",
+            ));
+        }
         if self.budget.is_some() && self.faults < 2 {
             return Err(Error::new(
                 "--budget limits the schedules with two faults; add --faults 2",
@@ -188,6 +236,11 @@ impl Options {
             ),
             _ => Ok(()),
         }
+    }
+
+    /// Whether the lock's server is also the data store.
+    pub(crate) fn shares_store(&self) -> bool {
+        self.store != StoreKind::Redis && self.store.server() == self.server
     }
 
     /// Where the command names a Python script.
@@ -264,6 +317,7 @@ impl Options {
         let settings = [
             (self.server != ServerKind::Redis)
                 .then(|| format!("--server {}", name_of(&self.server))),
+            (self.store != StoreKind::Redis).then(|| format!("--store {}", name_of(&self.store))),
             (self.nodes != 1).then(|| format!("--nodes {}", self.nodes)),
             (self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),

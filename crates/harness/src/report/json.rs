@@ -33,6 +33,7 @@ impl Report {
             "format": FORMAT,
             "command": options.command,
             "server": findings.server,
+            "store": name_of(&self.options.store),
             "status": status(self.status()),
             "accept": options.accept.as_ref().map(name_of),
             "exit_code": self.status().exit_code(),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::{Group, Report, Status, Verdict, timeline};
+use crate::options::StoreKind;
 use crate::property::{Cause, Property};
 use crate::schedule::name_of;
 
@@ -137,9 +138,14 @@ impl Report {
             1 => String::new(),
             nodes => format!("{nodes} nodes of "),
         };
+        let store = match self.options.store {
+            StoreKind::Redis => String::new(),
+            _ if self.options.shares_store() => " and the data on the same server".to_owned(),
+            store => format!(" and the data in {}", name_of(&store)),
+        };
         let server = Some(&self.findings.server).filter(|it| !it.is_empty());
         format!(
-            "{} on {nodes}{}, with a lease of {}\n",
+            "{} on {nodes}{}, with a lease of {}{store}\n",
             self.options.quoted_command(),
             server
                 .cloned()

@@ -130,7 +130,8 @@ impl Server {
         version.unwrap_or("(unknown version)").to_owned()
     }
 
-    fn spawn(&self, mut command: Command) -> Result<Child> {
+    /// Gives a command the server's user, directory and log.
+    pub(crate) fn configure(&self, command: &mut Command) -> Result<()> {
         let log = File::create(self.directory.path().join("log"))?;
         if let Some(user) = &self.user {
             command.uid(user.uid.as_raw()).gid(user.gid.as_raw());
@@ -147,24 +148,28 @@ impl Server {
             .current_dir(&self.directory)
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
-            .stderr(log)
-            .spawn()
-            .map_err(|error| {
-                Error::new(format!(
-                    "cannot run {}: {error}",
-                    command.get_program().display()
-                ))
-            })
+            .stderr(log);
+        Ok(())
     }
 
-    fn log(&self) -> String {
+    fn spawn(&self, mut command: Command) -> Result<Child> {
+        self.configure(&mut command)?;
+        command.spawn().map_err(|error| {
+            Error::new(format!(
+                "cannot run {}: {error}",
+                command.get_program().display()
+            ))
+        })
+    }
+
+    pub(crate) fn log(&self) -> String {
         match fs::read(self.directory.path().join("log")) {
             Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned(),
             Err(error) => format!("cannot read the log: {error}"),
         }
     }
 
-    fn start_failure(&self) -> Error {
+    pub(crate) fn start_failure(&self) -> Error {
         Error::new(format!("a server did not start. Its log:\n{}", self.log()))
     }
 }
@@ -209,6 +214,11 @@ pub fn find_program(name: &str, directories: &[PathBuf], package: &str) -> Resul
                 "`{name}` is not on PATH; on Debian, install the package `{package}`"
             ))
         })
+}
+
+/// Finds a program that Debian does not have.
+pub(crate) fn find_conda_program(name: &str, package: &str) -> Result<PathBuf> {
+    find_program(name, &[], package).map_err(|_| Error::new(format!("`{name}` is not on PATH; install it, for example as the package `{package}` of conda-forge")))
 }
 
 /// The harness's own connection to a server.

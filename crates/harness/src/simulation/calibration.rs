@@ -13,7 +13,7 @@ use crate::schedule::{Schedule, Work, Workload};
 
 struct SoloRun {
     hold: Hold,
-    /// The keys at `hold` that belonged to a session, or were gone at the end.
+    /// The keys at `hold` that had a session or a term, or were gone at the end.
     candidates: Vec<Vec<u8>>,
     writes: bool,
     lingers: bool,
@@ -115,16 +115,16 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     }
     let hold = short.holds[0].clone();
     let remaining = lane.majority_keys();
-    let has_session = |key: &[u8]| {
+    let shows_owner = |key: &[u8]| {
         lane.nodes[1]
             .keys
             .get(key)
-            .is_some_and(|it| it.session.is_some())
+            .is_some_and(|it| it.session.is_some() || it.term.is_some())
     };
     let candidates = hold
         .keys
         .iter()
-        .filter(|it| !remaining.contains(it) || has_session(it))
+        .filter(|it| !remaining.contains(it) || shows_owner(it))
         .cloned()
         .collect();
 

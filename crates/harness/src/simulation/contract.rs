@@ -17,7 +17,7 @@ pub(super) fn breach(lane: &Lane<'_>, record: &Record, worker: usize) -> Option<
         Some((_, status)) if !status.success() => return Some(alone(&ending(status), "")),
         _ if record.holds.is_empty() => "hold",
         _ if !conduct.has_dropped => "drop",
-        _ => return misplaced_data(lane, worker),
+        _ => return misplaced_data(lane, record, worker),
     };
     let output = lane.workers[worker].output();
     let is_mentioned = output
@@ -67,24 +67,35 @@ pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
     is_together && (follows_sleep || follows_write || follows_release)
 }
 
-fn misplaced_data(lane: &Lane<'_>, worker: usize) -> Option<String> {
+fn misplaced_data(lane: &Lane<'_>, record: &Record, worker: usize) -> Option<String> {
     let name = worker_name(worker);
     let trimmed = |value: &[u8]| {
         String::from_utf8_lossy(value)
             .trim_matches([' ', ',', ';', '\n'])
             .to_owned()
     };
-    if let Some(data) = lane.nodes[STORE].keys.get(DATA_KEY) {
+    if !record.writes.is_empty() || lane.nodes[STORE].keys.contains_key(DATA_KEY) {
         let what = format!("did not just append its name, {name}, to the string or list `data`");
-        return (trimmed(&data.value) != name).then(|| alone(&what, ""));
+        return (trimmed(&record.data) != name).then(|| alone(&what, ""));
     }
-    lane.nodes.iter().enumerate().find_map(|(node, server)| {
-        let (key, _) = server.keys.iter().find(|(key, it)| {
-            let signs = [key.ends_with(DATA_KEY), trimmed(&it.value).ends_with(name), node == STORE];
+    lane.nodes.hosts().find_map(|node| {
+        let (key, _) = lane.nodes[node].keys.iter().find(|(key, it)| {
+            let signs = [
+                key.ends_with(DATA_KEY),
+                trimmed(&it.value).ends_with(name),
+                node == STORE,
+            ];
             signs.into_iter().filter(|it| *it).count() >= 2
         })?;
-        let place = if node == STORE { "the store" } else { "a lock server" };
-        let advice = "The data must be the key `data`, without a prefix, in database 0 at FENCEPOST_DATA_PORT";
-        Some(alone(&format!("wrote `{}` on {place}", word(key)), advice))
+        let place = if node == STORE {
+            "the store"
+        } else {
+            "a lock server"
+        };
+        let advice = format!(
+            "The data must be {} at FENCEPOST_DATA_PORT",
+            lane.options.store.place()
+        );
+        Some(alone(&format!("wrote `{}` on {place}", word(key)), &advice))
     })
 }

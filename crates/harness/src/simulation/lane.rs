@@ -7,11 +7,11 @@ use std::sync::atomic::AtomicBool;
 
 use tempfile::TempDir;
 
-use super::node::Node;
+use super::nodes::Nodes;
 use super::service::tick;
 use super::worker::{self, Worker};
 use crate::error::Result;
-use crate::options::{Options, ServerKind};
+use crate::options::Options;
 use crate::schedule::Millis;
 use crate::server::private_directory;
 
@@ -23,8 +23,7 @@ pub(super) struct Lane<'a> {
     pub(super) workers: Vec<Worker<'a>>,
     /// For each worker, the proxy's port for each node. The port tells whose a connection is.
     pub(super) listeners: Vec<Vec<TcpListener>>,
-    /// The data store, then the lock servers.
-    pub(super) nodes: Vec<Node>,
+    pub(super) nodes: Nodes,
     /// The time of the servers' clocks at the start of the run, and the time since.
     start: Millis,
     now: Millis,
@@ -35,21 +34,29 @@ impl<'a> Lane<'a> {
     pub(super) fn start(options: &'a Options, stop: &'a Arc<AtomicBool>) -> Result<Lane<'a>> {
         let directory = private_directory()?;
         worker::install(directory.path())?;
-        let lock_servers = std::iter::repeat_n(options.server, options.nodes.into());
-        let kinds = std::iter::once(ServerKind::Redis).chain(lock_servers);
-        let nodes = kinds
-            .map(|kind| Node::start(kind, options.lease, stop))
-            .collect::<Result<Vec<_>>>()?;
+        let nodes = Nodes::start(options, stop)?;
+        let start = nodes
+            .iter()
+            .map(|it| it.profile.start.duration())
+            .fold(0, Millis::max);
         let (mut workers, mut listeners) = (Vec::new(), Vec::new());
         for index in 0..options.most_workers() {
             let (mut own, mut ports) = (Vec::new(), Vec::new());
-            for _ in &nodes {
+            for _ in 0..nodes.len() {
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
                 listener.set_nonblocking(true)?;
                 ports.push(listener.local_addr()?.port());
                 own.push(listener);
             }
-            workers.push(Worker::new(options, stop, index, directory.path(), ports)?);
+            let mut worker = Worker::new(options, stop, index, directory.path(), ports.clone())?;
+            for (node, port) in ports.into_iter().enumerate() {
+                worker.client_settings.extend(
+                    nodes[node]
+                        .service
+                        .client_settings(port, directory.path())?,
+                );
+            }
+            workers.push(worker);
             listeners.push(own);
         }
         Ok(Lane {
@@ -57,7 +64,7 @@ impl<'a> Lane<'a> {
             workers,
             listeners,
             nodes,
-            start: 0,
+            start,
             now: 0,
             _directory: directory,
         })
@@ -71,7 +78,7 @@ impl<'a> Lane<'a> {
 
     /// The keys that most lock servers have, those with an expiry first.
     pub(super) fn majority_keys(&self) -> Vec<Vec<u8>> {
-        let nodes = &self.nodes[1..];
+        let nodes = self.nodes.lock_servers();
         let has_majority = |name: &[u8]| {
             nodes.iter().filter(|it| it.keys.contains_key(name)).count() > nodes.len() / 2
         };

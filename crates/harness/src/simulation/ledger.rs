@@ -7,8 +7,8 @@ use std::collections::HashMap;
 
 use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
+use super::codec::Session;
 use super::codec::text::word;
-use super::codec::{DATA_KEY, Session};
 use super::record::{End, Grant, Hold, Record, Write, nanos};
 use super::service::{Entries, Key, Keys};
 use crate::property::Property;
@@ -98,9 +98,11 @@ impl Claim {
             key: key.clone(),
             written,
             since: old.filter(|_| is_unchanged).map_or(changed, |it| it.since),
-            life: same_expiry
-                .filter(|it| it.owner == owner)
-                .map_or(life, |it| it.life),
+            life: key.term.unwrap_or(
+                same_expiry
+                    .filter(|it| it.owner == owner)
+                    .map_or(life, |it| it.life),
+            ),
         })
     }
 }
@@ -181,15 +183,11 @@ impl Ledger {
     /// Returns whether the worker's request has changed the data.
     pub(super) fn observe_data(
         &mut self,
-        keys: &Keys,
+        value: Vec<u8>,
         worker: usize,
         hold: Option<usize>,
         record: &mut Record,
     ) -> bool {
-        let value = keys
-            .get(DATA_KEY)
-            .map(|it| it.value.clone())
-            .unwrap_or_default();
         if self.versions.last() == Some(&value) {
             return false;
         }
@@ -210,6 +208,7 @@ impl Ledger {
         let event = record.event(Op::Write, worker);
         event.version = Some(version.to_string().into());
         event.based_on = Some(basis.to_string().into());
+        record.data.clone_from(&value);
         self.versions.push(value);
         true
     }
@@ -242,6 +241,12 @@ impl Ledger {
         origin: Origin,
         record: &mut Record,
     ) {
+        // A session with a term is tied to no connection. It is that of the worker whose request first shows it.
+        if let Some((worker, _)) = origin.request() {
+            for session in keys.values().filter_map(|it| it.term.and(it.session)) {
+                self.sessions.entry(session).or_insert(worker);
+            }
+        }
         self.observe_any_keys(node, keys, origin, record);
         let key = self.lock_key.as_ref().and_then(|it| keys.get(it));
         let old = self.claims[node].take();
@@ -276,7 +281,7 @@ impl Ledger {
             };
             match self.grant_end(old.owner) {
                 Some(_) => self.update_grant(old.owner, record),
-                None => self.end_grant(old.owner, end, record),
+                None => self.end_grant(&old, end, record),
             }
         }
         if let Some(owner) = owner {
@@ -387,7 +392,8 @@ impl Ledger {
         }
     }
 
-    fn end_grant(&mut self, worker: usize, end: End, record: &mut Record) {
+    fn end_grant(&mut self, claim: &Claim, end: End, record: &mut Record) {
+        let worker = claim.owner;
         let (Some(expiry), Some(grant)) = (
             self.grants[worker].take(),
             record.grants.iter().rposition(|it| it.worker == worker),
@@ -409,7 +415,8 @@ impl Ledger {
                 .holds
                 .iter()
                 .any(|it| it.grant == Some(grant) && it.until.is_some());
-        let is_taken_early = end.is_early() && (end != End::Replaced || expiry != NEVER);
+        let is_taken_early =
+            end.is_early() && (end != End::Replaced || expiry != NEVER || claim.key.is_versioned);
         if end == End::Released {
             record.event(Op::Release, worker).owner = Some(name.into());
         } else if expiry > record.now && (has_left || !is_taken_early) {

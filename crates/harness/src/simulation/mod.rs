@@ -14,6 +14,7 @@ mod judge;
 mod lane;
 mod ledger;
 mod node;
+mod nodes;
 mod pool;
 mod proxy;
 mod quiescence;

@@ -1,14 +1,15 @@
 //! A server on the virtual clock: the data store, or one node of the lock service.
 
 use std::os::unix::process::CommandExt;
+use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use nix::unistd::Pid;
 
-use super::clock::{self, Clock, Timer};
+use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::quiescence;
-use super::service::{Keys, Profile, Service};
+use super::service::{Keys, Profile, Service, Start};
 use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 use crate::options::ServerKind;
@@ -19,10 +20,15 @@ use crate::server::{Server, free_ports};
 pub(super) const STORE: usize = 0;
 /// Another process can take a free port before the server does.
 const START_ATTEMPTS: usize = 3;
+const PORT_IN_USE: &str = "already in use";
+/// While a server starts, its timers end at multiples of this.
+const START_RESOLUTION: Millis = 50;
 
 pub(super) struct Node {
     pub(super) profile: Profile,
     pub(super) service: Box<dyn Service>,
+    /// The process of a traced server, which must end before its directory is removed.
+    traced: Option<Process>,
     server: Server,
     thread_files: ThreadFiles,
     pub(super) clock: Clock,
@@ -39,6 +45,7 @@ pub(super) struct Node {
 impl Node {
     pub(super) fn start(kind: ServerKind, lease: Millis, stop: &Arc<AtomicBool>) -> Result<Node> {
         let profile = Profile::of(kind);
+        let start = profile.start.duration();
         let signal = profile.stop_signal;
         let server = Server::new(signal, Arc::clone(stop))?;
         let page = server.write_file("server.clock", [0; clock::SIZE])?;
@@ -51,7 +58,8 @@ impl Node {
             clock,
             stop: Arc::clone(stop),
             thread_files: ThreadFiles::default(),
-            start: 0,
+            traced: None,
+            start,
             now: 0,
             port: 0,
             keys: Keys::new(),
@@ -64,12 +72,12 @@ impl Node {
     fn launch(&mut self) -> Result<()> {
         let mut result = self.launch_on_free_port();
         for _ in 1..START_ATTEMPTS {
-            if matches!(&result, Err(Error::Failed(log)) if log.contains("already in use")) {
+            if matches!(&result, Err(Error::Failed(log)) if log.contains(PORT_IN_USE)) {
                 result = self.launch_on_free_port();
             }
         }
         result?;
-        if !self.clock.is_attached(self.process()?) {
+        if self.traced.is_none() && !self.clock.is_attached(self.process()?) {
             return Err(Error::new(
                 "a server did not load the virtual clock; it must be linked with glibc, \
                  and TMPDIR must not be mounted with `noexec`",
@@ -81,26 +89,60 @@ impl Node {
 
     fn launch_on_free_port(&mut self) -> Result<()> {
         self.server.stop();
+        self.traced = None;
         self.clock.clear_timers()?;
         [self.port] = free_ports()?;
         let mut command = self.service.command(&self.server, self.port)?;
+        if let Start::Traced(duration) = self.profile.start {
+            return self.launch_traced(command, duration);
+        }
         // Ctrl-C in a terminal must reach only the harness, which stops the servers.
         self.clock.attach(command.process_group(0));
         self.server.start_with(command, self.profile.ready, || {
-            match self.profile.sleeps_at_start {
+            match self.profile.start == Start::Sleeping {
                 true => self.clock.end_waits(),
                 false => Ok(()),
             }
         })
     }
 
+    /// Starts the server that much in the past, so that it is ready now.
+    fn launch_traced(&mut self, mut command: Command, duration: Millis) -> Result<()> {
+        let mechanism = Mechanism::for_go_server(self.profile.name)?;
+        let end = self.start + self.now;
+        let mut elapsed = 0;
+        self.clock.set(end - duration)?;
+        self.server
+            .configure(command.env("GOMAXPROCS", "1").env("GOGC", "400"))?;
+        let program = command.get_program().display().to_string();
+        let process = Process::spawn(command, &self.clock, mechanism);
+        self.traced =
+            Some(process.map_err(|error| Error::new(format!("cannot run {program}: {error}")))?);
+        self.wait()?;
+        while elapsed < duration {
+            elapsed += START_RESOLUTION;
+            let now = end - duration + elapsed;
+            self.clock.set(now)?;
+            while self.clock.expire_if_due(self.next_timer, now)? {
+                self.wait()?;
+            }
+        }
+        // One process of a server can be ready although another has lost its port.
+        let log = self.server.log();
+        match log.contains(self.profile.ready) && !log.contains(PORT_IN_USE) {
+            true => Ok(()),
+            false => Err(self.server.start_failure()),
+        }
+    }
+
     fn process(&self) -> Result<Pid> {
         let id = self.server.id().map(|it| Pid::from_raw(it.cast_signed()));
+        let id = id.or(self.traced.as_ref().map(Process::id));
         id.ok_or_else(|| Error::new("a server has stopped"))
     }
 
     pub(super) fn version(&self) -> String {
-        let version = self.server.logged_version(self.profile.version_marker);
+        let version = (self.profile.version)(&self.server);
         format!("{} {version}", self.profile.name)
     }
 
@@ -168,19 +210,35 @@ impl Node {
     /// Reads the keys of a server that is at rest.
     pub(super) fn read_keys(&mut self) -> Result<()> {
         self.keys = self.service.keys(self.now)?;
+        if self.service.has_changed_timers() {
+            self.wait()?;
+        }
         Ok(())
     }
 
     fn wait(&mut self) -> Result<()> {
-        if self.profile.has_timers {
-            let tree =
-                quiescence::wait(self.process()?, &mut self.thread_files, &self.stop, || {
-                    Ok(false)
-                })?;
-            let tree =
-                tree.ok_or_else(|| Error::new(format!("{} never comes to rest", self.version())))?;
-            self.next_timer = self.clock.timers(&tree.threads)?.into_iter().min();
+        if !self.profile.has_timers {
+            return Ok(());
         }
-        Ok(())
+        let name = self.profile.name;
+        let tree = quiescence::wait(self.process()?, &mut self.thread_files, &self.stop, || {
+            self.traced
+                .as_ref()
+                .map_or(Ok(false), Process::allow_preemption)
+        })?;
+        let tree = tree.ok_or_else(|| Error::new(format!("{name} never comes to rest")))?;
+        let timers = self.clock.timers(&tree.threads)?;
+        let Some(process) = &mut self.traced else {
+            self.next_timer = timers.into_iter().min();
+            return Ok(());
+        };
+        self.next_timer = process.next_timer(&tree, &timers);
+        match process.try_wait()? {
+            None => Ok(()),
+            Some(_) => Err(Error::new(format!(
+                "{name} has stopped. Its log:\n{}",
+                self.server.log()
+            ))),
+        }
     }
 }

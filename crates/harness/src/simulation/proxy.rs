@@ -18,7 +18,7 @@ pub(super) struct Request {
     pub(super) hold: Option<usize>,
     /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
     pub(super) number: Option<u32>,
-    bytes: Vec<u8>,
+    pub(super) bytes: Vec<u8>,
     messages: Vec<Message>,
 }
 
@@ -144,6 +144,7 @@ impl Connection {
         let Some((messages, length)) = self.codec.requests(&self.incomplete) else {
             return false;
         };
+        self.reply.extend(self.codec.interim_reply());
         if length > 0 {
             let bytes = self.incomplete.drain(..length).collect();
             self.requests.push_back(Request {
@@ -161,9 +162,13 @@ impl Connection {
     /// Returns what the server has sent since the last call.
     pub(super) fn receive_reply(&mut self) -> Option<Reply> {
         let bytes = Some(self.server.as_mut()?.receive()).filter(|it| !it.is_empty())?;
-        self.reply.extend(&bytes);
+        Some(self.queue_reply(&bytes))
+    }
+
+    pub(super) fn queue_reply(&mut self, bytes: &[u8]) -> Reply {
+        self.reply.extend(bytes);
         self.is_unanswered = false;
-        Some(self.codec.replies(&bytes))
+        self.codec.replies(bytes)
     }
 
     /// Returns whether the connection to the server is new.

@@ -129,6 +129,8 @@ pub(super) struct Record {
     pub(super) grants: Vec<Grant>,
     pub(super) holds: Vec<Hold>,
     pub(super) writes: Vec<Write>,
+    /// The value of the last write.
+    pub(super) data: Vec<u8>,
     /// The violations that show in the lock's key, and in no event.
     pub(super) key_violations: Vec<(Property, String, Moment)>,
     /// When a key last vanished from a lock server.

@@ -16,6 +16,7 @@ use nix::unistd::Pid;
 
 use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
+use super::service::Environment;
 use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 use crate::options::Options;
@@ -67,6 +68,7 @@ pub(super) struct Worker<'a> {
     process: Option<Running>,
     thread_files: ThreadFiles,
     variables: Vec<(&'static str, String)>,
+    pub(super) client_settings: Environment,
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
@@ -100,6 +102,7 @@ impl<'a> Worker<'a> {
             process: None,
             thread_files: ThreadFiles::default(),
             variables: Vec::new(),
+            client_settings: Environment::new(),
             output: Vec::new(),
             unread: Vec::new(),
             status: None,
@@ -130,6 +133,12 @@ impl<'a> Worker<'a> {
             .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
             .env("FENCEPOST_SEED", self.seed().to_string())
             .envs(self.variables.iter().cloned());
+        for (variable, value) in &self.client_settings {
+            match value {
+                Some(value) => command.env(variable, value),
+                None => command.env_remove(variable),
+            };
+        }
         for setting in runtime::settings() {
             match setting {
                 Setting::Set(variable, value) => command.env(variable, value),

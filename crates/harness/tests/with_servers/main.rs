@@ -15,4 +15,5 @@ mod with_servers {
     mod search;
     mod seeded_faults;
     mod services;
+    mod stores;
 }

@@ -25,7 +25,7 @@ const REPORTED: [(&str, &str, &str, &str); 11] = [
 
 /// The server, the defect, the schedules that show it, and the property.
 #[rustfmt::skip]
-const SEEDED: [(&str, &str, &str, &str); 36] = [
+const SEEDED: [(&str, &str, &str, &str); 60] = [
     ("redis", "set-then-verify", "--faults 0 --yields 2", "belief-overlap"),
     ("redis", "get-then-set", "--faults 0", "grant-overlap"),
     ("redis", "expiry-set-later", "--kinds crash", "stuck-lock"),
@@ -62,19 +62,43 @@ const SEEDED: [(&str, &str, &str, &str); 36] = [
     ("zookeeper", "release-not-retried", "--kinds lose-request", "stuck-lock"),
     ("zookeeper", "session-ignored", "--workload long --kinds isolate", "belief-overlap"),
     ("zookeeper", "evicts-holder", "--workload long --faults 0", "foreign-release"),
+    ("etcd", "half-lease", "--faults 0", "short-lease"),
+    ("etcd", "milliseconds-for-seconds", "--kinds crash", "stuck-lock"),
+    ("etcd", "lease-not-attached", "--kinds crash", "stuck-lock"),
+    ("etcd", "get-then-put", "--faults 0", "belief-overlap"),
+    ("etcd", "result-ignored", "--faults 0", "hold-without-grant"),
+    ("etcd", "error-is-grant", "--kinds refuse", "hold-without-grant"),
+    ("etcd", "expiry-ignored", "--workload endless --kinds pause", "belief-without-end"),
+    ("etcd", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
+    ("etcd", "plain-delete", "--kinds delay", "foreign-release"),
+    ("s3", "get-then-put", "--faults 0", "belief-overlap"),
+    ("s3", "same-bytes", "--workload long --faults 0", "belief-overlap"),
+    ("s3", "expiry-by-own-clock", "--kinds clock-ahead", "belief-overlap"),
+    ("s3", "never-expires", "--kinds crash", "stuck-lock"),
+    ("s3", "error-is-grant", "--kinds refuse", "hold-without-grant"),
+    ("s3", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap"),
+    ("s3", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
+    ("s3", "release-ignores-owner", "--kinds pause", "foreign-release"),
+    ("kubernetes", "impatient", "--faults 0", "belief-overlap"),
+    ("kubernetes", "half-lease", "--faults 0", "short-lease"),
+    ("kubernetes", "renewals-unnoticed", "--workload long --faults 0", "belief-overlap"),
+    ("kubernetes", "result-ignored", "--faults 0", "hold-without-grant"),
+    ("kubernetes", "never-expires", "--kinds crash", "stuck-lock"),
+    ("kubernetes", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
+    ("kubernetes", "release-ignores-owner", "--kinds pause", "foreign-release"),
 ];
 
 fn runs_all() -> bool {
     std::env::var_os("FENCEPOST_ALL_LOCKS").is_some()
 }
 
-fn test(script: &str, argument: &str, options: &str) -> Report {
+pub(super) fn test(script: &str, arguments: &str, options: &str) -> Report {
     let releases = ["redis-8.2.1", "kazoo-2.9.0", "psycopg2-binary-2.9.13"];
     python(
         &format!("--accept lease {options}"),
         &releases,
         &format!("services/{script}.py"),
-        &[argument],
+        &arguments.split(' ').collect::<Vec<_>>(),
     )
 }
 
@@ -117,7 +141,7 @@ fn reported_defects_fail_and_their_fixes_pass() {
 }
 
 #[test]
-#[ignore = "needs Redis, PostgreSQL, ZooKeeper, Python and pinned libraries"]
+#[ignore = "needs all servers, Python and pinned libraries"]
 fn seeded_defects_fail() {
     for (server, defect, schedules, property) in
         SEEDED.into_iter().step_by(if runs_all() { 1 } else { 7 })
@@ -128,7 +152,7 @@ fn seeded_defects_fail() {
 }
 
 #[test]
-#[ignore = "needs Redis, PostgreSQL, ZooKeeper, Python and pinned libraries"]
+#[ignore = "needs all servers, Python and pinned libraries"]
 fn a_correct_lock_passes_on_each_server() {
     let schedules = if runs_all() {
         String::new()
@@ -139,6 +163,9 @@ fn a_correct_lock_passes_on_each_server() {
         ("redis", "job"),
         ("postgres", "advisory:1"),
         ("zookeeper", "/*"),
+        ("etcd", "job"),
+        ("s3", "locks/job"),
+        ("kubernetes", "default/job"),
     ] {
         let report = test(
             &format!("on_{server}"),

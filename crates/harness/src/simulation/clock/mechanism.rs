@@ -39,6 +39,15 @@ impl Mechanism {
         }
     }
 
+    pub(crate) fn for_go_server(name: &str) -> Result<Mechanism> {
+        match tracer::obstacle() {
+            None => Ok(Mechanism::Tracer),
+            Some(obstacle) => Err(Error::new(format!(
+                "{name} is written in Go and must be traced, but {obstacle}"
+            ))),
+        }
+    }
+
     /// What to do about a program that gets past this mechanism.
     pub(crate) fn advice(self) -> String {
         if self == Mechanism::Tracer {

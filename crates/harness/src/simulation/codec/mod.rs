@@ -1,6 +1,10 @@
 //! The protocols of the servers, as far as the proxy needs them: to split requests, and to describe them and their replies.
 
+pub(super) mod etcd;
+pub(super) mod grpc;
+pub(super) mod http;
 pub(super) mod jute;
+pub(super) mod kubernetes;
 pub(super) mod postgres;
 pub(super) mod resp;
 pub(super) mod text;
@@ -27,7 +31,10 @@ pub(super) struct Message {
 /// What a server has sent on one connection in one step.
 #[derive(Debug, Default)]
 pub(super) struct Reply {
+    /// Empty if it only maintains the connection.
     pub(super) text: String,
+    /// What it shares with its repetitions, if that is not the text without its counters.
+    pub(super) pattern: Option<String>,
     pub(super) is_error: bool,
     /// Whether the client will send the request again in a longer form.
     pub(super) asks_to_resend: bool,
@@ -39,6 +46,11 @@ pub(super) trait Codec {
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)>;
 
     fn replies(&mut self, bytes: &[u8]) -> Reply;
+
+    /// What the client waits for before it completes a request.
+    fn interim_reply(&mut self) -> &'static [u8] {
+        &[]
+    }
 
     /// The sessions that the server has given to this connection.
     fn sessions(&self) -> &[Session] {

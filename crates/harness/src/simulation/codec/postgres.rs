@@ -8,7 +8,7 @@ use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, Fields, Message, Reply, Session};
+use super::{Codec, DATA_KEY, Fields, Message, Reply, Session};
 
 const LONGEST_STATEMENT: usize = 120;
 const CANCEL_REQUEST: i32 = 80_877_102;
@@ -46,6 +46,10 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
     }
     Message {
         text,
+        reads_data: verb.is_empty()
+            && pattern
+                .split(' ')
+                .any(|it| it.as_bytes().eq_ignore_ascii_case(DATA_KEY)),
         ..named(&pattern)
     }
 }

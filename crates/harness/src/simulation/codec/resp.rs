@@ -26,6 +26,7 @@ impl Codec for Resp {
     fn replies(&mut self, bytes: &[u8]) -> Reply {
         Reply {
             text: replies_text(bytes),
+            pattern: None,
             is_error: matches!(bytes.first(), Some(b'-' | b'!')),
             asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),
         }

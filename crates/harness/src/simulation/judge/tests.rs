@@ -78,8 +78,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         ),
         "drops" => ledger.observe_drop(worker, record),
         "writes" => {
-            let keys = keys("data", words[3], Key::default());
-            assert!(ledger.observe_data(&keys, worker, record.last_hold(worker), record));
+            assert!(ledger.observe_data(words[3].into(), worker, record.last_hold(worker), record));
         }
         "fails" => {
             record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)));

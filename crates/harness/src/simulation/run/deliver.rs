@@ -128,16 +128,24 @@ impl Run<'_, '_> {
         if let Some(key) = watched {
             server.service.watch(key)?;
         }
-        connection.forward_request(&request)?;
-        server.settle()?;
+        let correction = server.service.correction(&request.bytes);
+        if correction.is_none() {
+            connection.forward_request(&request)?;
+            server.settle()?;
+        }
         let is_late_write = watched.is_some() && server.service.unwatch()?;
-        let reply = connection.receive_reply().unwrap_or_default();
+        let reply = match correction {
+            Some(bytes) => connection.queue_reply(&bytes),
+            None => connection.receive_reply().unwrap_or_default(),
+        };
         if let Some(number) = request.number {
             let arrow = if reply.text.is_empty() { "" } else { " → " };
             let pattern = format!(
                 "{node} {}{arrow}{}",
                 request.pattern(),
-                without_counters(&reply.text)
+                reply
+                    .pattern
+                    .unwrap_or_else(|| without_counters(&reply.text))
             );
             // Otherwise the next request gets the faults.
             if !reply.asks_to_resend {
@@ -160,14 +168,12 @@ impl Run<'_, '_> {
         if is_late_write {
             self.ledger
                 .observe_late_write(node - 1, keys, worker, &mut self.record);
-        } else if node == STORE
-            && self
-                .ledger
-                .observe_data(keys, worker, request.hold, &mut self.record)
-        {
-            self.trigger(Trigger::Write, worker);
-        } else if node == STORE && request.reads_data() && !reply.is_error {
-            self.trigger(Trigger::Read, worker);
+        }
+        if self.lane.nodes.has_data(node) {
+            (self.store_user, self.traffic[worker].store_hold) = (worker, request.hold);
+            if !self.observe_writes()? && request.reads_data() && !reply.is_error {
+                self.trigger(Trigger::Read, worker);
+            }
         }
         self.observe_effects(
             node,
@@ -175,8 +181,7 @@ impl Run<'_, '_> {
                 worker,
                 sent: request.sent,
             },
-        );
-        Ok(())
+        )
     }
 }
 

@@ -73,7 +73,11 @@ impl Run<'_, '_> {
                     Origin::ServerFault
                 };
                 self.lane.nodes[lock_node].restart(kind == Kind::Restart)?;
-                self.close(|it| it.node == lock_node, origin)?;
+                let has_data = self.lane.nodes.has_data(lock_node);
+                self.close(
+                    |it| it.node == lock_node || has_data && it.node == STORE,
+                    origin,
+                )?;
                 self.observe_node(lock_node, origin)
             }
             Kind::Yield => {

@@ -57,6 +57,8 @@ struct Traffic {
     /// How many it has sent since the clock last moved.
     burst: usize,
     has_spun: bool,
+    /// Its latest hold when it sent the last request that the server with the data has received.
+    store_hold: Option<usize>,
 }
 
 impl Traffic {
@@ -77,6 +79,8 @@ struct Run<'a, 'b> {
     traffic: [Traffic; MOST_WORKERS],
     /// The workers that let others go first in this instant. The last one goes last.
     yielded: Vec<usize>,
+    /// The worker whose request the server with the data has received last.
+    store_user: usize,
     situations: HashMap<String, usize>,
     faults: Faults,
     ledger: Ledger,
@@ -98,6 +102,7 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         counter: 0,
         traffic: Default::default(),
         yielded: Vec::new(),
+        store_user: 0,
         situations: HashMap::new(),
         faults: Faults::default(),
         ledger: Ledger::new(

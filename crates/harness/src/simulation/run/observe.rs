@@ -59,7 +59,7 @@ impl Run<'_, '_> {
                 self.record.last_hold(worker),
             ) {
                 let server = self.lane.nodes[connection.node].profile.name;
-                return Err(self.lane.workers[worker].error(&format!("sent {server} something that is not in its protocol. TLS is not supported, and other lock servers need --server")
+                return Err(self.lane.workers[worker].error(&format!("sent {server} something that is not in its protocol. TLS is not supported, and other servers need --server or --store")
                 ));
             }
         }
@@ -129,29 +129,61 @@ impl Run<'_, '_> {
     /// Waits for a server that has no new request, and takes in what it has done.
     pub(super) fn observe_node(&mut self, node: usize, origin: Origin) -> Result<()> {
         self.lane.nodes[node].settle()?;
-        self.observe_effects(node, origin);
-        Ok(())
+        self.observe_effects(node, origin)
+    }
+
+    /// Takes in the changes to the data, and returns whether there were any.
+    pub(super) fn observe_writes(&mut self) -> Result<bool> {
+        let (store, mut has_changed) = (&mut self.lane.nodes[STORE], false);
+        for (value, session) in store.service.data(&store.keys)? {
+            let writer = session.and_then(|it| self.ledger.sessions.get(&it).copied());
+            let worker = writer.unwrap_or(self.store_user);
+            if self.ledger.observe_data(
+                value,
+                worker,
+                self.traffic[worker].store_hold,
+                &mut self.record,
+            ) {
+                has_changed = true;
+                self.trigger(Trigger::Write, worker);
+            }
+        }
+        Ok(has_changed)
     }
 
     /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
-    pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) {
-        let (server, name) = (&self.lane.nodes[node], self.server_name(node));
-        let mut replies = Vec::new();
-        for connection in self.connections.iter_mut().filter(|it| it.node == node) {
-            let worker = connection.worker;
-            replies.extend(connection.receive_reply().map(|it| (worker, it.text)));
+    pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) -> Result<()> {
+        let (nodes, mut replies) = (&self.lane.nodes, Vec::new());
+        let host = nodes.host(node);
+        for connection in self
+            .connections
+            .iter_mut()
+            .filter(|it| nodes.host(it.node) == host)
+        {
+            let Connection { worker, node, .. } = *connection;
+            let reply = connection.receive_reply().filter(|it| !it.text.is_empty());
+            replies.extend(reply.map(|it| (worker, node, it.text)));
             self.ledger
                 .sessions
                 .extend(connection.codec.sessions().iter().map(|it| (*it, worker)));
         }
-        if node != STORE {
-            self.ledger
-                .observe_lock(node - 1, &server.keys, origin, &mut self.record);
+        // A write may have waited for another transaction.
+        if nodes.has_data(host) {
+            self.observe_writes()?;
         }
-        for (worker, reply) in replies {
-            let text = format!("   {name} sends {reply}");
+        if host != STORE {
+            self.ledger.observe_lock(
+                host - 1,
+                &self.lane.nodes[host].keys,
+                origin,
+                &mut self.record,
+            );
+        }
+        for (worker, node, reply) in replies {
+            let text = format!("   {} sends {reply}", self.server_name(node));
             self.record
                 .message(worker, node != STORE, text.clone(), text);
         }
+        Ok(())
     }
 }

@@ -20,10 +20,10 @@ impl Run<'_, '_> {
 
     /// Ends one wait that is due. Returns false if there is none.
     pub(super) fn expire_timer(&mut self) -> Result<bool> {
-        for node in 0..self.lane.nodes.len() {
+        for node in self.lane.nodes.hosts() {
             if self.lane.nodes[node].expire_due_timers()? {
                 self.lane.nodes[node].read_keys()?;
-                self.observe_effects(node, Origin::Time);
+                self.observe_effects(node, Origin::Time)?;
                 return Ok(true);
             }
         }
@@ -68,7 +68,7 @@ impl Run<'_, '_> {
                     .any(|it| it.node == node && it.is_unanswered)
         };
         let must_poll =
-            (0..nodes.len()).any(is_blocked) || self.traffic.iter().any(|it| it.must_wait());
+            nodes.hosts().any(is_blocked) || self.traffic.iter().any(|it| it.must_wait());
         let timers = self
             .running_workers()
             .filter_map(|it| self.lane.workers[it].next_timer);
@@ -81,7 +81,8 @@ impl Run<'_, '_> {
             .fold(self.horizon, Millis::min)
             .max(now + 1);
         let has_expiry = |node: usize| nodes[node].next_expiry().is_some_and(|it| it <= next);
-        let affected: Vec<_> = (0..nodes.len())
+        let affected: Vec<_> = nodes
+            .hosts()
             .filter(|it| is_blocked(*it) || has_expiry(*it))
             .collect();
 

@@ -1,13 +1,20 @@
 //! What the harness needs from each kind of server: to start it, to reset it, and to see who has a lock.
 
+mod etcd;
+mod etcd_mirror;
+mod kubernetes;
 mod postgres;
 mod redis;
+mod s3;
+mod s3_client;
 mod zookeeper;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
+use std::path::Path;
 use std::process::Command;
 
-use super::codec::{Codec, Session};
+use super::codec::{Codec, DATA_KEY, Session};
 use crate::error::{Error, Result};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
@@ -17,23 +24,29 @@ use crate::server::{Server, Signal};
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Key {
     pub(super) is_collection: bool,
+    /// Whether its server has conditional writes. Elsewhere, a rival may overwrite it before it learns that it has lost.
+    pub(super) is_versioned: bool,
     /// Of a collection, its joined items.
     pub(super) value: Vec<u8>,
     /// One for the value, or for each item of a collection. An entry that changes becomes another.
     pub(super) entries: Entries,
     /// The first time at which it is gone.
     pub(super) expires: Option<Millis>,
+    /// How long its lease lasts after each renewal, where the server does not show when it ends.
+    pub(super) term: Option<Millis>,
     /// The session that owns it. Without one, it belongs to the worker that wrote it.
     pub(super) session: Option<Session>,
 }
 
 pub(super) type Entries = BTreeSet<Vec<u8>>;
 pub(super) type Keys = BTreeMap<Vec<u8>, Key>;
+/// Variables to set or, without a value, to remove, in this order.
+pub(super) type Environment = Vec<(OsString, Option<OsString>)>;
 
 /// One server, through the harness's own connection.
 pub(super) trait Service {
     /// The command that starts it, with the data that it had.
-    fn command(&self, server: &Server, port: u16) -> Result<Command>;
+    fn command(&mut self, server: &Server, port: u16) -> Result<Command>;
 
     /// Called after each start.
     fn connect(&mut self, server: &Server, port: u16) -> Result<()>;
@@ -53,6 +66,36 @@ pub(super) trait Service {
 
     fn keys(&mut self, now: Millis) -> Result<Keys>;
 
+    /// Whether the last call of [`Service::keys`] may have changed what the server waits for.
+    fn has_changed_timers(&self) -> bool {
+        false
+    }
+
+    /// Called once, if it has the data.
+    fn become_store(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// The values that the data has had since the last call, with their writers if those are known. A value may repeat.
+    fn data(&mut self, keys: &Keys) -> Result<Vec<(Vec<u8>, Option<Session>)>> {
+        Ok(vec![(
+            keys.get(DATA_KEY)
+                .map(|it| it.value.clone())
+                .unwrap_or_default(),
+            None,
+        )])
+    }
+
+    /// What points the usual clients at a worker's port, and away from the user's own accounts.
+    fn client_settings(&self, _port: u16, _directory: &Path) -> Result<Environment> {
+        Ok(Environment::new())
+    }
+
+    /// The answer to a request that the server would get wrong, and so must not see.
+    fn correction(&self, _request: &[u8]) -> Option<Vec<u8>> {
+        None
+    }
+
     /// Starts to watch a key for writes that [`Service::keys`] would not show, because they change nothing.
     fn watch(&mut self, _key: &[u8]) -> Result<()> {
         Ok(())
@@ -64,18 +107,35 @@ pub(super) trait Service {
     }
 }
 
+/// How a server gets ready, given that the clock stands still.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Start {
+    Immediate,
+    /// It can sleep before it is ready.
+    Sleeping,
+    /// It is written in Go, and needs this much virtual time.
+    Traced(Millis),
+}
+
+impl Start {
+    pub(super) fn duration(self) -> Millis {
+        match self {
+            Start::Traced(duration) => duration,
+            Start::Immediate | Start::Sleeping => 0,
+        }
+    }
+}
+
 /// What is known of a kind of server before one runs.
 pub(super) struct Profile {
     pub(super) name: &'static str,
-    /// What precedes the version in its log.
-    pub(super) version_marker: &'static str,
+    pub(super) version: fn(&Server) -> String,
     /// What it logs once it listens.
     pub(super) ready: &'static str,
     pub(super) stop_signal: Signal,
     /// Whether its timed waits must be ended. Otherwise [`Service::keys`] makes it catch up with its clock and input.
     pub(super) has_timers: bool,
-    /// Whether it can sleep before it is ready, while the clock stands still.
-    pub(super) sleeps_at_start: bool,
+    pub(super) start: Start,
     /// Prepares its directory, for a lease of this length.
     pub(super) create: fn(&Server, Millis) -> Result<Box<dyn Service>>,
     pub(super) codec: fn() -> Box<dyn Codec>,
@@ -87,6 +147,9 @@ impl Profile {
             ServerKind::Redis => redis::PROFILE,
             ServerKind::Zookeeper => zookeeper::PROFILE,
             ServerKind::Postgres => postgres::PROFILE,
+            ServerKind::Etcd => etcd::PROFILE,
+            ServerKind::S3 => s3::PROFILE,
+            ServerKind::Kubernetes => kubernetes::PROFILE,
         }
     }
 }
@@ -94,6 +157,25 @@ impl Profile {
 /// A server with a configurable tick rounds the end of a session up to a multiple of this.
 pub(super) fn tick(lease: Millis) -> Millis {
     lease / 10
+}
+
+/// What a server has logged between these two.
+fn logged(server: &Server, before: &str, after: char) -> String {
+    let log = server.log();
+    let text = log
+        .split_once(before)
+        .and_then(|it| it.1.split(after).next());
+    text.unwrap_or("(unknown version)").to_owned()
+}
+
+/// Replaces all of the user's variables that start with `prefix`, and keeps loopback from going through an HTTP proxy.
+fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
+    let old =
+        std::env::vars_os().filter(|it| it.0.as_encoded_bytes().starts_with(prefix.as_bytes()));
+    let new = new.iter().chain(&[("NO_PROXY", "*"), ("no_proxy", "*")]);
+    old.map(|it| (it.0, None))
+        .chain(new.map(|it| (it.0.into(), Some(it.1.into()))))
+        .collect()
 }
 
 fn connected<T>(client: &mut Option<T>) -> Result<&mut T> {

@@ -8,27 +8,29 @@ use bytes::BytesMut;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
-use super::{Key, Keys, Profile, Service, connected};
+use super::{Key, Keys, Profile, Service, Start, connected};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server::postgres::{self, Cluster};
 use crate::server::{Server, connect};
+use crate::simulation::codec::Session;
 use crate::simulation::codec::postgres::{self as codec, columns, error_text};
 
 pub(super) const PROFILE: Profile = Profile {
     name: "PostgreSQL",
-    version_marker: "starting PostgreSQL ",
+    version: |it| it.logged_version("starting PostgreSQL "),
     ready: postgres::READY,
     stop_signal: postgres::STOP,
     has_timers: true,
     // After a crash, until its checkpointer has started.
-    sleeps_at_start: true,
+    start: Start::Sleeping,
     create: |server, _| {
         let cluster = Cluster::create(server)?;
         cluster.trust(server, ROLE)?;
         Ok(Box::new(Postgres {
             cluster,
             stream: None,
+            is_store: false,
         }))
     },
     codec: || Box::<codec::Postgres>::default(),
@@ -47,11 +49,23 @@ const LOCKS: &str = "
         ELSE 'session:' || pid END, pid
     FROM pg_locks WHERE granted AND locktype <> 'virtualxid' AND pid <> pg_backend_pid()";
 
+/// A trigger logs each write. One commit can unblock another in the same step, and a worker may lock the table itself.
+const LOG: &str = "
+    CREATE SCHEMA fencepost;
+    CREATE TABLE fencepost.writes (id bigserial, value text, pid int DEFAULT pg_backend_pid());
+    CREATE FUNCTION fencepost.log() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+        AS 'BEGIN INSERT INTO fencepost.writes (value) VALUES (NEW.value); RETURN NULL; END';
+    CREATE TABLE data (value text NOT NULL, fence bigint NOT NULL DEFAULT 0);
+    CREATE TRIGGER log AFTER INSERT OR UPDATE ON data FOR EACH ROW EXECUTE FUNCTION fencepost.log()";
+const NEW_WRITES: &str =
+    "WITH new AS (DELETE FROM fencepost.writes RETURNING *) SELECT value, pid FROM new ORDER BY id";
+
 type Rows = Vec<Vec<Vec<u8>>>;
 
 struct Postgres {
     cluster: Cluster,
     stream: Option<TcpStream>,
+    is_store: bool,
 }
 
 impl Postgres {
@@ -96,7 +110,7 @@ fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
 }
 
 impl Service for Postgres {
-    fn command(&self, _: &Server, port: u16) -> Result<Command> {
+    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
         let mut command = self.cluster.command(port);
         // Background work would only add timers.
         for setting in [
@@ -131,8 +145,30 @@ impl Service for Postgres {
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
              DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \
              GRANT ALL ON DATABASE postgres TO {ROLE}"
-        ))
-        .map(drop)
+))?;
+        if self.is_store {
+            // Not TRIGGER, by which a worker could make the superuser run its code.
+            self.query(&format!(
+                "DELETE FROM data; INSERT INTO data VALUES (''); DELETE FROM fencepost.writes; \
+                 GRANT SELECT, INSERT, UPDATE, DELETE ON data TO {ROLE}"
+            ))?;
+        }
+        Ok(())
+    }
+
+    fn become_store(&mut self) -> Result<()> {
+        self.is_store = true;
+        self.query(LOG).map(drop)
+    }
+
+    fn data(&mut self, _: &Keys) -> Result<Vec<(Vec<u8>, Option<Session>)>> {
+        let write = |row: Vec<Vec<u8>>| {
+            (
+                row[0].clone(),
+                String::from_utf8_lossy(&row[1]).parse().ok(),
+            )
+        };
+        Ok(self.query(NEW_WRITES)?.into_iter().map(write).collect())
     }
 
     fn keys(&mut self, _: Millis) -> Result<Keys> {

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{Key, Keys, Profile, Service, connected};
+use super::{Key, Keys, Profile, Service, Start, connected};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::{Server, redis};
@@ -10,11 +10,11 @@ use crate::simulation::codec::resp::{Client, Resp};
 
 pub(super) const PROFILE: Profile = Profile {
     name: "Redis",
-    version_marker: "version=",
+    version: |it| it.logged_version("version="),
     ready: redis::READY,
     stop_signal: redis::STOP,
     has_timers: false,
-    sleeps_at_start: false,
+    start: Start::Immediate,
     create: |_, _| Ok(Box::new(Redis(None))),
     codec: || Box::new(Resp),
 };
@@ -57,7 +57,7 @@ impl Redis {
 }
 
 impl Service for Redis {
-    fn command(&self, _: &Server, port: u16) -> Result<Command> {
+    fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
         redis::command(port)
     }
 
@@ -90,7 +90,7 @@ impl Service for Redis {
                 value: value.clone(),
                 entries: entries.chunks(SHA1_DIGITS).map(Vec::from).collect(),
                 expires: time_to_live.map(|it| now + it + 1),
-                session: None,
+                ..Key::default()
             };
             (name.clone(), key)
         };

@@ -4,7 +4,7 @@ use std::io::{self, Read, Write};
 use std::net::TcpStream;
 use std::process::Command;
 
-use super::{Key, Keys, Profile, Service, connected, tick};
+use super::{Key, Keys, Profile, Service, Start, connected, tick};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server::{Server, connect, zookeeper};
@@ -15,11 +15,11 @@ use crate::simulation::codec::jute::{
 
 pub(super) const PROFILE: Profile = Profile {
     name: "ZooKeeper",
-    version_marker: "zookeeper.version=",
+    version: |it| it.logged_version("zookeeper.version="),
     ready: zookeeper::READY,
     stop_signal: zookeeper::STOP,
     has_timers: true,
-    sleeps_at_start: false,
+    start: Start::Immediate,
     create: |_, lease| {
         Ok(Box::new(Zookeeper {
             tick: tick(lease),
@@ -131,7 +131,7 @@ fn node(mut fields: Fields<'_>) -> Option<Key> {
 }
 
 impl Service for Zookeeper {
-    fn command(&self, server: &Server, port: u16) -> Result<Command> {
+    fn command(&mut self, server: &Server, port: u16) -> Result<Command> {
         let mut command = zookeeper::command(server, port, self.tick)?;
         // Each step waits for every thread and ends every timer, so the fewer the better.
         command.env("JAVA_TOOL_OPTIONS", "-Xrs -XX:+DisableAttachMechanism -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 \

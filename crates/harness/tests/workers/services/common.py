@@ -1,6 +1,6 @@
 """What the workers here share.
 
-Arguments: `buggy`, `fixed` or the name of a defect, then words such as `fenced`."""
+Arguments: `buggy`, `fixed` or the name of a defect, then words such as `fenced`, a kind of store, or `guarded`."""
 
 import os
 import sys
@@ -8,6 +8,7 @@ import threading
 import time
 
 import redis
+from stores import STORES
 
 HOST = "127.0.0.1"
 FENCE = """if tonumber(redis.call('get','fence') or 0) > tonumber(ARGV[1]) then return false end
@@ -34,6 +35,8 @@ class Job:
         self.work = int(os.environ["FENCEPOST_WORK_MS"]) / 1000
         self.dsn = f"host={HOST} port={self.ports[0]} user=postgres sslmode=disable gssencmode=disable"
         self.store = redis.Redis(HOST, int(os.environ["FENCEPOST_DATA_PORT"]), decode_responses=True)
+        for kind in STORES.keys() & self.words:
+            self.store = STORES[kind](int(os.environ["FENCEPOST_DATA_PORT"]), "guarded" in self.words)
         self.mutex = threading.Lock()
         self.over = threading.Event()
         self.over.set()
@@ -97,7 +100,9 @@ class Job:
                 if fenced:
                     self.store.eval(FENCE + "return redis.call('set','data',ARGV[2])", 0, token, value)
                 else:
-                    self.store.set("data", value)
+                    # A guarded store refuses the holder if a stale write came first.
+                    while not self.store.set("data", value) and left() > 0:
+                        value = self.store.get("data") + self.name
         finally:
             self.drop(over)
 

@@ -19,7 +19,7 @@ const MOST_RANDOM_BYTES: u64 = 32 << 20;
 /// Where `itimerval` and `itimerspec` have the first expiry, after the interval.
 const VALUE: u64 = 16;
 
-pub(super) fn filter() -> BpfProgram {
+pub(super) fn filter(is_server: bool) -> BpfProgram {
     let always = [
         libc::SYS_clock_gettime,
         libc::SYS_gettimeofday,
@@ -32,16 +32,24 @@ pub(super) fn filter() -> BpfProgram {
         libc::SYS_connect,
         libc::SYS_setsockopt,
         libc::SYS_getsockopt,
+        libc::SYS_restart_syscall,
+    ];
+    // A traced server has no seed and, being written in Go, no socket timeouts.
+    let input = [
         libc::SYS_read,
         libc::SYS_readv,
         libc::SYS_recvfrom,
         libc::SYS_recvmsg,
-        libc::SYS_restart_syscall,
     ];
+    let input = input.into_iter().filter(|_| !is_server);
     let timed = TIMED_CALLS
         .iter()
         .map(|it| (it.number, Some((it.argument, SeccompCmpOp::Ne, 0))));
-    let rules = always.into_iter().map(|it| (it, None)).chain(timed);
+    let rules = always
+        .into_iter()
+        .chain(input)
+        .map(|it| (it, None))
+        .chain(timed);
     filter::compile(rules.collect(), SeccompAction::Trace(0))
 }
 

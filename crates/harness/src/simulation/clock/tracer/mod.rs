@@ -32,7 +32,9 @@ const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
 pub(super) fn obstacle() -> Option<&'static str> {
     static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
         // A child that gets as far as looking for this program has been traced and filtered.
-        let error = confined(Command::new("/dev/null/none")).status().err()?;
+        let error = confined(Command::new("/dev/null/none"), false)
+            .status()
+            .err()?;
         (error.kind() != io::ErrorKind::NotADirectory).then(|| {
             format!(
                 "tracing is forbidden here: {error}. It needs `ptrace` and `seccomp`, \
@@ -43,8 +45,8 @@ pub(super) fn obstacle() -> Option<&'static str> {
     OBSTACLE.as_deref()
 }
 
-fn confined(mut command: Command) -> Command {
-    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter()];
+fn confined(mut command: Command, is_server: bool) -> Command {
+    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter(is_server)];
     sys::confine(&mut command, Mechanism::Tracer, filters);
     command
 }
@@ -60,10 +62,11 @@ pub(crate) struct Tracer {
 impl Tracer {
     pub(super) fn spawn(command: Command, clock: &Clock) -> io::Result<Tracer> {
         let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
+        let is_server = clock.is_server().map_err(io::Error::other)?;
         let (sender, receiver) = mpsc::channel();
         let shared = Arc::clone(&state);
         let thread = std::thread::Builder::new().spawn(move || {
-            let root = Pid::from_raw(confined(command).spawn()?.id().cast_signed());
+            let root = Pid::from_raw(confined(command, is_server).spawn()?.id().cast_signed());
             sender.send(root).expect("the caller waits");
             events::trace(root, &shared)
         })?;

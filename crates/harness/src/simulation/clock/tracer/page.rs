@@ -103,7 +103,7 @@ impl Clock {
     /// Whether the process may connect there. Records a port that it was not given.
     pub(super) fn admits(&self, address: SocketAddr) -> Result<bool> {
         if self.is_server()? {
-            return Ok(true);
+            return Ok(address.ip().to_canonical().is_loopback());
         }
         let (page, port) = (self.read()?, u64::from(address.port()));
         let is_among = |first: usize| (first..first + PORTS).any(|it| word(&page, it) == port);

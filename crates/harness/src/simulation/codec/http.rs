@@ -1,0 +1,315 @@
+//! HTTP/1.1. `httparse` reads the heads and chunks, and an [`Api`] words the bodies.
+
+use std::collections::VecDeque;
+
+use httparse::{EMPTY_HEADER, Header, Status};
+
+use super::text::{excerpt, list, without_identifiers, word};
+use super::{Codec, Message, Reply};
+
+const MOST_HEADERS: usize = 100;
+const LONGEST_PATH: usize = 80;
+
+/// How the end of a body is found.
+#[derive(Clone, Copy)]
+enum Framing {
+    Length(usize),
+    Chunked,
+}
+
+fn header<'a>(headers: &[Header<'a>], name: &str) -> Option<&'a [u8]> {
+    headers
+        .iter()
+        .find(|it| it.name.eq_ignore_ascii_case(name))
+        .map(|it| it.value)
+}
+
+impl Framing {
+    fn of(headers: &[Header<'_>]) -> Framing {
+        let length = || {
+            str::from_utf8(header(headers, "content-length")?)
+                .ok()?
+                .parse()
+                .ok()
+        };
+        match header(headers, "transfer-encoding") {
+            Some(_) => Framing::Chunked,
+            None => Framing::Length(length().unwrap_or(0)),
+        }
+    }
+
+    /// Takes the chunks that have arrived, and says whether the body is complete.
+    fn take(self, rest: &mut &[u8]) -> (Vec<u8>, bool) {
+        if let Framing::Length(length) = self {
+            return rest
+                .split_off(..length)
+                .map_or((Vec::new(), false), |it| (it.into(), true));
+        }
+        let mut body = Vec::new();
+        while let Some((chunk, after)) = chunk(rest) {
+            *rest = after;
+            if chunk.is_empty() {
+                return (body, true);
+            }
+            body.extend(chunk);
+        }
+        (body, false)
+    }
+}
+
+fn complete<T, E>(result: Result<Status<T>, E>) -> Option<T> {
+    match result {
+        Ok(Status::Complete(value)) => Some(value),
+        _ => None,
+    }
+}
+
+fn chunk(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+    let (start, length) = complete(httparse::parse_chunk_size(bytes))?;
+    let (chunk, rest) = bytes[start..].split_at_checked(length.try_into().ok()?)?;
+    // The end of a line, which after the last chunk may follow trailers.
+    let (end, _) = complete(httparse::parse_headers(
+        rest,
+        &mut [EMPTY_HEADER; MOST_HEADERS],
+    ))?;
+    Some((chunk, &rest[end..]))
+}
+
+pub(crate) struct Request<'a> {
+    pub(crate) method: &'a str,
+    pub(crate) path: &'a str,
+    pub(crate) query: &'a str,
+    headers: Vec<Header<'a>>,
+    pub(crate) body: Vec<u8>,
+    /// What follows it, once it is complete.
+    rest: Option<&'a [u8]>,
+}
+
+impl<'a> Request<'a> {
+    /// `None` until the head is complete.
+    pub(crate) fn parse(bytes: &'a [u8]) -> Result<Option<Request<'a>>, httparse::Error> {
+        let mut headers = [EMPTY_HEADER; MOST_HEADERS];
+        let mut head = httparse::Request::new(&mut headers);
+        let Status::Complete(length) = head.parse(bytes)? else {
+            return Ok(None);
+        };
+        let (target, mut rest) = (head.path.unwrap_or_default(), &bytes[length..]);
+        let (path, query) = target.split_once('?').unwrap_or((target, ""));
+        let (body, is_complete) = Framing::of(head.headers).take(&mut rest);
+        Ok(Some(Request {
+            method: head.method.unwrap_or_default(),
+            path,
+            query,
+            headers: head.headers.into(),
+            body,
+            rest: is_complete.then_some(rest),
+        }))
+    }
+
+    pub(crate) fn header(&self, name: &str) -> Option<&'a [u8]> {
+        header(&self.headers, name)
+    }
+
+    /// Its method, path and conditions, followed by `content`.
+    pub(crate) fn message(&self, content: &str) -> Message {
+        let mut name = format!("{} {}", self.method, without_identifiers(self.path));
+        let mut text = format!(
+            "{} {}",
+            self.method,
+            excerpt(self.path.as_bytes(), LONGEST_PATH)
+        );
+        for condition in ["If-Match", "If-None-Match"] {
+            if let Some(tag) = self.header(condition) {
+                name += condition;
+                let tag: Vec<_> = tag
+                    .iter()
+                    .copied()
+                    .filter(|it| *it != b'"')
+                    .take(8)
+                    .collect();
+                text += &format!(" ({condition}: {})", word(&tag));
+            }
+        }
+        Message {
+            pattern: name.clone(),
+            name,
+            text: format!("{text} {content}").trim_end().to_owned(),
+            ..Message::default()
+        }
+    }
+}
+
+/// A response, or the next chunks of one.
+pub(crate) struct Response {
+    pub(crate) status: u16,
+    pub(crate) tag: Vec<u8>,
+    pub(crate) body: Vec<u8>,
+    pub(crate) is_complete: bool,
+}
+
+/// Splits what a server sends on one connection.
+#[derive(Default)]
+pub(crate) struct Responses {
+    pub(crate) unread: Vec<u8>,
+    /// Whether each unanswered request is a HEAD.
+    heads: VecDeque<bool>,
+    /// The status, entity tag and framing of the response whose body is arriving.
+    current: Option<(u16, Vec<u8>, Framing)>,
+}
+
+impl Iterator for Responses {
+    type Item = Response;
+
+    fn next(&mut self) -> Option<Response> {
+        while self.current.is_none() {
+            let mut headers = [EMPTY_HEADER; MOST_HEADERS];
+            let mut head = httparse::Response::new(&mut headers);
+            let length = complete(head.parse(&self.unread))?;
+            if let Some(status @ 200..) = head.code {
+                let is_empty = self.heads.pop_front() == Some(true) || [204, 304].contains(&status);
+                let framing = if is_empty {
+                    Framing::Length(0)
+                } else {
+                    Framing::of(head.headers)
+                };
+                self.current = Some((
+                    status,
+                    header(head.headers, "etag").unwrap_or_default().into(),
+                    framing,
+                ));
+            }
+            self.unread.drain(..length);
+        }
+        let ((status, tag, framing), mut rest) = (self.current.clone()?, &self.unread[..]);
+        let (body, is_complete) = framing.take(&mut rest);
+        self.unread = rest.into();
+        self.current.take_if(|_| is_complete);
+        (is_complete || !body.is_empty()).then_some(Response {
+            status,
+            tag,
+            body,
+            is_complete,
+        })
+    }
+}
+
+/// Words the requests of one kind of server, and the bodies of its successful responses.
+#[derive(Clone, Copy)]
+pub(crate) struct Api {
+    pub(crate) request: fn(&Request<'_>) -> Message,
+    pub(crate) body: fn(&[u8]) -> String,
+}
+
+pub(crate) struct Http {
+    api: Api,
+    responses: Responses,
+    /// Whether the incomplete request has `Expect`, and whether that has been answered.
+    expects: bool,
+    has_continued: bool,
+}
+
+impl Http {
+    pub(crate) fn new(api: Api) -> Http {
+        Http {
+            api,
+            responses: Responses::default(),
+            expects: false,
+            has_continued: false,
+        }
+    }
+}
+
+impl Codec for Http {
+    fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        let (mut messages, mut rest) = (Vec::new(), bytes);
+        while let Some(request) = Request::parse(rest).ok()? {
+            let Some(after) = request.rest else {
+                self.expects = request.header("expect").is_some();
+                break;
+            };
+            (rest, self.expects, self.has_continued) = (after, false, false);
+            self.responses.heads.push_back(request.method == "HEAD");
+            messages.push((self.api.request)(&request));
+        }
+        Some((messages, bytes.len() - rest.len()))
+    }
+
+    /// The server gets only whole requests, so that a fault cannot stop it in the middle of one.
+    fn interim_reply(&mut self) -> &'static [u8] {
+        match self.expects && !std::mem::replace(&mut self.has_continued, true) {
+            true => b"HTTP/1.1 100 Continue\r\n\r\n",
+            false => &[],
+        }
+    }
+
+    fn replies(&mut self, bytes: &[u8]) -> Reply {
+        self.responses.unread.extend(bytes);
+        let (mut texts, mut pattern, mut is_error) = (Vec::new(), String::new(), false);
+        for Response { status, body, .. } in &mut self.responses {
+            let content = if status < 300 && !body.is_empty() {
+                (self.api.body)(&body)
+            } else {
+                String::new()
+            };
+            texts.push(format!("{status} {content}").trim_end().to_owned());
+            pattern += &format!("{status} {}", without_identifiers(&content));
+            // To learn that there is no data yet is to read it.
+            is_error |= status >= 400 && status != 404;
+        }
+        Reply {
+            text: list(texts.into_iter(), "; "),
+            pattern: Some(pattern),
+            is_error,
+            asks_to_resend: false,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn codec() -> Http {
+        Http::new(Api {
+            request: |it| it.message(&word(&it.body)),
+            body: word,
+        })
+    }
+
+    #[test]
+    fn a_request_waits_for_its_body_and_is_told_once_to_continue() {
+        let head = "PUT /b/k?x HTTP/1.1\r\nExpect: 100-continue\r\nIf-Match: \"ab\"\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nA\r\n";
+        let mut codec = codec();
+        for is_first in [true, false] {
+            assert_eq!(codec.requests(head.as_bytes()).unwrap().1, 0);
+            assert_eq!(codec.interim_reply().is_empty(), !is_first);
+        }
+        let whole = format!("{head}1\r\nB\r\n0\r\nsum: 1\r\n\r\nGE");
+        let (messages, length) = codec.requests(whole.as_bytes()).unwrap();
+        assert_eq!(
+            (&*messages[0].text, length),
+            ("PUT /b/k (If-Match: ab) AB", whole.len() - 2)
+        );
+    }
+
+    #[test]
+    fn responses_without_a_body_and_streams_are_split() {
+        let mut codec = codec();
+        codec.requests(b"HEAD / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\n");
+        let first = b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 404 No\r\nContent-Length: 9\r\n\r\n";
+        assert_eq!(codec.replies(first).text, "404");
+        assert_eq!(
+            codec
+                .replies(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nx")
+                .text,
+            ""
+        );
+        assert_eq!(codec.replies(b"y\r\n").text, "200 xy");
+    }
+
+    #[test]
+    fn tls_and_resp_are_refused() {
+        assert!(codec().requests(b"\x16\x03\x01").is_none());
+        assert!(codec().requests(b"*1\r\n$4\r\nPING\r\n").is_none());
+    }
+}

@@ -1,0 +1,85 @@
+//! The API of Kubernetes. Of its objects, in JSON or Protobuf, only the holder of a Lease is shown.
+
+use prost::Message as _;
+use serde_json::Value;
+
+use super::Message;
+use super::http::{Api, Request};
+use super::text::word;
+
+pub(crate) const API: Api = Api { request, body };
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct Envelope {
+    #[prost(message, optional, tag = "1")]
+    kind: Option<Kind>,
+    #[prost(message, optional, tag = "2")]
+    object: Option<Lease>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct Kind {
+    #[prost(bytes, tag = "2")]
+    name: Vec<u8>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct Lease {
+    #[prost(message, optional, tag = "2")]
+    spec: Option<Spec>,
+}
+
+#[derive(Clone, PartialEq, prost::Message)]
+struct Spec {
+    #[prost(bytes, tag = "1")]
+    holder: Vec<u8>,
+}
+
+fn holder(body: &[u8]) -> Option<Vec<u8>> {
+    if let Some(protobuf) = body.strip_prefix(b"k8s\0") {
+        let envelope = Envelope::decode(protobuf).ok()?;
+        envelope.kind.filter(|it| it.name == b"Lease")?;
+        return Some(envelope.object?.spec?.holder);
+    }
+    let json: Value = serde_json::from_slice(body).ok()?;
+    // An event of a watch wraps its object.
+    Some(
+        json.get("object").unwrap_or(&json)["spec"]["holderIdentity"]
+            .as_str()?
+            .into(),
+    )
+}
+
+fn body(bytes: &[u8]) -> String {
+    match holder(bytes) {
+        None => String::new(),
+        Some(name) if name.is_empty() => "without a holder".to_owned(),
+        Some(name) => format!("held by {}", word(&name)),
+    }
+}
+
+fn request(request: &Request<'_>) -> Message {
+    let mut message = request.message(&body(&request.body));
+    message.text = message
+        .text
+        .replacen("/apis/coordination.k8s.io/v1/namespaces/", "", 1);
+    message
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_holder_is_read_from_both_encodings() {
+        assert_eq!(
+            body(b"k8s\0\x0a\x07\x12\x05Lease\x12\x05\x12\x03\x0a\x01A"),
+            "held by A"
+        );
+        assert_eq!(
+            body(br#"{"object": {"spec": {"holderIdentity": ""}}}"#),
+            "without a holder"
+        );
+        assert_eq!(body(b"[]"), "");
+    }
+}
