@@ -1,6 +1,7 @@
 //! Measures `fencepost test` on redis-py, and prints Markdown tables. Needs `redis-server`, and a `python3` with `redis`.
 //!
-//! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints all.
+//! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints these.
+//! `servers` and `repeat-servers` need all servers, and the workers that `examples/libraries/generate.py` has built.
 
 #![allow(
     clippy::print_stdout,
@@ -9,17 +10,42 @@
 
 mod command;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use command::{Fallible, Fencepost, Run};
 
 const WORKERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/crates/harness/tests/workers");
+const LIBRARIES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/target/libraries");
+/// A name, a directory, and the arguments. The first three have traced servers.
+const SERVERS: [(&str, &str, &str); 5] = [
+    (
+        "Go on etcd",
+        LIBRARIES,
+        "--server etcd --store etcd -- bin/etcd",
+    ),
+    (
+        "Python on S3",
+        WORKERS,
+        "--server s3 --store s3 --fork -- python3 services/on_s3.py fixed s3",
+    ),
+    (
+        "Go on Kubernetes",
+        LIBRARIES,
+        "--server kubernetes --lease 15s -- bin/client-go",
+    ),
+    ("Go on Redis", LIBRARIES, "-- bin/redsync"),
+    (
+        "Java on ZooKeeper",
+        LIBRARIES,
+        "--server zookeeper -- java @bin/java.options -XX:SharedArchiveFile=bin/CuratorMutex.jsa CuratorMutex",
+    ),
+];
 const REPETITIONS: usize = 20;
 
 #[derive(clap::Parser)]
 struct Options {
     /// The tables to print
-    #[arg(value_parser = ["template", "speed", "repeat"], default_values = ["template", "speed", "repeat"])]
+    #[arg(value_parser = ["template", "speed", "repeat", "servers", "repeat-servers"], default_values = ["template", "speed", "repeat"])]
     tables: Vec<String>,
     #[command(flatten)]
     fencepost: Fencepost,
@@ -30,6 +56,8 @@ fn main() -> Fallible<()> {
     tables.iter().try_for_each(|table| match table.as_str() {
         "template" => template(&fencepost),
         "speed" => speed(&fencepost),
+        "servers" => servers(&fencepost),
+        "repeat-servers" => repeat_servers(&fencepost),
         _ => repeat(&fencepost),
     })
 }
@@ -60,11 +88,13 @@ fn template(fencepost: &Fencepost) -> Fallible<()> {
     command
         .arg("../../templates/worker.py")
         .current_dir(WORKERS);
+    let used = processor_seconds()?;
     let run = Run::of(&mut [command])?;
     let schedules = run.json()?["schedules"]["run"].take();
     println!(
-        "The template: {schedules} schedules in {:.1} s\n",
-        run.seconds
+        "The template: {schedules} schedules in {:.1} s, and {:.1} s of processor time\n",
+        run.seconds,
+        processor_seconds()? - used
     );
     Ok(())
 }
@@ -81,6 +111,66 @@ fn speed(fencepost: &Fencepost) -> Fallible<()> {
         let used = processor_seconds()? - used;
         let ratio = *first.get_or_insert(seconds) / seconds;
         println!("| `{options}` | {schedules} | {seconds:.1} | {used:.1} | {ratio:.1} |");
+    }
+    Ok(())
+}
+
+fn test_in(fencepost: &Fencepost, directory: &str, arguments: &str) -> Fallible<Run> {
+    let mut command = fencepost.command(["test", "--workload", "short", "--format", "json"]);
+    command.args(arguments.split(' ')).current_dir(directory);
+    Run::of(&mut [command])
+}
+
+fn servers(fencepost: &Fencepost) -> Fallible<()> {
+    println!(
+        "\n| Test | Schedules | Diverged | Seconds | Processor seconds |\n|---|--:|--:|--:|--:|"
+    );
+    for (name, directory, arguments) in SERVERS {
+        let used = processor_seconds()?;
+        let run = test_in(fencepost, directory, arguments)?;
+        let (schedules, used) = (run.json()?["schedules"].take(), processor_seconds()? - used);
+        println!(
+            "| {name} | {} | {} | {:.0} | {used:.0} |",
+            schedules["run"], schedules["diverged"], run.seconds
+        );
+    }
+    Ok(())
+}
+
+/// Ten runs on each traced server should have the same findings.
+fn repeat_servers(fencepost: &Fencepost) -> Fallible<()> {
+    println!(
+        "\n| Test | Sets of findings | Digests | Schedules | Diverged |\n|---|--:|--:|--:|--:|"
+    );
+    for (name, directory, arguments) in &SERVERS[..3] {
+        let (mut findings, mut digests, mut run, mut diverged) =
+            (BTreeSet::new(), BTreeSet::new(), 0, 0);
+        for _ in 0..10 {
+            let report = test_in(
+                fencepost,
+                directory,
+                &format!("--kinds pause,lose-reply {arguments}"),
+            )?
+            .json()?;
+            let properties = report["properties"].as_array().into_iter().flatten();
+            let found = properties
+                .filter_map(|it| it["findings"].as_array())
+                .flatten();
+            findings.insert(
+                found
+                    .map(|it| format!("{}{}{}", it["cause"], it["schedule"], it["message"]))
+                    .collect::<Vec<_>>(),
+            );
+            let schedules = &report["schedules"];
+            digests.insert(schedules["digest"].to_string());
+            run += schedules["run"].as_u64().ok_or("no count")?;
+            diverged += schedules["diverged"].as_u64().ok_or("no count")?;
+        }
+        println!(
+            "| {name} | {} | {} | {run} | {diverged} |",
+            findings.len(),
+            digests.len()
+        );
     }
     Ok(())
 }

@@ -23,6 +23,10 @@ jobs:
       - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
         with:
           node-version: 24
+      - uses: actions/setup-go@v6 # Debian's is too old for the libraries of .ci/clients
+        with:
+          go-version-file: examples/libraries/go/go.mod
+          cache: false
       - uses: mamba-org/setup-micromamba@v2 # for Kubernetes and MinIO
         with:
           init-shell: none

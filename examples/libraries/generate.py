@@ -5,9 +5,11 @@ The libraries and the reports go to target/libraries. A report that exists is re
 
 import argparse
 import json
+import re
 import shutil
 import subprocess
 import sys
+import tempfile
 import tomllib
 import venv
 from dataclasses import dataclass, field
@@ -18,6 +20,7 @@ ROOT = SOURCE.parent.parent
 STAGE = ROOT / "target" / "libraries"
 PAGE = ROOT / "docs" / "libraries.md"
 MARKER = "<!-- examples/libraries/generate.py writes the rest of this page. -->\n"
+REGISTRIES = {".py": "PyPI", ".mjs": "npm", ".go": "Go", ".java": "Maven"}
 
 
 @dataclass
@@ -31,19 +34,21 @@ class Library:
     causes: dict[str, str] = field(default_factory=dict)
 
     @property
-    def is_python(self) -> bool:
-        return self.worker.endswith(".py")
+    def registry(self) -> str:
+        return REGISTRIES[Path(self.worker).suffix]
 
     @property
     def report(self) -> Path:
         return STAGE / f"{self.worker}.json"
 
     def version(self) -> str:
-        if self.is_python:
-            pins = dict(line.split("==") for line in (SOURCE / "requirements.txt").read_text().split())
-        else:
-            pins = json.loads((SOURCE / "package.json").read_text())["dependencies"]
-        return str(pins[self.name])
+        file, pattern = {
+            "PyPI": ("requirements.txt", r"(.+)==(.+)"),
+            "npm": ("package.json", r'"(.+)": "(.+)"'),
+            "Go": ("go/go.mod", r"\t(\S+) v(\S+)"),
+            "Maven": ("java/pom.xml", r"<(.+)>(.+)</"),
+        }[self.registry]
+        return str(dict(re.findall(pattern, (SOURCE / file).read_text()))[self.name])
 
 
 @dataclass
@@ -64,11 +69,38 @@ def install() -> None:
     subprocess.run(["npm", "install", "--silent", "--no-audit", "--no-fund"], cwd=STAGE, check=True)
 
 
+def archive_classes(fencepost: str, library: Library) -> list[str]:
+    """The command of a Java worker, with an archive of the classes that it loads, from which it starts faster."""
+    java, name = ["java", "@bin/java.options"], Path(library.worker).stem
+    archive = f"-XX:SharedArchiveFile=bin/{name}.jsa"
+    server = dict(zip(library.options[::2], library.options[1::2], strict=True)).get("--server", "redis")
+    with tempfile.TemporaryDirectory() as lists:
+        once = [fencepost, "test", "--server", server, "--schedule", "short,short", "--"]
+        run_quietly([*once, *java, f"-XX:DumpLoadedClassList={lists}/%p", name])
+        longest = max(Path(lists).iterdir(), key=lambda it: it.stat().st_size)
+        run_quietly([*java, "-Xshare:dump", f"-XX:SharedClassListFile={longest}", archive])
+    return [*java, archive, name]
+
+
+def run_quietly(command: list[str]) -> None:
+    subprocess.run(command, cwd=STAGE, stdout=subprocess.DEVNULL, check=True)
+
+
+def prepare(fencepost: str, library: Library) -> list[str]:
+    """Builds the worker, and returns the arguments that start it."""
+    if library.registry == "PyPI":
+        return ["--fork", "--", "venv/bin/python", library.worker]
+    if library.registry == "npm":
+        return ["--", "node", library.worker]
+    target = Path(library.worker).parent.name
+    run_quietly(["bash", "build.sh", ".", target])
+    return ["--", *(archive_classes(fencepost, library) if target == "java" else [f"bin/{target}"])]
+
+
 def test(fencepost: str, library: Library) -> None:
     """Saves the library's report. Exit code 1 only means that something was found."""
     print(f"testing {library.name}", file=sys.stderr)
-    start = ["--fork", "--", "venv/bin/python"] if library.is_python else ["--", "node"]
-    command = [fencepost, "test", "--format", "json", *library.options, *start, library.worker]
+    command = [fencepost, "test", "--format", "json", *library.options, *prepare(fencepost, library)]
     result = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
     if result.returncode not in (0, 1):
         sys.exit(f"{library.name}: fencepost test exited with {result.returncode}")
@@ -96,7 +128,7 @@ def overview_row(library: Library) -> list[str]:
     own = [f"`{it.name}`" for it in findings(library) if it.cause != "lease"]
     return [
         f"[{library.name}](../examples/libraries/{library.worker})",
-        f"{'PyPI' if library.is_python else 'npm'} {library.version()}",
+        f"{library.registry} {library.version()}",
         str(report["schedules"]["run"]),
         ", ".join(own) or "None found",
     ]

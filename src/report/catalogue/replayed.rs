@@ -1,8 +1,10 @@
-//! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers.
+//! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers, and those that the tests of
+//! `fencepost-harness` confirm on real libraries.
 
 const REPLAYED: &str = include_str!("../../../models/replayed.csv");
+const CONFIRMED: &str = include_str!("../../../models/confirmed.csv");
 
-/// One paragraph for each reproduced counterexample of a model.
+/// One paragraph for each reproduced or confirmed counterexample of a model.
 pub(super) fn paragraphs(model: &str) -> String {
     let paragraph = |row: &str| match row.split(',').collect::<Vec<_>>()[..] {
         [name, variant, property, repair, server] if name == model => Some(format!(
@@ -11,5 +13,26 @@ pub(super) fn paragraphs(model: &str) -> String {
         )),
         _ => None,
     };
-    REPLAYED.lines().skip(1).filter_map(paragraph).collect()
+    let confirmed = CONFIRMED
+        .lines()
+        .skip(1)
+        .filter_map(|row| confirmation(model, row));
+    REPLAYED
+        .lines()
+        .skip(1)
+        .filter_map(paragraph)
+        .chain(confirmed)
+        .collect()
+}
+
+fn confirmation(model: &str, row: &str) -> Option<String> {
+    let [name, variant, property, repair, library, ..] = row.split(',').collect::<Vec<_>>()[..]
+    else {
+        return None;
+    };
+    let repaired = match repair {
+        "" => String::new(),
+        _ => format!(" Used as in `{repair}`, it withstands the same fault."),
+    };
+    (name == model).then(|| format!("[**Confirmed**](../docs/libraries.md#the-catalogue-on-real-code) on {library}: `{property}` in `{variant}`.{repaired}\n\n"))
 }

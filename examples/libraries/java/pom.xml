@@ -1,0 +1,35 @@
+<!-- Only pins the libraries. ../build.sh fetches them and compiles the workers. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>fencepost</groupId>
+  <artifactId>workers</artifactId>
+  <version>1</version>
+  <properties>
+    <curator-recipes>5.9.0</curator-recipes>
+    <redisson>4.8.0</redisson>
+    <shedlock-provider-jdbc-template>7.10.1</shedlock-provider-jdbc-template>
+    <postgresql>42.7.15</postgresql>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
+      <version>${curator-recipes}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
+      <version>${redisson}</version>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>${shedlock-provider-jdbc-template}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>${postgresql}</version>
+    </dependency>
+  </dependencies>
+</project>
