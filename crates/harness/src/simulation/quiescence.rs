@@ -111,12 +111,8 @@ pub(super) fn processor_time(process: Pid) -> Duration {
 
 /// The letter for a thread's state, unless it has vanished.
 fn state(thread: Pid, files: &mut ThreadFiles) -> Option<u8> {
-    files
-        .read(thread, "stat")?
-        .rsplit_once(')')?
-        .1
-        .bytes()
-        .nth(1)
+    let status = files.read(thread, "stat")?;
+    status.rsplit_once(") ")?.1.bytes().next()
 }
 
 /// A thread that has vanished is not asleep: its end may have woken another.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"runtime"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -27,6 +28,8 @@ func main() {
 	spinDuring(func() {})
 	time.Sleep(part)
 	spinDuring(runtime.GC)
+	// Only the monitor thread takes the processor back from a goroutine that blocks in a system call.
+	go syscall.Pause()
 	<-time.After(part)
 	<-time.NewTicker(part).C
 	limited, cancel := context.WithTimeout(context.Background(), part)
