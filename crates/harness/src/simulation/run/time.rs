@@ -1,8 +1,8 @@
 //! Ends the waits that are due, and moves the clock.
 
 use super::{LINGER, Run};
-use crate::error::Result;
-use crate::schedule::Millis;
+use crate::error::{Error, Result};
+use crate::schedule::{Kind, Millis};
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::Node;
 use crate::simulation::proxy::Connection;
@@ -103,14 +103,27 @@ impl Run<'_, '_> {
     pub(super) fn find_lingering_workers(&mut self) -> Result<()> {
         let later = self.record.now + LINGER + 1;
         for &worker in &self.workers {
-            if !self.setup.lingers || !self.record.is_waiting(worker, self.setup.rounds) {
+            // Nothing depends on whether an isolated worker waits.
+            let is_isolated = self
+                .record
+                .applied
+                .iter()
+                .any(|it| (it.fault.worker, it.fault.kind) == (worker, Kind::Isolate));
+            if is_isolated
+                || !self.setup.lingers
+                || !self.record.is_waiting(worker, self.setup.rounds)
+            {
                 continue;
             }
             let process = &mut self.lane.workers[worker];
             process.clock.set(later)?;
             for _ in 0..MOST_LATE_TIMERS {
                 if process.clock.expire_if_due(process.next_timer, later)? {
-                    process.settle()?;
+                    // A timer that makes up for every missed tick, as Netty's does, can exceed the limits of a step.
+                    match process.settle() {
+                        Err(Error::Failed(_)) => break,
+                        other => other?,
+                    }
                 }
             }
             self.record.workers[worker].has_given_up =
