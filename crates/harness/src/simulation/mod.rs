@@ -14,6 +14,7 @@ mod judge;
 mod lane;
 mod ledger;
 mod node;
+mod nodes;
 mod pool;
 mod proxy;
 mod quiescence;
@@ -21,6 +22,7 @@ mod record;
 mod run;
 mod search;
 mod service;
+mod thread_files;
 mod trial;
 mod worker;
 

@@ -8,6 +8,7 @@ mod common;
 /// The name by which CI selects these tests.
 #[path = "."]
 mod with_servers {
+    mod compiled;
     mod contract;
     mod libraries;
     mod ownership;
@@ -15,4 +16,5 @@ mod with_servers {
     mod search;
     mod seeded_faults;
     mod services;
+    mod stores;
 }

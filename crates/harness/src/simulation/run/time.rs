@@ -1,8 +1,8 @@
 //! Ends the waits that are due, and moves the clock.
 
 use super::{LINGER, Run};
-use crate::error::Result;
-use crate::schedule::Millis;
+use crate::error::{Error, Result};
+use crate::schedule::{Kind, Millis};
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::Node;
 use crate::simulation::proxy::Connection;
@@ -20,10 +20,10 @@ impl Run<'_, '_> {
 
     /// Ends one wait that is due. Returns false if there is none.
     pub(super) fn expire_timer(&mut self) -> Result<bool> {
-        for node in 0..self.lane.nodes.len() {
+        for node in self.lane.nodes.hosts() {
             if self.lane.nodes[node].expire_due_timers()? {
                 self.lane.nodes[node].read_keys()?;
-                self.observe_effects(node, Origin::Time);
+                self.observe_effects(node, Origin::Time)?;
                 return Ok(true);
             }
         }
@@ -68,7 +68,7 @@ impl Run<'_, '_> {
                     .any(|it| it.node == node && it.is_unanswered)
         };
         let must_poll =
-            (0..nodes.len()).any(is_blocked) || self.traffic.iter().any(|it| it.must_wait());
+            nodes.hosts().any(is_blocked) || self.traffic.iter().any(|it| it.must_wait());
         let timers = self
             .running_workers()
             .filter_map(|it| self.lane.workers[it].next_timer);
@@ -81,7 +81,8 @@ impl Run<'_, '_> {
             .fold(self.horizon, Millis::min)
             .max(now + 1);
         let has_expiry = |node: usize| nodes[node].next_expiry().is_some_and(|it| it <= next);
-        let affected: Vec<_> = (0..nodes.len())
+        let affected: Vec<_> = nodes
+            .hosts()
             .filter(|it| is_blocked(*it) || has_expiry(*it))
             .collect();
 
@@ -102,14 +103,27 @@ impl Run<'_, '_> {
     pub(super) fn find_lingering_workers(&mut self) -> Result<()> {
         let later = self.record.now + LINGER + 1;
         for &worker in &self.workers {
-            if !self.setup.lingers || !self.record.is_waiting(worker, self.setup.rounds) {
+            // Nothing depends on whether an isolated worker waits.
+            let is_isolated = self
+                .record
+                .applied
+                .iter()
+                .any(|it| (it.fault.worker, it.fault.kind) == (worker, Kind::Isolate));
+            if is_isolated
+                || !self.setup.lingers
+                || !self.record.is_waiting(worker, self.setup.rounds)
+            {
                 continue;
             }
             let process = &mut self.lane.workers[worker];
             process.clock.set(later)?;
             for _ in 0..MOST_LATE_TIMERS {
                 if process.clock.expire_if_due(process.next_timer, later)? {
-                    process.settle()?;
+                    // A timer that makes up for every missed tick, as Netty's does, can exceed the limits of a step.
+                    match process.settle() {
+                        Err(Error::Failed(_)) => break,
+                        other => other?,
+                    }
                 }
             }
             self.record.workers[worker].has_given_up =

@@ -23,6 +23,7 @@ use nix::unistd::Pid;
 use self::events::State;
 use super::{Clock, Mechanism, filter, sys};
 use crate::error::Result;
+use crate::simulation::quiescence::Tree;
 
 /// Interrupts a wait. No thread can block it, and the tracer never delivers it.
 const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
@@ -31,7 +32,9 @@ const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
 pub(super) fn obstacle() -> Option<&'static str> {
     static OBSTACLE: LazyLock<Option<String>> = LazyLock::new(|| {
         // A child that gets as far as looking for this program has been traced and filtered.
-        let error = confined(Command::new("/dev/null/none")).status().err()?;
+        let error = confined(Command::new("/dev/null/none"), false)
+            .status()
+            .err()?;
         (error.kind() != io::ErrorKind::NotADirectory).then(|| {
             format!(
                 "tracing is forbidden here: {error}. It needs `ptrace` and `seccomp`, \
@@ -42,8 +45,8 @@ pub(super) fn obstacle() -> Option<&'static str> {
     OBSTACLE.as_deref()
 }
 
-fn confined(mut command: Command) -> Command {
-    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter()];
+fn confined(mut command: Command, is_server: bool) -> Command {
+    let filters = vec![filter::guard(Mechanism::Tracer), calls::filter(is_server)];
     sys::confine(&mut command, Mechanism::Tracer, filters);
     command
 }
@@ -59,10 +62,11 @@ pub(crate) struct Tracer {
 impl Tracer {
     pub(super) fn spawn(command: Command, clock: &Clock) -> io::Result<Tracer> {
         let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
+        let is_server = clock.is_server().map_err(io::Error::other)?;
         let (sender, receiver) = mpsc::channel();
         let shared = Arc::clone(&state);
         let thread = std::thread::Builder::new().spawn(move || {
-            let root = Pid::from_raw(confined(command).spawn()?.id().cast_signed());
+            let root = Pid::from_raw(confined(command, is_server).spawn()?.id().cast_signed());
             sender.send(root).expect("the caller waits");
             events::trace(root, &shared)
         })?;
@@ -90,6 +94,10 @@ impl Tracer {
             self.outcome = Some(join(thread));
         }
         self.outcome.clone().transpose()
+    }
+
+    pub(super) fn idle_monitors(&self, tree: &Tree) -> Vec<Pid> {
+        lock(&self.state).idle_monitors(tree)
     }
 
     pub(super) fn allow_preemption(&self) -> Result<bool> {
