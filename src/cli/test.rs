@@ -18,7 +18,7 @@ use super::{CliError, CliResult, ctrl_c, write};
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
-/// Test real lock code against a real server, under every schedule with one fault
+/// Test real lock code against a real server, with one fault at a time
 ///
 /// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
 /// lost messages, partitions, crashes, restarts and clock faults at each request, and prints the
