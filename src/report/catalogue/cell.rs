@@ -1,4 +1,4 @@
-//! Formatting of Markdown table cells.
+//! Formatting of Markdown table cells and paragraphs.
 
 use fencepost_loader::{ModelFile, Variant};
 use fencepost_semantics::property::PropertyId;
@@ -21,4 +21,15 @@ pub(super) fn cell(text: &str) -> String {
 /// Replaces line breaks with spaces.
 pub(super) fn line(text: &str) -> String {
     text.replace(['\n', '\r'], " ")
+}
+
+/// Wraps long lines at spaces, so that a page can be read as plain text.
+pub(super) fn wrapped(text: &str, first: &str, later: &str) -> String {
+    let options = textwrap::Options::new(120)
+        .initial_indent(first)
+        .subsequent_indent(later)
+        .word_separator(textwrap::WordSeparator::AsciiSpace)
+        .word_splitter(textwrap::WordSplitter::NoHyphenation)
+        .break_words(false);
+    textwrap::fill(text, options)
 }

@@ -1,4 +1,4 @@
-//! The table that compares the systems. Its text is in `models/comparison.json`, where every claim names the variant
+//! The lists that compare the systems. Their text is in `models/comparison.json`, where every claim names the variant
 //! that shows it. `tests/cli/catalogue_claims.rs` verifies the claims.
 
 use std::fmt::Write as _;
@@ -6,19 +6,18 @@ use std::fmt::Write as _;
 use fencepost_loader::ModelFile;
 use serde::Deserialize;
 
-use super::cell::cell;
+use super::cell::{cell, line, wrapped};
 
 const COMPARISON: &str = include_str!("../../../models/comparison.json");
 
 const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
     entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
-    rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry links \
-    to the verdicts; hover over it for the command that checks it, with two clients unless it says \
+    rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry names \
+    a variant, and the system's page has the command that checks it, with two clients unless it says \
     [any number](../docs/clients.md) \
     ([three clients and longer work](../docs/real-systems.md#three-clients-and-longer-work)). The causes are those \
-    that the models include, and each file's header lists what it leaves out.\n\n\
-    | System | What breaks it | Pause that it tolerates | Fix |\n|---|---|---|---|\n";
+    that the models include, and each file's header lists what it leaves out.\n";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -77,33 +76,46 @@ struct Claim {
     any_clients: Option<Vec<String>>,
 }
 
+impl Row {
+    /// Its claims under their headings. `item` writes one of them.
+    fn lists(&self, item: impl Fn(&Claim) -> String) -> String {
+        let lists = [
+            ("What breaks it", &self.breaks),
+            ("Pause that it tolerates", &self.pauses),
+            ("Fix", &self.fixes),
+        ];
+        let mut text = String::new();
+        for (heading, claims) in lists.into_iter().filter(|it| !it.1.is_empty()) {
+            let _ = writeln!(text, "- {heading}:");
+            text.extend(claims.iter().map(|it| item(it) + "\n"));
+        }
+        text
+    }
+}
+
 pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error> {
-    let mut text = INTRODUCTION.to_string();
+    let mut text = wrapped(INTRODUCTION, "", "");
     for row in serde_json::from_str::<Vec<Row>>(COMPARISON)? {
         let Some(model) = models.iter().find(|it| it.name == row.model) else {
             continue;
         };
-        let claims = |claims: &[Claim]| {
-            Vec::from_iter(claims.iter().map(|it| entry(model, it))).join("<br>")
-        };
-        let _ = writeln!(
-            text,
-            "| **{}** | {} | {} | {} |",
-            cell(&row.system),
-            claims(&row.breaks),
-            claims(&row.pauses),
-            claims(&row.fixes)
-        );
+        let _ = write!(text, "\n### [{}]({}.md)\n\n", row.system, row.model);
+        text += &row.lists(|it| wrapped(&entry(model, it).0, "  - ", "    "));
     }
     Ok(text)
 }
 
-/// The paragraphs on a system's page about its options and about time: its inequality and what delay and drift break,
+/// The paragraphs on a system's page about its claims, its options and time: its inequality and what delay and drift break,
 /// or why it has no real durations.
 pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
     let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
     let mut text = String::new();
     for row in rows.iter().filter(|it| it.model == model.name) {
+        text += &row.lists(|it| {
+            let (claim, command) = entry(model, it);
+            format!("  - {claim}:\n    `{command}`")
+        });
+        text.push('\n');
         if !row.options.is_empty() {
             text += "| In the real system | In the model (`--set`) |\n|---|---|\n";
             for (option, parameter) in &row.options {
@@ -130,7 +142,8 @@ pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
             );
         }
         for note in &row.notes {
-            let _ = write!(text, "**Delay and drift.** {}.\n\n", entry(model, note));
+            let (claim, command) = entry(model, note);
+            let _ = write!(text, "**Delay and drift.** {claim}:\n`{command}`\n\n");
         }
         if let Some(untimed) = &row.untimed {
             let _ = write!(
@@ -154,8 +167,8 @@ fn options(settings: &[String]) -> String {
     settings.iter().map(option).collect()
 }
 
-/// The claim, followed by a link whose tooltip is the command that checks it.
-fn entry(model: &ModelFile, claim: &Claim) -> String {
+/// The claim, and the command that checks it.
+fn entry(model: &ModelFile, claim: &Claim) -> (String, String) {
     let (limit, setting) = match (claim.pause.as_deref(), &claim.delay) {
         (None, None) => (String::new(), None),
         (None, Some(delay)) => (
@@ -175,7 +188,7 @@ fn entry(model: &ModelFile, claim: &Claim) -> String {
         ),
     };
     let settings = Vec::from_iter(claim.set.iter().cloned().chain(setting));
-    let set = options(&settings).replace('"', "&quot;");
+    let set = options(&settings);
     let (clients, scope) = match claim.any_clients.as_deref() {
         Some([]) => (" --clients any".to_owned(), ", for any number of clients"),
         Some(slow) => (
@@ -188,12 +201,11 @@ fn entry(model: &ModelFile, claim: &Claim) -> String {
     let kind = variant
         .and_then(|it| it.kind)
         .filter(|it| !it.is_available());
-    format!(
-        "{limit}{text} ([`{variant}`]({model}.md \"fencepost check {model} --variant {variant} --property {property}{set}{clients}\"){kind}{scope})",
-        text = cell(&claim.text),
-        model = model.name,
-        variant = claim.variant,
-        property = claim.property.as_deref().unwrap_or("lost-update"),
-        kind = kind.map_or_else(String::new, |it| format!(", {}", it.word())),
+    let kind = kind.map_or_else(String::new, |it| format!(", {}", it.word()));
+    let (name, variant) = (&model.name, &claim.variant);
+    let property = claim.property.as_deref().unwrap_or("lost-update");
+    (
+        format!("{limit}{} (`{variant}`{kind}{scope})", line(&claim.text)),
+        format!("fencepost check {name} --variant {variant} --property {property}{set}{clients}"),
     )
 }

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
 use fencepost_semantics::property::PropertyId;
 
-use super::cell::{cell, line, violated};
+use super::cell::{cell, line, violated, wrapped};
 use super::{comparison, overview, replayed};
 
 /// The directory under `models/` and the heading of each group of models.
@@ -95,7 +95,7 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
         }
         pages.push((format!("{path}README.md"), text));
     }
-    pages.push(("README.md".to_string(), front + LEGEND));
+    pages.push(("README.md".to_string(), front + &wrapped(LEGEND, "", "")));
     Ok(pages)
 }
 
