@@ -89,10 +89,18 @@ impl Report {
                 findings.schedules[2] + left
             ),
         };
+        let has_yields = options.yields() > 0 && options.faults > 0 && options.tries(Kind::Crash);
+        let takeovers = match options.permits() + 2 {
+            needed if options.most_workers() < needed => {
+                format!("; one waiter (--workers {needed} lets two race)")
+            }
+            _ if has_yields => ", and one after a crash".to_owned(),
+            _ => String::new(),
+        };
         let scope = match &options.schedule {
             Some(schedule) => format!("only {schedule}"),
             None => format!(
-                "{}; {faults}{kinds}; without faults, orders with up to {}",
+                "{}; {faults}{kinds}; without faults, orders with up to {}{takeovers}",
                 self.workloads(),
                 count(options.yields().into(), "yield")
             ),

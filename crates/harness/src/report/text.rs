@@ -213,7 +213,11 @@ impl Report {
                 "Passed: nothing was found.\n".to_owned()
             }
             (Status::Passed, None) if self.findings.examples.keys().any(|it| it.0.is_effect()) => {
-                "Passed, with --accept lease. The data is not safe without a fence.\n".to_owned()
+                let reason = match self.findings.traits.has_tokens {
+                    true => "despite the tokens; test a fence without that option",
+                    false => "without a fence",
+                };
+                format!("Passed, with --accept lease. The data is not safe {reason}.\n")
             }
             (Status::Passed, None) => "Passed: nothing was found but notes.\n".to_owned(),
             (Status::Passed, Some(file)) => {

@@ -13,7 +13,7 @@ use crate::schedule::{Schedule, Work, Workload};
 
 struct SoloRun {
     hold: Hold,
-    /// The keys at `hold` that had a session or a term, or were gone at the end.
+    /// The keys at `hold` that had a session or a term, were gone at the end, or are the only one and have versions.
     candidates: Vec<Vec<u8>>,
     writes: bool,
     lingers: bool,
@@ -116,10 +116,9 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     let hold = short.holds[0].clone();
     let remaining = lane.majority_keys();
     let shows_owner = |key: &[u8]| {
-        lane.nodes[1]
-            .keys
-            .get(key)
-            .is_some_and(|it| it.session.is_some() || it.term.is_some())
+        lane.nodes[1].keys.get(key).is_some_and(|it| {
+            it.session.is_some() || it.term.is_some() || it.is_versioned && hold.keys.len() == 1
+        })
     };
     let candidates = hold
         .keys
@@ -147,7 +146,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     Ok(SoloRun {
         hold,
         candidates,
-        writes: !short.writes.is_empty(),
+        writes: !short.writes.is_empty() || short.workers[worker].has_sent_write,
         lingers: short.workers[worker].exit.is_none(),
         has_fixed_lease: endless
             .holds

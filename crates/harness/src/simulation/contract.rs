@@ -67,6 +67,12 @@ pub(super) fn is_buffered(short: &Record, endless: &Record) -> bool {
     is_together && (follows_sleep || follows_write || follows_release)
 }
 
+/// Whether a request to the store looks like that of a lone worker which appends its name to the data.
+pub(super) fn is_first_write(request: &str, worker: usize) -> bool {
+    let words = || request.split(|it: char| !it.is_alphanumeric() && it != '_' && it != '-');
+    words().any(|it| it.as_bytes() == DATA_KEY) && words().any(|it| it == worker_name(worker))
+}
+
 fn misplaced_data(lane: &Lane<'_>, record: &Record, worker: usize) -> Option<String> {
     let name = worker_name(worker);
     let trimmed = |value: &[u8]| {

@@ -109,6 +109,8 @@ pub(super) struct Conduct {
     /// When it began to linger, if its timers show that.
     pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
+    /// Whether it has sent its name to the data, even if the store refused that.
+    pub(super) has_sent_write: bool,
     /// When a lock server executed a request of it, or sent it something.
     pub(super) contacts: Vec<Moment>,
     /// Whether one of its sessions owns any key.

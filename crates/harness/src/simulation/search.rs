@@ -171,7 +171,7 @@ impl Search<'_, '_> {
                         .rev()
                         .for_each(|it| level.push_front(it));
                     let schedule = &outcome.trial.schedule;
-                    if faults == 0 && schedule.faults.len() < self.options.yields().into() {
+                    if self.can_yield(schedule) {
                         level.extend(extensions(
                             outcome,
                             outcome.record.races.iter().map(|it| (*it, Kind::Yield)),
@@ -189,6 +189,15 @@ impl Search<'_, '_> {
             level = next_level;
         }
         Ok(())
+    }
+
+    /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
+    fn can_yield(&self, schedule: &Schedule) -> bool {
+        let most = usize::from(self.options.yields());
+        match schedule.faults[..] {
+            [only] if only.kind == Kind::Crash => most > 0,
+            _ => schedule.fault_count() == 0 && schedule.faults.len() < most,
+        }
     }
 
     fn with_another_fault(&self, outcome: &Outcome) -> Vec<Trial> {

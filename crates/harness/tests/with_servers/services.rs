@@ -188,3 +188,24 @@ fn zookeeper_runs_have_the_same_digest() {
     };
     assert_eq!(schedules(1), schedules(2));
 }
+
+#[test]
+#[ignore = "needs MinIO, Redis, Python and pinned libraries"]
+fn waiters_race_for_the_lease_of_a_crashed_holder() {
+    let options = narrowed("--server s3 --workers 3 --kinds crash --yields 1");
+    assert_fails(&test("on_s3", "blind-takeover", &options), "grant-overlap");
+}
+
+#[test]
+#[ignore = "needs MinIO, Redis, Python and pinned libraries"]
+fn an_object_that_a_release_rewrites_is_the_key() {
+    let options = narrowed("--server s3 --kinds pause");
+    assert_fails(&test("on_s3", "blind-tombstone", &options), "grant-overlap");
+    assert_passes(&test("on_s3", "tombstone", &options));
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_fence_that_refuses_every_write_fails() {
+    assert_fails(&test("refused", "", &narrowed("--faults 0")), "work-done");
+}

@@ -3,6 +3,7 @@
 use super::Run;
 use crate::error::Result;
 use crate::schedule::{Fault, Trigger};
+use crate::simulation::contract::is_first_write;
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
 use crate::simulation::proxy::Connection;
@@ -164,6 +165,8 @@ impl Run<'_, '_> {
             let text = format!("#{number} {name}: {}{arrow}{}", request.text(), reply.text);
             self.record.message(worker, node != STORE, text, pattern);
         }
+        self.record.workers[worker].has_sent_write |=
+            node == STORE && is_first_write(&request.text(), worker);
         let keys = &self.lane.nodes[node].keys;
         if is_late_write {
             self.ledger

@@ -17,8 +17,16 @@ def read():
 
 def write(tag):
     text = f"{job.name} {1 if job.defect == 'same-bytes' else time.time():.3f}"
-    status, _, tag = call(port, "PUT", path, text, {} if job.defect == "get-then-put" else unchanged(tag))
+    is_blind = job.defect == "get-then-put" or job.defect == "blind-takeover" and tag
+    status, _, tag = call(port, "PUT", path, text, {} if is_blind else unchanged(tag))
     return tag if status == 200 else None
 
 
-serve(job, read, write, lambda tag: call(port, "DELETE", path, None, unchanged(tag)))
+def free(tag):
+    if job.defect.endswith("tombstone"):
+        call(port, "PUT", path, f"{job.name} 0", {} if job.defect == "blind-tombstone" else unchanged(tag))
+    else:
+        call(port, "DELETE", path, None, unchanged(tag))
+
+
+serve(job, read, write, free)
