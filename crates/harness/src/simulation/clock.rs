@@ -258,11 +258,15 @@ impl Clock {
         Ok(true)
     }
 
-    /// Sends a timer's signal. One that is sent to a sleeping thread's id goes to that thread.
+    /// Sends a timer's signal. If another thread took that of a wait, the wait would never end.
     fn signal(&self, thread: Pid, first_word: usize) -> Result<()> {
         let number = i32::try_from(self.get(first_word + SIGNAL)?).ok();
         // A thread that has just been killed needs no signal.
-        let _ = kill(thread, number.and_then(|it| Signal::try_from(it).ok()));
+        let _ = match number.and_then(|it| Signal::try_from(it).ok()) {
+            Some(Signal::SIGALRM) => kill(thread, Signal::SIGALRM),
+            Some(signal) => sys::signal_thread(thread, signal),
+            None => Ok(()),
+        };
         Ok(())
     }
 }

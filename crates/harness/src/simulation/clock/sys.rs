@@ -7,6 +7,7 @@ use std::os::unix::process::CommandExt;
 use std::process::Command;
 
 use nix::sys::{prctl, ptrace, signal::Signal};
+use nix::{errno::Errno, libc, unistd::Pid};
 use seccompiler::{BpfProgram, apply_filter};
 
 use super::Mechanism;
@@ -31,12 +32,18 @@ pub(super) fn confine(command: &mut Command, mechanism: Mechanism, filters: Vec<
     unsafe { command.pre_exec(prepare) };
 }
 
-/// `nix` has no `tkill`, and cannot report or pass on the real-time signals that glibc and Java use.
+/// Sends a signal that no other thread can take.
+pub(super) fn signal_thread(thread: Pid, signal: Signal) -> nix::Result<()> {
+    // SAFETY: The call takes two integers.
+    Errno::result(unsafe { libc::syscall(libc::SYS_tkill, thread.as_raw(), signal as i32) })
+        .map(drop)
+}
+
+/// `nix` cannot report or pass on the real-time signals that glibc and Java use.
 #[cfg(target_arch = "x86_64")]
 pub(super) mod tracing {
     use nix::errno::Errno;
     use nix::libc::{self, c_long};
-    use nix::sys::signal::Signal;
     use nix::unistd::Pid;
 
     /// Waits until a tracee of this thread stops or ends. Returns it with its raw status.
@@ -60,12 +67,5 @@ pub(super) mod tracing {
             )
         })
         .map(drop)
-    }
-
-    /// Sends a signal that no other thread can take.
-    pub(crate) fn signal_thread(thread: Pid, signal: Signal) -> nix::Result<()> {
-        // SAFETY: The call takes two integers.
-        Errno::result(unsafe { libc::syscall(libc::SYS_tkill, thread.as_raw(), signal as i32) })
-            .map(drop)
     }
 }

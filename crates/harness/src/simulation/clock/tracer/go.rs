@@ -16,7 +16,7 @@ use super::page::{MICROSECOND, MILLISECOND};
 use super::tracee::{Call, Outcome, Tracee, int};
 use crate::error::Result;
 use crate::simulation::clock::mechanism::Linking;
-use crate::simulation::clock::sys::tracing::signal_thread;
+use crate::simulation::clock::sys::signal_thread;
 use crate::simulation::quiescence::{Tree, processor_time};
 
 const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
