@@ -60,9 +60,12 @@ fn the_catalogue_holds_on_client_go() {
 #[test]
 #[ignore = "needs Redis and the Go workers"]
 fn redsync_4_4_2_refuses_an_extension_whose_reply_is_late() {
-    for (release, expected) in [("4.3.0", "stale-overwrite lost-update"), ("4.4.2", "")] {
+    for (release, expected) in [
+        ("4.3.0", "stale-overwrite lost-update unlocked-write"),
+        ("4.4.2", ""),
+    ] {
         let report = test(
-            "--workload short --kinds delay-reply",
+            "--accept lease --workload short --kinds delay-reply",
             &format!("redsync-extend@{release}"),
         );
         assert_eq!(failures(&report), expected, "{}", report.text());

@@ -1,8 +1,10 @@
 //! The evidence that excuses a holder. Without any, a violation is the library's or of unknown cause.
 
+use fencepost_audit::Op;
+
 use super::Judge;
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Millis};
+use crate::schedule::{Kind, Millis, worker_name};
 use crate::simulation::ledger::shortest_lease;
 use crate::simulation::node::STORE;
 use crate::simulation::record::{Applied, End, Hold, Moment};
@@ -147,7 +149,22 @@ impl Judge<'_> {
         let end = self.end(hold);
         let is_in_flight =
             |it: &Applied| delays_data(it) && it.from.time < end.time && end.time <= it.until;
-        self.is_excused(hold, by) || end <= by && self.stalls(hold, by).any(is_in_flight)
+        // A holder that has renewed its lease knows how long the answer took.
+        let could_know = self.traits.has_fixed_lease
+            && self.has_renewed(hold, by)
+            && !self.was_stalled(hold, by);
+        self.is_excused(hold, by) && !could_know
+            || end <= by && self.stalls(hold, by).any(is_in_flight)
+    }
+
+    fn has_renewed(&self, hold: &Hold, by: Moment) -> bool {
+        let mut events = self.record.events.iter().zip(&self.record.event_moments);
+        events.any(|(it, at)| {
+            it.op == Op::Renew
+                && it.client == worker_name(hold.worker)
+                && hold.from.time < at.time
+                && *at <= by.min(self.end(hold))
+        })
     }
 
     pub(super) fn end(&self, hold: &Hold) -> Moment {
