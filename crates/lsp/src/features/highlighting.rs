@@ -74,6 +74,7 @@ fn token_type(cursor: &Cursor<'_>) -> &'static str {
         Meaning::Unknown if text.starts_with(|it: char| it.is_ascii_punctuation() && it != '_') => {
             "operator"
         }
+        Meaning::Unknown if ["min", "max", "round-down"].contains(&text) => "function",
         Meaning::Unknown => "variable",
         Meaning::Symbol(symbol) => match symbol.kind {
             Kind::Argument => "parameter",
