@@ -105,7 +105,7 @@ fn reason(reason: &Reason) -> Vec<Line> {
             harm(inequality.property)
         )),
         Line::Answer(inequality.to_string()),
-        Line::Prose(values + ". Other schedules have other conditions."),
+        Line::Prose(values + ". Other schedules can fail where this is false."),
     ]
 }
 
