@@ -7,8 +7,7 @@ use std::sync::Arc;
 
 use fencepost_search::views::{self, ViewFindings};
 use fencepost_search::{Limit, Statistics, Undecided, Verdict};
-use fencepost_semantics::interpreter::can_relay_notice;
-use fencepost_semantics::property::{PropertyId, PropertySet};
+use fencepost_semantics::property::PropertyId;
 use indexmap::{IndexMap, IndexSet};
 
 use super::budget::Answer;
@@ -109,16 +108,7 @@ pub(super) fn extend<E>(
         all.limit = found.findings.limit();
         all.views = found.views.unwrap_or_default();
     }
-    let may_stop_time =
-        !plan.model.format.predates_contenders() && can_relay_notice(&plan.model.program);
-    if may_stop_time {
-        all.views.proved = PropertySet::EMPTY;
-    }
     let failure = match same {
-        Ok(_) if may_stop_time => AbstractionFailure::Unsupported(
-            "handlers that may notify each other for ever within one tick".to_owned(),
-            None,
-        ),
         Ok(_) => reused.unwrap_or_else(|| abstraction_failure(&plan, &all)),
         Err(error) => {
             let place = error.origin().zip(error.line_and_column());

@@ -3,8 +3,6 @@
 //! It alternates between expanding all new views, which also records the effects of their steps, and a round of joins.
 //! Each view is expanded once, and joined once with each pair of effects.
 
-use std::collections::BTreeMap;
-
 use fencepost_semantics::next_state::NextState;
 use fencepost_semantics::property::PropertySet;
 
@@ -13,6 +11,7 @@ use super::effects::{Effects, Move};
 use super::join::Joiner;
 use super::pair::Pair;
 use super::store::{View, Views};
+use super::traps::{self, Candidate, InstantStep};
 use crate::cancel;
 use crate::limits::Progress;
 
@@ -29,8 +28,8 @@ pub(super) struct Closure {
     /// How many have been in a round of joins.
     joined: usize,
     rounds: usize,
-    /// The busy views from which time is not yet known to pass, with their successors without a fault.
-    busy: BTreeMap<usize, Vec<usize>>,
+    /// The views in which time may stop.
+    candidates: Vec<Candidate>,
 }
 
 impl Closure {
@@ -48,7 +47,7 @@ impl Closure {
             expanded: 0,
             joined: 0,
             rounds: 0,
-            busy: BTreeMap::new(),
+            candidates: Vec::new(),
             pair,
         }
     }
@@ -63,31 +62,14 @@ impl Closure {
                 Ok(true)
             }
             None => {
-                self.check_time()?;
                 self.join_all()?;
-                Ok(self.expanded < self.views.all.len())
+                let may_grow = self.expanded < self.views.all.len();
+                if !may_grow {
+                    traps::exclude(std::mem::take(&mut self.candidates))?;
+                }
+                Ok(may_grow)
             }
         }
-    }
-
-    /// Time must be able to pass after every view, without the help of other clients.
-    fn check_time(&mut self) -> Result<(), Unsupported> {
-        while !self.busy.is_empty() {
-            let leaving = self
-                .busy
-                .iter()
-                .filter(|it| it.1.iter().any(|it| !self.busy.contains_key(it)));
-            let leaving: Vec<usize> = leaving.map(|it| *it.0).collect();
-            if leaving.is_empty() {
-                return Err(Unsupported::new(
-                    "rules or handlers that may repeat for ever within one tick",
-                ));
-            }
-            for view in leaving {
-                self.busy.remove(&view);
-            }
-        }
-        Ok(())
     }
 
     fn check_limits(&self, count: usize) {
@@ -102,6 +84,7 @@ impl Closure {
     fn expand(&mut self, view: View) -> Result<(), Unsupported> {
         let codec = &self.pair.instance.codec;
         let (state, mut ordered) = (self.views.state(view), Vec::new());
+        let mut candidate = None;
         for [observer, actor] in [[0, 1], [1, 0]] {
             codec
                 .shape
@@ -110,7 +93,9 @@ impl Closure {
             let before = codec.decode(&source);
             let (single, width) = (view.singles[observer], codec.shape.single_width());
             let mut no_effect = None;
-            let is_busy = self.pair.instance.is_busy(&source);
+            if observer == 0 {
+                candidate = self.pair.candidate(&source);
+            }
             for step in self.pair.steps(&source, observer == 1)? {
                 self.violated = self.violated.union(step.violated);
                 // Most steps change only their actor.
@@ -122,9 +107,14 @@ impl Closure {
                 };
                 let after = self.views.single(&step.target, 1);
                 let target = self.views.view(&step.target, [(0, first), (1, after)]);
-                let (index, _) = self.views.all.insert_full(target);
-                if is_busy && !step.is_fault {
-                    self.busy.entry(self.expanded).or_default().push(index);
+                self.views.all.insert(target);
+                if let Some(candidate) = &mut candidate
+                    && step.is_instant
+                {
+                    candidate.steps.push(InstantStep {
+                        edges: [(single, first), (view.singles[actor], after)],
+                        is_certain: step.is_certain,
+                    });
                 }
                 if let Some(group) = step.action {
                     let mut intern = || self.effects.intern(single, &before, &step.target);
@@ -145,6 +135,8 @@ impl Closure {
                 }
             }
         }
+        self.candidates
+            .extend(candidate.filter(|it| !it.steps.is_empty()));
         Ok(())
     }
 

@@ -10,6 +10,7 @@
 //! | `hidden`, `pair` | The steps of a view's members |
 //! | `effects`, `join` | The steps of outsiders |
 //! | `closure` | The fixpoint |
+//! | `traps` | Whether time can stop |
 //! | `cross_check` | A test of the result against real clients |
 
 mod closure;
@@ -26,6 +27,7 @@ mod sites;
 mod store;
 #[cfg(test)]
 mod tests;
+mod traps;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

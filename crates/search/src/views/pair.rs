@@ -13,6 +13,7 @@ use super::hidden::with_stand_ins;
 use super::scope::Scope;
 use super::shape::{Normaliser, Sort};
 use super::sites;
+use super::traps::Candidate;
 
 /// The most fields of one sort in a view.
 const MAX_FIELDS: usize = 100;
@@ -63,14 +64,6 @@ impl Instance {
         needs.all(|(slot, value)| state[usize::from(*slot)] == *value)
     }
 
-    /// Whether something is urgent that can recur without a tick.
-    pub(super) fn is_busy(&self, state: &[u16]) -> bool {
-        self.model
-            .recurring_dues()
-            .into_iter()
-            .any(|it| self.model.is_due(it, state))
-    }
-
     /// The state after a tick, unless something is urgent.
     pub(super) fn tick(&self, state: &[u16]) -> Option<Vec<u16>> {
         self.model.can_tick(state).then(|| {
@@ -107,7 +100,10 @@ pub(super) struct Step {
     /// The abstract successor, before normalisation.
     pub(super) target: Vec<u16>,
     pub(super) violated: PropertySet,
-    pub(super) is_fault: bool,
+    /// Whether it is neither a fault nor the tick.
+    pub(super) is_instant: bool,
+    /// Whether it is possible whatever the hidden clients are.
+    pub(super) is_certain: bool,
 }
 
 /// The model of two clients among any number.
@@ -117,6 +113,7 @@ pub(super) struct Pair {
     /// Those of the second client, and those without an actor.
     groups: Vec<Group>,
     closed_queue: Option<Unsupported>,
+    may_stop_time: bool,
 }
 
 impl Pair {
@@ -158,8 +155,22 @@ impl Pair {
         });
         Ok(Pair {
             groups: groups.collect(),
+            may_stop_time: !instance.model.recurring_dues().is_empty(),
             instance,
             closed_queue: scope.closed_queue.clone(),
+        })
+    }
+
+    /// A view as a possible part of a trap, without its steps. `None` if something is urgent that cannot recur.
+    pub(super) fn candidate(&self, state: &[u16]) -> Option<Candidate> {
+        let model = &self.instance.model;
+        let is_due = |recurs: bool| {
+            let mut urgent = model.system().urgent.iter().enumerate();
+            urgent.any(|(at, it)| it.recurs == recurs && model.is_due(at, state))
+        };
+        (self.may_stop_time && !is_due(false)).then(|| Candidate {
+            is_busy: is_due(true),
+            steps: Vec::new(),
         })
     }
 
@@ -189,7 +200,8 @@ impl Pair {
             action,
             target: self.instance.codec.decode(target),
             violated: self.instance.violated(target),
-            is_fault: false,
+            is_instant: false,
+            is_certain: false,
         }
     }
 
@@ -204,7 +216,8 @@ impl Pair {
         let fired = model.fire(group.index, source, &mut |label, target| {
             has_duplicates |= codec.queue.is_some_and(|it| it.has_duplicates(target));
             steps.push(Step {
-                is_fault: label.faults > 0,
+                is_instant: label.faults == 0,
+                is_certain: !group.looks_into_queue,
                 ..self.step(group.has_actor.then_some(group.index), target)
             });
         });

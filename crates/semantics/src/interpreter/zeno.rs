@@ -1,7 +1,7 @@
 //! Zeno detection for the interpreter: a static test for cycles within a tick, and the error and
 //! path for a state in a [trap](crate::trap).
 
-use fencepost_language::program::{CodeId, Expr, Instruction, Pc, Program};
+use fencepost_language::program::{CodeId, Instruction, Pc, Program};
 use indexmap::IndexSet;
 
 use super::cutoff::Cutoffs;
@@ -35,23 +35,6 @@ pub fn only_rules_can_stop_time(program: &Program) -> bool {
     let mut operations = program.services.iter().flat_map(|it| &it.operations);
     !handler_lines(program).any(|it| matches!(it, Instruction::Call(_) | Instruction::Send(_)))
         && !operations.any(|it| it.waits && lines(program, it.code).enumerate().any(jumps_back))
-}
-
-/// Whether a handler's request can run that handler in another client within the tick. A ring of clients may then stop time
-/// although no two of them do.
-pub fn can_relay_notice(program: &Program) -> bool {
-    let mut handlers = program.kinds.iter().flat_map(|kind| &kind.handlers);
-    handlers.any(|handler| {
-        let relays = |line: &Instruction| match line {
-            Instruction::Notify { client, notice, .. } => {
-                *notice == handler.notice && *client != Expr::Caller
-            }
-            _ => false,
-        };
-        let requests = lines(program, handler.code).filter_map(Instruction::request);
-        let mut instant = requests.filter(|it| program.network.delay(it.service).is_none());
-        instant.any(|it| lines(program, program.callee(it).code).any(relays))
-    })
 }
 
 fn lines(program: &Program, code: CodeId) -> impl Iterator<Item = &Instruction> {

@@ -1,0 +1,59 @@
+//! Shows that time can pass for any number of clients: that no view belongs to a [trap](fencepost_semantics::trap).
+//!
+//! Every step in a trap is on a cycle. A cycle may take many clients, but each of them sees it as a cycle of its own
+//! singles. So a step that is on no such cycle, for its actor or for its observer, is in no trap, and neither is its view.
+
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::DiGraph;
+
+use super::Unsupported;
+use super::store::Id;
+
+/// A view that may be part of a trap.
+pub(super) struct Candidate {
+    /// Whether it keeps time from passing.
+    pub(super) is_busy: bool,
+    pub(super) steps: Vec<InstantStep>,
+}
+
+/// A step without a fault or a tick.
+pub(super) struct InstantStep {
+    /// The single of each of the two clients, before and after.
+    pub(super) edges: [(Id, Id); 2],
+    /// Whether it is possible whatever the hidden clients are.
+    pub(super) is_certain: bool,
+}
+
+/// The candidates must be those of a complete closure.
+pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported> {
+    while candidates.iter().any(|it| it.is_busy) {
+        crate::cancel::checkpoint();
+        let component = components(&candidates);
+        let recurs = |step: &InstantStep| {
+            let mut edges = step.edges.iter();
+            edges.all(|it| component[it.0 as usize] == component[it.1 as usize])
+        };
+        if candidates.iter().flat_map(|it| &it.steps).all(recurs) {
+            return Err(Unsupported::new(
+                "rules or handlers that may repeat for ever within one tick",
+            ));
+        }
+        candidates.retain_mut(|Candidate { steps, .. }| {
+            let has_exit = steps.iter().any(|it| it.is_certain && !recurs(it));
+            steps.retain(recurs);
+            !has_exit && !steps.is_empty()
+        });
+    }
+    Ok(())
+}
+
+/// The number of each single's strongly connected component.
+fn components(candidates: &[Candidate]) -> Vec<usize> {
+    let steps = candidates.iter().flat_map(|it| &it.steps);
+    let graph = DiGraph::<(), ()>::from_edges(steps.flat_map(|it| it.edges));
+    let mut numbers = vec![0; graph.node_count()];
+    for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
+        members.iter().for_each(|it| numbers[it.index()] = number);
+    }
+    numbers
+}
