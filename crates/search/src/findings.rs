@@ -74,6 +74,15 @@ pub enum Stop {
     Limit(Limit),
 }
 
+impl Stop {
+    pub(crate) fn limit(self) -> Option<Limit> {
+        match self {
+            Stop::Limit(limit) => Some(limit),
+            Stop::Answered | Stop::Complete => None,
+        }
+    }
+}
+
 /// Why a property is neither proved nor violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Undecided {
@@ -282,10 +291,7 @@ impl Findings {
     /// The limit that stopped the search, if any.
     #[must_use]
     pub fn limit(&self) -> Option<Limit> {
-        match self.stop {
-            Stop::Limit(limit) => Some(limit),
-            Stop::Answered | Stop::Complete => None,
-        }
+        self.stop.limit()
     }
 
     /// Why a proof of the property would be vacuous: the event that a violation needs never happens.

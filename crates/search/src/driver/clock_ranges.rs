@@ -21,7 +21,10 @@ pub(super) fn cover(
         .because("a proof for all clock offsets and partial jumps");
     let is_needed =
         pass.program.timing.is_some() && !wider.asked.is_empty() && findings.limit().is_none();
-    let Some(program) = pass.program.with_clock_ranges().filter(|_| is_needed) else {
+    let Some(program) = is_needed
+        .then(|| pass.program.with_clock_ranges())
+        .flatten()
+    else {
         return Ok(findings);
     };
     wider.program = Arc::new(program);
@@ -30,7 +33,7 @@ pub(super) fn cover(
         Err(restart @ Abort::Restart(_)) => return Err(restart),
         result => Proofs::of(result)?.unwrap_or_default(),
     };
-    if let Some(limit) = covered.limit() {
+    if let Some(limit) = covered.stop.limit() {
         findings.merge(Findings::stopped(wider.asked, limit));
     }
     let mut clocks = pass.program.adversary.clocks.all.iter();

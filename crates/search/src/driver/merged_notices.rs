@@ -102,7 +102,7 @@ impl Driver<'_> {
                     .iter()
                     .all(|it| Some(it) == in_flight::bound(&self.task.program, &findings).as_ref())
                 && wider.cutoffs.is_subset(&findings.cutoffs);
-            match wider.limit() {
+            match wider.stop.limit() {
                 Some(limit) if wider.suspected.is_empty() => {
                     findings.merge(Findings::stopped(doubtful, limit));
                 }

@@ -55,16 +55,10 @@ impl Proofs {
         }))
     }
 
-    pub(super) fn limit(&self) -> Option<Limit> {
-        match self.stop {
-            Stop::Limit(limit) => Some(limit),
-            Stop::Answered | Stop::Complete => None,
-        }
-    }
-
     /// Whether it reached a limit within which the program itself may still have a counterexample.
     pub(super) fn is_too_large(&self) -> bool {
-        self.limit()
+        self.stop
+            .limit()
             .is_some_and(|it| !matches!(it, Limit::Time(_) | Limit::Interrupted))
     }
 }
