@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
-use fencepost_loader::{Expected, Model, Settings};
+use fencepost_loader::{Expected, ExpectedVerdict, Model, Settings};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
@@ -102,6 +102,17 @@ impl CheckPlan {
         match &self.criterion {
             Criterion::Deciding(deciding) => deciding.contains(&id),
             Criterion::Expectations(_) => false,
+        }
+    }
+
+    /// Whether the check needs a proof of a property that a variant need not mention.
+    pub(super) fn must_hold(&self, id: PropertyId) -> bool {
+        match self.expectation(id) {
+            Some(expected) => expected.verdict != ExpectedVerdict::Violated,
+            None if self.checks_expectations() => {
+                self.model.requires(id) && !self.expected_unknown.contains(&id)
+            }
+            None => self.requires(id),
         }
     }
 

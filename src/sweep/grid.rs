@@ -288,20 +288,18 @@ impl Grid {
             .map(|_| self.kind_at(row * self.columns() + column))
     }
 
-    /// The category of a cell of this grid. A [`Cell`] lacks the user properties, so they count as unknown here;
-    /// [`Grid::kind`] includes them.
+    /// The category of a cell of this grid. A [`Cell`] lacks the user properties and `leaked-lock`, so the result is
+    /// unknown if equal cells differ in those. [`Grid::kind`] is exact, and faster.
     #[must_use]
     pub fn kind_of(&self, cell: &Cell) -> Kind {
-        // A `Cell` has no place for `leaked-lock`, so only one of this grid shows a leak.
-        let own = self.cells.iter().position(|it| std::ptr::eq(it, cell));
-        cell.kind(
-            self.series
-                .iter()
-                .map(|it| match it.id == PropertyId::LEAKED_LOCK {
-                    true => own.map_or(Some(false), |at| it.counts(at)),
-                    false => cell.is_violated(it.id.built_in()?),
-                }),
-        )
+        let equal = Vec::from_iter((0..self.cells.len()).filter(|it| self.cells[*it] == *cell));
+        cell.kind(self.series.iter().map(|series| match series.id.built_in() {
+            Some(property) => cell.is_violated(property),
+            None => {
+                let all = equal.iter().map(|it| series.counts(*it));
+                all.reduce(|one, other| one.filter(|_| one == other))?
+            }
+        }))
     }
 
     pub(super) fn kind_at(&self, cell: usize) -> Kind {

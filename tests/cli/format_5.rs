@@ -1,5 +1,10 @@
 //! What format 5 requires, what the report advises, and what only warns in an older file.
 
+use fencepost::check::{Conclusion, Run, one_world};
+use fencepost::search::{Fast, Limits};
+use fencepost_loader::ModelFile;
+use fencepost_semantics::property::PropertyId;
+
 use crate::process::{check_text, shows, words};
 
 fn model(path: &str) -> String {
@@ -243,7 +248,7 @@ fn a_pass_for_any_number_of_clients_says_what_it_leaves_out() {
 }
 
 #[test]
-fn handlers_that_relay_a_notice_are_not_proved_for_any_number() {
+fn handlers_that_relay_a_notice_once_are_proved_for_any_number() {
     let model = model("soundness/helper-outlives-the-hold")
         .replace(
             "  under\n  wait 4\n",
@@ -255,7 +260,32 @@ fn handlers_that_relay_a_notice_are_not_proved_for_any_number() {
             "operation poke\n  if owner is not nobody\n    notify owner of poked\noperation release",
         );
     let options = ["--clients", "any", "--property", "double-grant"];
-    assert_check(&model, &options, 3, "may notify each other for ever");
+    assert_check(&model, &options, 0, "any number");
+}
+
+#[test]
+fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
+    let model = model("cli/models/any-ring-of-three");
+    let clients = |count| ["--property", "double-grant", "--clients", count];
+    assert_check(&model, &clients("2"), 0, "double-grant proved");
+    assert_check(&model, &clients("3"), 2, "no time can pass");
+    assert_check(&model, &clients("any"), 3, "may repeat for ever");
+}
+
+#[test]
+fn the_run_of_a_job_fails_on_a_leak_that_fails_the_check() {
+    let run = |text: &str| {
+        let file = ModelFile::parse("model.toml", text).unwrap();
+        let job = one_world(&file, None, &[], &[]).unwrap();
+        let run = Run::of(job, &Fast::default(), &Limits::default()).unwrap();
+        (run.conclusion(), run.job.selected())
+    };
+    let leaking = model("soundness/waiters-give-up");
+    assert_eq!(
+        run(&leaking),
+        (Conclusion::Fails, Some(PropertyId::LEAKED_LOCK))
+    );
+    assert_eq!(run(&in_format_4(&leaking)), (Conclusion::Holds, None));
 }
 
 #[test]

@@ -45,6 +45,8 @@ pub struct Model {
     pub expected: PropertySet,
     /// Likewise, those that it expects to be unknown.
     pub expected_unknown: PropertySet,
+    /// Whether a job for its built-in properties passes only if `leaked-lock` holds too.
+    pub must_not_leak: bool,
 }
 
 impl Model {
@@ -251,6 +253,7 @@ impl ModelBuilder {
                 format: self.format,
                 expected: PropertySet::EMPTY,
                 expected_unknown: PropertySet::EMPTY,
+                must_not_leak: false,
             }),
             Err(()) => Err(errors.sorted()),
         }

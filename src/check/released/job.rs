@@ -14,7 +14,7 @@ use crate::check::search::Query;
 
 /// One search of a model configuration: for its built-in properties, or for one [selected](Job::selected) property.
 ///
-/// `leaked-lock` is no [`Property`], so it has a job only if it is named alone. [`Checker`](crate::Checker) checks it.
+/// `leaked-lock` is no [`Property`], so `asked` lacks it. [`Run::of`](super::Run::of) checks it all the same.
 #[derive(Clone, Debug)]
 pub struct Job {
     /// The name of the model.
@@ -86,6 +86,7 @@ impl Job {
         let mut model = query.model.clone();
         model.expected = plan.expected.iter().filter_map(own).collect();
         model.expected_unknown = plan.expected_unknown.iter().filter_map(own).collect();
+        model.must_not_leak = query.includes_leaks() && plan.must_hold(PropertyId::LEAKED_LOCK);
         Job {
             name: plan.name.clone(),
             summary: plan.summary.clone(),
@@ -110,6 +111,16 @@ impl Job {
                 },
             },
         }
+    }
+
+    /// The job for `leaked-lock`, if this one needs that to hold.
+    pub(super) fn for_leaks(&self) -> Option<Job> {
+        let plan = self.model.must_not_leak.then(|| CheckPlan {
+            properties: vec![PropertyId::LEAKED_LOCK],
+            criterion: Criterion::Deciding([PropertyId::LEAKED_LOCK].into()),
+            ..self.plan()
+        })?;
+        Job::all_of(&plan).pop()
     }
 
     /// The plan that consists of this job alone.

@@ -7,6 +7,7 @@ use fencepost_semantics::property::{Property, PropertyInfo};
 use fencepost_trace::Trace;
 
 use super::job::Job;
+use crate::check::annotations::Local;
 use crate::check::result::{CheckResult, PropertyResult};
 use crate::check::runtime_error::RuntimeError;
 use crate::check::search::Search;
@@ -38,12 +39,25 @@ pub struct Row {
 }
 
 impl Run {
-    /// Searches the job's model.
+    /// Searches the job's model. If only `leaked-lock` keeps it from passing, the result is the run of a job in which that
+    /// is [selected](Job::selected).
     ///
     /// # Errors
     /// On a model error or an internal error.
-    pub fn of(mut job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
-        let mut search = job.query().search(&*adapted(engine), limits)?;
+    pub fn of(job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
+        let (engine, limits, for_leaks) = (adapted(engine), limits.begun(), job.for_leaks());
+        let run = Run::of_asked(job, &*engine, &limits)?;
+        if let Some(job) = for_leaks.filter(|_| run.conclusion() == Conclusion::Holds) {
+            let leaks = Run::of_asked(job, &Local(&*engine), &limits)?;
+            if leaks.rows.iter().any(|it| it.standing != Status::Good) {
+                return Ok(leaks);
+            }
+        }
+        Ok(run)
+    }
+
+    fn of_asked(mut job: Job, engine: &dyn inner::Engine, limits: &Limits) -> Result<Run, Failure> {
+        let mut search = job.query().search(engine, limits)?;
         let earlier = std::mem::take(&mut search.earlier);
         let earlier = earlier
             .first()

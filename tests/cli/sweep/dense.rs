@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use fencepost::catalogue;
 use fencepost::sweep::boundary::{Shape, boundary};
 use fencepost::sweep::{Axis, Formula, Grid, Kind, Plan, Prediction, SweepOptions};
-use fencepost_loader::Override;
+use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Limits, Reference};
 use fencepost_semantics::property::Property;
 
@@ -31,6 +31,18 @@ fn computed(plan: &Plan, threads: Option<usize>) -> Grid {
     let grid = plan.compute(&options).unwrap();
     assert_eq!(done.into_inner(), plan.cells());
     grid
+}
+
+#[test]
+fn a_copy_of_a_cell_shows_its_leak() {
+    let text =
+        include_str!("../../soundness/waiters-give-up.toml").replace("within 2", "within patience");
+    let file = ModelFile::parse("model.toml", &format!("{text}[parameter]\npatience = 2")).unwrap();
+    let axes = vec![Axis::parse("patience=1..2").unwrap()];
+    let plan = Plan::new(&file, None, &[], axes, &[], &Limits::default()).unwrap();
+    let grid = computed(&plan, None);
+    let copy = grid.cells()[1];
+    assert_eq!(grid.kind_of(&copy), Kind::Other);
 }
 
 /// The pause, ttl and kind of every cell.
