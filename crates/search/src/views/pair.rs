@@ -161,15 +161,16 @@ impl Pair {
         })
     }
 
-    /// A view as a possible part of a trap, without its steps. `None` if something is urgent that cannot recur.
+    /// A view as a possible part of a trap, without its steps. `None` if all that is urgent in it cannot recur.
     pub(super) fn candidate(&self, state: &[u16]) -> Option<Candidate> {
         let model = &self.instance.model;
         let is_due = |recurs: bool| {
             let mut urgent = model.system().urgent.iter().enumerate();
             urgent.any(|(at, it)| it.recurs == recurs && model.is_due(at, state))
         };
-        (self.may_stop_time && !is_due(false)).then(|| Candidate {
-            is_busy: is_due(true),
+        let is_busy = self.may_stop_time.then(|| is_due(true))?;
+        (is_busy || !is_due(false)).then(|| Candidate {
+            is_busy,
             steps: Vec::new(),
         })
     }
