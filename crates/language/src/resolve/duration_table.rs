@@ -51,6 +51,10 @@ pub enum RemarkKind {
 }
 
 impl DurationTable {
+    pub(super) fn is_incomplete(&self) -> bool {
+        !self.missing.borrow().is_empty()
+    }
+
     /// The index of a duration that no variable will hold. `None` causes another attempt.
     pub(super) fn index(&self, nanos: Nanos) -> Option<Ticks> {
         let found = self.timing.durations.binary_search(&nanos).ok();

@@ -97,7 +97,8 @@ fn resolve_once(
         return Err(report.into_sorted());
     }
     infer(&mut env, &mut report);
-    if report.has_exceeded_limit() {
+    // The caller starts again with a table that has the missing durations.
+    if report.has_exceeded_limit() || durations.is_some_and(DurationTable::is_incomplete) {
         return Err(report.into_sorted());
     }
     let classes = close(&mut env);

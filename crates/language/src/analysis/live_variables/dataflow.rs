@@ -227,8 +227,10 @@ impl Flow<'_> {
                 live.reads.extend(&effect.from_last_read);
                 live.grants.extend(&effect.under);
                 // A release is late if its thread has missed a grant.
-                let cleared = self.program.cleared_by(self.program.callee(call).code);
-                live.grants.extend(cleared.intersection(&self.missable));
+                if !self.missable.is_subset(&live.grants) {
+                    let cleared = self.program.cleared_by(self.program.callee(call).code);
+                    live.grants.extend(cleared.intersection(&self.missable));
+                }
             }
             Instruction::Serve(Snapshot::LastRead(data)) => {
                 live.reads.insert(*data);

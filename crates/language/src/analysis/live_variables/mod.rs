@@ -32,6 +32,9 @@ pub(crate) fn fill(program: &mut Program) {
         for operation in &service.operations {
             let number = usize::from(operation.code);
             let code = &program.codes[number];
+            if code.rests.is_empty() {
+                continue;
+            }
             let live_sets = live_sets(code, program, &effects, None, &[]);
             let dead_at = |pc: Pc| DeadVariables {
                 locals: dead(
@@ -136,17 +139,19 @@ fn of_kind(
     dead_sets
 }
 
-/// For each thread of a kind, what is live at its beginning.
+/// For each thread of a kind that some code starts, what is live at its beginning.
 fn live_at_start(program: &Program, kind: &ClientKind, effects: &[Vec<Effect>]) -> Vec<Live> {
+    let code_of = |number: u16| &program.codes[usize::from(number)];
+    let threads = || kind.threads.iter().map(|it| code_of(it.code));
+    let all = Vec::from_iter(threads().chain(kind.other_codes().map(code_of)));
     let mut inherited = vec![Live::default(); kind.threads.len()];
     loop {
-        let codes = kind
-            .threads
-            .iter()
-            .map(|it| &program.codes[usize::from(it.code)]);
-        let next: Vec<_> = codes
-            .map(|it| live_sets(it, program, effects, None, &inherited).at(0))
-            .collect();
+        let mut next = inherited.clone();
+        for (number, code) in threads().enumerate().rev() {
+            if any_instruction(&all, |line| controls_thread(line, number, true)) {
+                next[number] = live_sets(code, program, effects, None, &next).at(0);
+            }
+        }
         if next == inherited {
             return inherited;
         }

@@ -35,9 +35,12 @@ impl Program {
             && self.inhabitants(node).count() == 1
             && lines().any(|it| *it == Instruction::Want(lock))
             && !self.codes_of(client).any(releases);
+        if !only_lets_it_expire && !self.may_forget_grant(client, lock) {
+            return false;
+        }
         let can_miss = self.can_miss_grants(client, lock);
         let is_superseding = |line: &Instruction| matches!(line, Instruction::Call(call) if supersedes(self, call, lock, can_miss));
-        (self.may_forget_grant(client, lock) || only_lets_it_expire) && !lines().any(is_superseding)
+        !lines().any(is_superseding)
     }
 
     /// The program without the assumption of [`Program::may_forget_grant`]; `None` if this is that program.
