@@ -245,7 +245,8 @@ impl Run<'_> {
         {
             pass(&variable.ty, value, elapsed, &mut none);
         }
-        for (client, state) in program.clients.iter().zip(&mut self.state.clients) {
+        let whole = &mut *self.state;
+        for (client, state) in program.clients.iter().zip(&mut whole.clients) {
             if client.node != node {
                 continue;
             }
@@ -261,7 +262,7 @@ impl Run<'_> {
             for thread in client.threads.clone() {
                 let code = program.threads[usize::from(thread)].code;
                 let locals = &program.codes[usize::from(code)].locals;
-                let state = &mut self.state.threads[usize::from(thread)];
+                let state = &mut whole.threads[usize::from(thread)];
                 for (variable, value) in locals.iter().zip(&mut state.locals) {
                     pass(&variable.ty, value, elapsed, &mut none);
                 }

@@ -54,8 +54,7 @@ way_out: Some("a condition is evaluated in every state; guard the value, as in `
                 Probe::Ghost(it) => Value::YesNo(ghost(it)),
             };
         }
-        let (mut state, mut seen) = (self.clone(), Vec::new());
-        let mut run = Run::for_condition(program, &mut state, &mut seen, &[]);
+        let mut run = Run::for_condition(program, self);
         run.at = Some((condition.code, 0));
         evaluate(&mut run, &mut frame)
     }

@@ -7,10 +7,10 @@
 use std::borrow::Cow;
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{ClientId, Code, DeadVariables, Pc, Program, ThreadId, Variable};
+use fencepost_language::program::{ClientId, Code, DeadVariables, Pc, ThreadId, Variable};
 
 use super::run::Run;
-use super::{Observation, State, Value};
+use super::{Observation, Value};
 
 impl Run<'_> {
     pub(super) fn reset_dead_variables(&mut self, client: ClientId) {
@@ -24,7 +24,7 @@ impl Run<'_> {
             self.reset_dead_locals(thread, owner);
         }
         let places: Vec<(ThreadId, Cow<'_, DeadVariables>)> = threads
-            .map(|thread| (thread, dead_variables(program, self.state, thread)))
+            .map(|thread| (thread, dead_variables(self, thread)))
             .collect();
         let kind = program.clients[usize::from(client)].kind;
         let mut values = std::mem::take(&mut self.state.clients[usize::from(client)].state);
@@ -86,10 +86,14 @@ impl Run<'_> {
     }
 }
 
-fn dead_variables<'a>(program: &'a Program, state: &State, id: ThreadId) -> Cow<'a, DeadVariables> {
-    let thread = &state.threads[usize::from(id)];
+fn dead_variables<'a>(run: &Run<'a>, id: ThreadId) -> Cow<'a, DeadVariables> {
+    let (program, thread) = (run.program(), &run.state.threads[usize::from(id)]);
     if !thread.running {
-        return Cow::Owned(program.forget_when_stopped(id));
+        let known = run.dead_when_stopped.get(usize::from(id));
+        return known.map_or_else(
+            || Cow::Owned(program.forget_when_stopped(id)),
+            Cow::Borrowed,
+        );
     }
     let point = program
         .thread_code(id)

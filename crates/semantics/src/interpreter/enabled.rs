@@ -15,22 +15,6 @@ impl State {
         self.has_deadline(program, id) && self.can_act(program, id)
     }
 
-    /// As [`State::is_due`], but saves the copy of the state that evaluating a condition otherwise needs.
-    pub(super) fn is_due_in_place(&mut self, program: &Program, id: ThreadId) -> bool {
-        match self.line(program, id) {
-            Some(Instruction::WaitUntil(condition)) => {
-                self.has_deadline(program, id)
-                    && self.is_awake(program, id)
-                    && self.threads[usize::from(id)].left == 0
-                    && {
-                        let frame = self.frame(program, id);
-                        evaluated(program, self, frame, condition)
-                    }
-            }
-            _ => self.is_due(program, id),
-        }
-    }
-
     pub(super) fn has_deadline(&self, program: &Program, id: ThreadId) -> bool {
         let client = program.threads[usize::from(id)].client;
         let kind = program.clients[usize::from(client)].kind;
@@ -57,22 +41,14 @@ impl State {
     }
 
     pub(super) fn can_act(&self, program: &Program, id: ThreadId) -> bool {
-        self.can_act_if(program, id, |condition| self.holds(program, id, condition))
-    }
-
-    /// `holds` evaluates the condition that the thread waits for.
-    pub(super) fn can_act_if(
-        &self,
-        program: &Program,
-        id: ThreadId,
-        holds: impl FnOnce(&Expr) -> bool,
-    ) -> bool {
         let thread = &self.threads[usize::from(id)];
         if !self.is_awake(program, id) {
             return false;
         }
         match self.line(program, id) {
-            Some(Instruction::WaitUntil(condition)) => thread.left == 0 && holds(condition),
+            Some(Instruction::WaitUntil(condition)) => {
+                thread.left == 0 && self.holds(program, id, condition)
+            }
             Some(Instruction::Await { notice, within, .. }) => {
                 let client = program.threads[usize::from(id)].client;
                 let inbox = &self.clients[usize::from(client)].notices[usize::from(*notice)];
@@ -125,12 +101,7 @@ impl State {
 
     /// Evaluates a thread's condition. An error counts as true, so that the next step reports it.
     fn holds(&self, program: &Program, id: ThreadId, condition: &Expr) -> bool {
-        evaluated(
-            program,
-            &mut self.clone(),
-            self.frame(program, id),
-            condition,
-        )
+        evaluated(program, self, self.frame(program, id), condition)
     }
 
     pub(super) fn frame(&self, program: &Program, id: ThreadId) -> Frame {
@@ -182,7 +153,7 @@ impl State {
                     locals: pending.locals.clone(),
                     executor,
                 };
-                evaluated(program, &mut self.clone(), frame, condition).then_some(true)
+                evaluated(program, self, frame, condition).then_some(true)
             }
             _ => None,
         }
@@ -200,15 +171,8 @@ impl State {
     }
 }
 
-/// Evaluates a condition. This leaves the state as it is.
-pub(super) fn evaluated(
-    program: &Program,
-    state: &mut State,
-    mut frame: Frame,
-    condition: &Expr,
-) -> bool {
-    let mut seen = Vec::new();
-    let mut run = Run::for_condition(program, state, &mut seen, &[]);
+fn evaluated(program: &Program, state: &State, mut frame: Frame, condition: &Expr) -> bool {
+    let mut run = Run::for_condition(program, state);
     run.is_true(&mut frame, condition).unwrap_or(true)
 }
 

@@ -196,13 +196,7 @@ impl<'a> Run<'a> {
             .client_of(executor)
             .unwrap_or_else(|| self.pool_of_nobody());
         // An id created in this event may not be stored anywhere yet.
-        let highest = self
-            .highest_ids
-            .get(usize::from(pool))
-            .copied()
-            .unwrap_or(0)
-            .max(self.latest_id);
-        self.latest_id = highest + 1;
+        self.latest_id = self.before.highest_id(pool).max(self.latest_id) + 1;
         Value::Id {
             pool,
             number: self.latest_id,

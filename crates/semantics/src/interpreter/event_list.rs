@@ -3,14 +3,13 @@
 //! The order is deterministic and must match that of the compiled model, because a path is stored
 //! as a list of indices. Nondeterministic choices are enumerated by re-executing the event.
 
-use std::cell::RefCell;
-
 use fencepost_language::program::{ClientId, Link, PauseTarget, Program, ServerId, ThreadId};
 
 use super::Interpreter;
 use super::cutoff::Cutoffs;
-use super::enabled::{evaluated, pause_rule};
+use super::enabled::pause_rule;
 use super::event::{Choices, Event};
+use super::execute::Workspace;
 use super::instance::{Instance, actions, faults};
 use super::run::{Fallible, Run};
 use super::state::{Message, State};
@@ -50,6 +49,27 @@ impl Interpreter {
         list.all();
         list.events
     }
+
+    /// Those of them that are a step or a pause of one thread.
+    pub fn steps_and_pauses(&self, state: &State, thread: ThreadId) -> Vec<Event> {
+        let mut list = EventList::new(self, state, &[], None);
+        if list
+            .instances(actions, |at, it| list.is_due(at, it))
+            .is_empty()
+            && !state.has_to_arrive(&self.program)
+        {
+            list.act(thread);
+            let own = self.program.pauses_of_thread(thread);
+            for client in (0..).take(self.program.clients.len()) {
+                list.pauses(
+                    self.program
+                        .pause_targets(client)
+                        .filter(|it| own.contains(it)),
+                );
+            }
+        }
+        list.events
+    }
 }
 
 /// The events of one state.
@@ -61,8 +81,6 @@ struct EventList<'a> {
     highest: &'a [u16],
     events: Vec<Event>,
     is_cut: bool,
-    /// The copy of the state in which conditions are evaluated.
-    scratch: RefCell<Option<State>>,
 }
 
 impl<'a> EventList<'a> {
@@ -77,9 +95,8 @@ impl<'a> EventList<'a> {
             cutoffs,
             state,
             highest,
-            events: Vec::new(),
+            events: Vec::with_capacity(16),
             is_cut: false,
-            scratch: RefCell::default(),
         }
     }
 
@@ -90,7 +107,7 @@ impl<'a> EventList<'a> {
             });
             return;
         }
-        let due = self.due_actions();
+        let due = self.instances(actions, |at, it| self.is_due(at, it));
         if due.is_empty() && self.state.has_to_arrive(self.program()) {
             (0..)
                 .take(self.program().clients.len())
@@ -117,7 +134,7 @@ impl<'a> EventList<'a> {
         }
     }
 
-    fn program(&self) -> &Program {
+    fn program(&self) -> &'a Program {
         &self.interpreter.program
     }
 
@@ -132,6 +149,7 @@ impl<'a> EventList<'a> {
             event,
             self.highest,
             cutoffs,
+            &mut Workspace::default(),
             &mut |event, _, _| {
                 cancel::checkpoint_growing(self.events.len(), size_of::<Event>());
                 self.events.push(event);
@@ -139,100 +157,75 @@ impl<'a> EventList<'a> {
         );
     }
 
-    fn instances(&self, of: impl Fn(&Program, u8) -> Vec<Instance>) -> Vec<Instance> {
-        let services = (0..).take(self.program().services.len());
-        services
-            .flat_map(|service| of(self.program(), service))
-            .collect()
+    /// The instances of all services that pass a test, which also gets their position in the service.
+    fn instances<I: Iterator<Item = Instance>>(
+        &self,
+        of: impl Fn(&'a Program, u8) -> I,
+        test: impl Fn(usize, &Instance) -> bool,
+    ) -> Vec<Instance> {
+        let mut found = Vec::new();
+        for service in (0..).take(self.program().services.len()) {
+            let all = of(self.program(), service).enumerate();
+            all.filter(|it| test(it.0, &it.1))
+                .for_each(|it| found.push(it.1));
+        }
+        found
     }
 
     fn is_true(&self, check: impl Fn(&mut Run<'_>) -> Fallible<bool>) -> bool {
-        let mut scratch = self.scratch.borrow_mut();
-        let mut seen = Vec::new();
-        let mut run = Run::new(
-            self.interpreter,
-            scratch.get_or_insert_with(|| self.state.clone()),
-            &mut seen,
-            Choices::new(),
-            self.highest,
-        );
+        let mut run = Run::new(self.interpreter, self.state, Choices::new(), self.highest);
         check(&mut run).unwrap_or(true)
     }
 
     fn can_act(&self, id: ThreadId) -> bool {
-        let (program, state) = (self.program(), self.state);
-        state.can_act_if(program, id, |condition| {
-            let mut scratch = self.scratch.borrow_mut();
-            let scratch = scratch.get_or_insert_with(|| state.clone());
-            evaluated(program, scratch, state.frame(program, id), condition)
-        })
+        self.state.can_act(self.program(), id)
     }
 
-    /// The urgent internal actions.
-    fn due_actions(&self) -> Vec<Instance> {
-        let all = self.instances(|program, service| actions(program, service).collect());
-        all.into_iter()
-            .filter(|instance| self.is_due(instance))
-            .collect()
-    }
-
-    fn is_due(&self, instance: &Instance) -> bool {
+    fn is_due(&self, at: usize, instance: &Instance) -> bool {
         let service = &self.program().services[usize::from(instance.service)];
         match service.acts[usize::from(instance.number)].within {
             0 => self.is_true(|run| run.is_action_enabled(instance)),
-            _ => self.countdown(instance) == Some(0),
+            _ => self.countdown(at, instance) == Some(0),
         }
     }
 
-    fn countdown(&self, instance: &Instance) -> Option<u16> {
-        let place =
-            actions(self.program(), instance.service).position(|other| other == *instance)?;
-        self.state.services[usize::from(instance.service)].countdowns[place]
+    fn countdown(&self, at: usize, instance: &Instance) -> Option<u16> {
+        self.state.services[usize::from(instance.service)].countdowns[at]
     }
 
     fn clients(&mut self) {
         let clients = (0..).take(self.program().clients.len());
         for client in clients {
             let threads = self.program().clients[usize::from(client)].threads.clone();
-            let pausable = self.pausable(client);
-            for of in &pausable {
-                let is_paused = self.state.paused.iter().any(|paused| paused.of == *of);
+            for of in self.program().pause_targets(client) {
+                let is_paused = self.state.paused.iter().any(|paused| paused.of == of);
                 if is_paused && self.state.nobody_has_acted() {
-                    self.events.push(Event::Resume(*of));
+                    self.events.push(Event::Resume(of));
                 }
             }
-            for thread in threads.clone() {
-                if self.can_act(thread) {
-                    self.with_choices(&Event::Act {
-                        thread,
-                        choices: Choices::new(),
-                    });
-                }
-            }
+            threads.clone().for_each(|it| self.act(it));
             self.handlers(client);
             for thread in threads {
                 self.proceed(thread);
             }
             self.deliveries(client);
-            for of in pausable {
-                if self.can_pause(of) {
-                    self.events.push(Event::Pause(of));
-                }
-            }
+            self.pauses(self.program().pause_targets(client));
         }
     }
 
-    /// A client's pause targets that have a rule.
-    fn pausable(&self, client: ClientId) -> Vec<PauseTarget> {
-        let program = self.program();
-        let has_rule = |of: &PauseTarget| {
-            program
-                .adversary
-                .pauses
-                .iter()
-                .any(|rule| rule.of.contains(of))
-        };
-        program.pause_targets(client).filter(has_rule).collect()
+    fn act(&mut self, thread: ThreadId) {
+        if self.can_act(thread) {
+            let choices = Choices::new();
+            self.with_choices(&Event::Act { thread, choices });
+        }
+    }
+
+    fn pauses(&mut self, targets: impl Iterator<Item = PauseTarget>) {
+        for of in targets {
+            if self.can_pause(of) {
+                self.events.push(Event::Pause(of));
+            }
+        }
     }
 
     /// Whether a pause may begin here. One that begins anywhere else can be postponed to such a state.
@@ -301,8 +294,7 @@ impl<'a> EventList<'a> {
         let own = program.clients[usize::from(client)].threads.clone();
         let links = program.network.links.iter().zip(&self.state.letters);
         let links = links.filter(|it| !it.1.is_empty() && own.contains(&it.0.from.thread));
-        let ids: Vec<ThreadId> = links.flat_map(in_flight).collect();
-        for id in ids {
+        for id in links.flat_map(in_flight) {
             if self.state.can_deliver(self.program(), id).is_some()
                 || self.state.can_ignore(self.program(), id)
             {
@@ -339,20 +331,18 @@ impl<'a> EventList<'a> {
     }
 
     fn late_actions(&mut self) {
-        let all = self.instances(|program, service| actions(program, service).collect());
-        for instance in all {
-            if self.countdown(&instance).is_some() {
-                self.serve(&instance);
-            }
+        for instance in self.instances(actions, |at, it| self.countdown(at, it).is_some()) {
+            self.serve(&instance);
         }
     }
 
     fn faults(&mut self) {
-        let all = self.instances(|program, service| faults(program, service).collect());
-        for instance in all {
-            let state = &self.state.services[usize::from(instance.service)];
-            let is_allowed = state.faults_left[usize::from(instance.number)] != Some(0);
-            if is_allowed && self.is_true(|run| run.can_fault(&instance)) {
+        let is_allowed = |_, it: &Instance| {
+            let state = &self.state.services[usize::from(it.service)];
+            state.faults_left[usize::from(it.number)] != Some(0)
+        };
+        for instance in self.instances(faults, is_allowed) {
+            if self.is_true(|run| run.can_fault(&instance)) {
                 let event = Event::Fault {
                     service: instance.service,
                     server: instance.server,

@@ -1,5 +1,10 @@
 //! Executes one event, with given choices or with each combination of them.
 
+use std::borrow::Cow;
+use std::mem::take;
+
+use fencepost_language::program::{DeadVariables, Program};
+
 use super::cutoff::Cutoffs;
 use super::enabled::pause_rule;
 use super::event::{Choices, Event};
@@ -13,6 +18,26 @@ use crate::cancel;
 /// The result of an event, and its signals with the number of observations before each.
 pub(super) type Executed = (Successor, Vec<(usize, Signal)>);
 
+/// What a caller that executes many events of one program keeps between them, to save work.
+#[derive(Debug, Default)]
+pub struct Workspace {
+    /// A copy of the state in which the next event begins.
+    pub copy: Option<State>,
+    dead_when_stopped: Vec<DeadVariables>,
+}
+
+impl Workspace {
+    /// The workspace for a program.
+    #[must_use]
+    pub fn new(program: &Program) -> Workspace {
+        let threads = (0..).take(program.threads.len());
+        Workspace {
+            copy: None,
+            dead_when_stopped: threads.map(|it| program.forget_when_stopped(it)).collect(),
+        }
+    }
+}
+
 impl Interpreter {
     /// Executes an event once per combination of its choices, except those that exceed a bound. Returns whether a
     /// fault-free one did.
@@ -22,39 +47,30 @@ impl Interpreter {
         event: &Event,
         highest: &[u16],
         cutoffs: &Cutoffs,
+        workspace: &mut Workspace,
         visit: &mut impl FnMut(Event, Fallible<Executed>, &[Observation]),
     ) -> bool {
         let (mut script, mut is_cut) = (Some(Choices::new()), false);
         while let Some(next) = script {
             cancel::checkpoint();
-            let (mut state, mut seen) = (state.clone(), Vec::with_capacity(16));
-            let mut run = Run::new(self, &mut state, &mut seen, next, highest);
+            let mut run = Run::new(self, state, next, highest);
+            if let Some(copy) = workspace.copy.take() {
+                debug_assert_eq!(copy, *state);
+                run.state.0 = Cow::Owned(copy);
+            }
+            run.dead_when_stopped = &workspace.dead_when_stopped;
+            run.seen.reserve(16);
             let result = run.dispatch(event);
             run.cutoff.into_iter().for_each(|it| cutoffs.note(it));
             is_cut |= run.is_pruned && run.faults == 0;
             script = run.chooser.next();
-            let Run {
-                is_pruned,
-                chooser,
-                faults,
-                inexact_class,
-                taken,
-                signals,
-                ..
-            } = run;
-            if !is_pruned {
-                let executed = result.map(|()| {
-                    (
-                        Successor {
-                            state,
-                            faults,
-                            lagged: inexact_class,
-                            taken,
-                        },
-                        signals,
-                    )
-                });
-                visit(event.clone().with(chooser.chosen), executed, &seen);
+            if !run.is_pruned {
+                let (chosen, seen) = (take(&mut run.chooser.chosen), take(&mut run.seen));
+                visit(
+                    event.clone().with(chosen),
+                    result.map(|()| run.finish()),
+                    &seen,
+                );
             }
         }
         is_cut
@@ -84,26 +100,28 @@ impl Interpreter {
         latest_id: &mut u16,
         seen: &mut Vec<Observation>,
     ) -> Fallible<Executed> {
-        let mut next = state.clone();
-        let (faults, inexact_class, taken, signals) = {
-            let script = event.choices().cloned().unwrap_or_default();
-            let mut run = Run::new(self, &mut next, seen, script, highest);
-            run.latest_id = *latest_id;
-            run.dispatch(event)?;
-            *latest_id = run.latest_id;
-            (run.faults, run.inexact_class, run.taken, run.signals)
-        };
-        let successor = Successor {
-            state: next,
-            faults,
-            lagged: inexact_class,
-            taken,
-        };
-        Ok((successor, signals))
+        let script = event.choices().cloned().unwrap_or_default();
+        let mut run = Run::new(self, state, script, highest);
+        (run.latest_id, run.seen) = (*latest_id, take(seen));
+        let result = run.dispatch(event);
+        *seen = take(&mut run.seen);
+        result?;
+        *latest_id = run.latest_id;
+        Ok(run.finish())
     }
 }
 
 impl Run<'_> {
+    fn finish(self) -> Executed {
+        let successor = Successor {
+            state: self.state.0.into_owned(),
+            faults: self.faults,
+            lagged: self.inexact_class,
+            taken: self.taken,
+        };
+        (successor, self.signals)
+    }
+
     pub(super) fn dispatch(&mut self, event: &Event) -> Fallible<()> {
         self.perform(event)?;
         self.follow_timers()?;
@@ -117,7 +135,7 @@ impl Run<'_> {
             Event::Resume(of) => self.resume(*of),
             Event::Act { thread, .. } => self.act(*thread)?,
             Event::Pause(of) => {
-                if let Some(rule) = pause_rule(self.program(), self.state, *of) {
+                if let Some(rule) = pause_rule(self.program(), &self.state, *of) {
                     self.pause(*of, rule);
                 }
             }

@@ -12,14 +12,13 @@ impl Interpreter {
     /// The initial state.
     #[must_use]
     pub fn initial(&self) -> State {
-        let mut state = State::initial(&self.program);
-        let mut seen = Vec::new();
-        let mut run = Run::new(self, &mut state, &mut seen, Choices::new(), &[]);
+        let state = State::initial(&self.program);
+        let mut run = Run::new(self, &state, Choices::new(), &[]);
         // Internal actions can be enabled initially. An error in a guard is reported by the first
         // step, which evaluates it again.
         let _ = run.count_down();
         run.settle().expect("no instant is stored yet");
-        state
+        run.state.0.into_owned()
     }
 }
 

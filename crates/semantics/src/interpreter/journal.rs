@@ -66,10 +66,9 @@ impl Product {
     /// # Errors
     /// On a run-time error in the model.
     pub fn journal(&self, node: &ProductState, event: &Event) -> Result<Vec<Entry>, ModelError> {
-        let (mut state, mut seen) = (node.state.clone(), Vec::new());
         let script = event.choices().cloned().unwrap_or_default();
         let highest = self.highest(node);
-        let mut run = Run::new(&self.world, &mut state, &mut seen, script, &highest);
+        let mut run = Run::new(&self.world, &node.state, script, &highest);
         run.journal = Some(Vec::new());
         run.perform(event)?;
         Ok(run.journal.unwrap_or_default())

@@ -54,6 +54,7 @@ pub use clock_state::{ClockState, ClocksState};
 pub use context::Interpreter;
 pub use event::{Choices, Event};
 pub use evidence::Evidence;
+pub use execute::Workspace;
 pub use observation::{ClearedBy, Observation, ObservedValue, Provenance, Response, Values};
 pub use product::{ObservedStep, Product, ProductState};
 pub use readings::{describe_id, describe_instant, describe_stamp};

@@ -248,7 +248,16 @@ fn remembered(program: &Program, slot: u16, meaning: SlotType) -> Option<Ranked>
 }
 
 /// Visits the scalars and tables within a value.
+#[inline]
 fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
+    match value {
+        Value::Table(_) | Value::Record(_) | Value::List(_) => nested_parts(ty, value, visit),
+        _ => visit(ty, value),
+    }
+}
+
+#[inline(never)]
+fn nested_parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)) {
     match (ty, &mut *value) {
         (Type::Table(_, of), Value::Table(all)) => {
             all.iter_mut().for_each(|part| parts(of, part, visit));
@@ -270,13 +279,13 @@ fn parts(ty: &Type, value: &mut Value, visit: &mut impl FnMut(&Type, &mut Value)
 }
 
 impl State {
-    pub(super) fn highest_ids(&self) -> Vec<u16> {
-        let mut highest = Vec::new();
+    pub(super) fn highest_id(&self, of: u8) -> u16 {
+        let mut highest = 0;
         self.visit_values(&mut |value| {
-            if let Value::Id { pool, number } = value {
-                let pool = usize::from(*pool);
-                highest.resize(highest.len().max(pool + 1), 0);
-                highest[pool] = highest[pool].max(*number);
+            if let Value::Id { pool, number } = *value
+                && pool == of
+            {
+                highest = highest.max(number);
             }
         });
         highest

@@ -7,6 +7,7 @@ use fencepost_language::program::{ClassId, ClientId, CodeId, PauseTarget, Pc, Pr
 
 use super::counter::note_maximum;
 use super::cutoff::{Cutoff, Cutoffs};
+use super::execute::Workspace;
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
@@ -237,12 +238,25 @@ impl Product {
         event: &Event,
         cutoffs: &Cutoffs,
     ) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
-        let mut outcomes = Vec::new();
+        self.outcomes_in(&mut Workspace::default(), node, highest, event, cutoffs)
+    }
+
+    /// [`Product::outcomes`], for a caller that executes many events.
+    pub fn outcomes_in(
+        &self,
+        workspace: &mut Workspace,
+        node: &ProductState,
+        highest: &[u16],
+        event: &Event,
+        cutoffs: &Cutoffs,
+    ) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
+        let mut outcomes = Vec::with_capacity(1);
         self.world.each_outcome(
             &node.state,
             event,
             highest,
             cutoffs,
+            workspace,
             &mut |event, executed, seen| {
                 let observed = executed.and_then(|executed| {
                     let mut observed = self.monitor(node, &event, executed, seen, 0)?;

@@ -1,7 +1,10 @@
 //! The execution context of one event: the state being changed, scripted nondeterministic choices,
 //! emitted observations, and run-time errors.
 
-use fencepost_language::program::{ClassId, CodeId, LockId, Pc, Program, ThreadId};
+use std::borrow::Cow;
+use std::ops::{Deref, DerefMut};
+
+use fencepost_language::program::{ClassId, CodeId, DeadVariables, LockId, Pc, Program, ThreadId};
 use fencepost_language::syntax::ast::Span;
 
 use super::cutoff::Cutoff;
@@ -86,14 +89,39 @@ impl Chooser {
     }
 }
 
+/// A state that is copied when it is first changed, so that a condition needs no copy.
+pub(super) struct CopyOnWrite<'a>(pub(super) Cow<'a, State>);
+
+impl Deref for CopyOnWrite<'_> {
+    type Target = State;
+
+    fn deref(&self) -> &State {
+        &self.0
+    }
+}
+
+impl DerefMut for CopyOnWrite<'_> {
+    #[inline]
+    fn deref_mut(&mut self) -> &mut State {
+        match self.0 {
+            Cow::Owned(ref mut state) => state,
+            Cow::Borrowed(_) => self.0.to_mut(),
+        }
+    }
+}
+
 pub(super) struct Run<'a> {
     program: &'a Program,
     pub(super) keeps_everything: bool,
-    pub(super) state: &'a mut State,
-    pub(super) seen: &'a mut Vec<Observation>,
+    /// The state when the event began.
+    pub(super) before: &'a State,
+    pub(super) state: CopyOnWrite<'a>,
+    pub(super) seen: Vec<Observation>,
     pub(super) chooser: Chooser,
     /// The highest number of each class when the event began.
-    pub(super) highest: Vec<u16>,
+    pub(super) highest: &'a [u16],
+    /// [`Program::forget_when_stopped`] for each thread, or empty if the caller has not kept that.
+    pub(super) dead_when_stopped: &'a [DeadVariables],
     pub(super) faults: u32,
     pub(super) inexact_class: Option<ClassId>,
     /// Whether the event exceeded a bound and must be discarded.
@@ -107,8 +135,6 @@ pub(super) struct Run<'a> {
     pub(super) lost: Vec<usize>,
     /// The number of the latest id that was made in this event.
     pub(super) latest_id: u16,
-    /// The highest id of each pool when the event began.
-    pub(super) highest_ids: Vec<u16>,
     /// The guard that has removed the event, if one has.
     pub(super) cutoff: Option<Cutoff>,
     /// Values that were written since the snapshots in the caller's locals were last marked outdated.
@@ -144,37 +170,28 @@ pub(super) enum Executor {
 impl<'a> Run<'a> {
     pub(super) fn new(
         interpreter: &'a Interpreter,
-        state: &'a mut State,
-        seen: &'a mut Vec<Observation>,
+        before: &'a State,
         script: Choices,
-        highest: &[u16],
+        highest: &'a [u16],
     ) -> Run<'a> {
-        let run = Run::for_condition(&interpreter.program, state, seen, highest);
-        Run {
-            keeps_everything: interpreter.keeps_everything,
-            highest_ids: run.state.highest_ids(),
-            chooser: Chooser {
-                script,
-                ..Chooser::default()
-            },
-            ..run
-        }
+        let mut run = Run::for_condition(&interpreter.program, before);
+        run.keeps_everything = interpreter.keeps_everything;
+        (run.chooser.script, run.highest) = (script, highest);
+        run
     }
 
     /// As [`Run::new`], for evaluating a condition only.
-    pub(super) fn for_condition(
-        program: &'a Program,
-        state: &'a mut State,
-        seen: &'a mut Vec<Observation>,
-        highest: &[u16],
-    ) -> Run<'a> {
+    #[inline]
+    pub(super) fn for_condition(program: &'a Program, before: &'a State) -> Run<'a> {
         Run {
             program,
             keeps_everything: false,
-            state,
-            seen,
+            before,
+            state: CopyOnWrite(Cow::Borrowed(before)),
+            seen: Vec::new(),
             chooser: Chooser::default(),
-            highest: highest.to_vec(),
+            highest: &[],
+            dead_when_stopped: &[],
             faults: 0,
             inexact_class: None,
             is_pruned: false,
@@ -182,7 +199,6 @@ impl<'a> Run<'a> {
             depth: 0,
             lost: Vec::new(),
             latest_id: 0,
-            highest_ids: Vec::new(),
             cutoff: None,
             written: Vec::new(),
             signals: Vec::new(),

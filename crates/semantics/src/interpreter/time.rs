@@ -43,7 +43,8 @@ impl Run<'_> {
     pub(super) fn tick(&mut self) -> Fallible<()> {
         self.emit(Observation::Ticked);
         self.tick_of_clocks();
-        self.state.shrink_gaps(self.program());
+        let program = self.program();
+        self.state.shrink_gaps(program);
         let queues = self.state.clients.iter_mut().flat_map(|it| &mut it.notices);
         for pending in queues.flatten() {
             pending.late = pending.late.map(|late| late.saturating_sub(1));

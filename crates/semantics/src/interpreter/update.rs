@@ -311,7 +311,7 @@ impl Run<'_> {
                 kept(&snapshot)
             }
         };
-        super::snapshots::outdate(self.state, frame, data);
+        super::snapshots::outdate(&mut self.state, frame, data);
         self.written.push(data);
         if let Some(thread) = thread_of(frame.executor) {
             self.emit(Observation::Wrote { thread, data, from });

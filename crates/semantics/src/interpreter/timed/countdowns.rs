@@ -45,6 +45,7 @@ impl State {
 }
 
 impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
+    #[inline]
     fn one(
         &mut self,
         site: Site,
@@ -162,6 +163,9 @@ impl<F: FnMut(Countdown<'_>)> Visitor<'_, F> {
 
     fn messages(&mut self, state: &mut State) {
         for (link, messages) in self.program.network.links.iter().zip(&mut state.letters) {
+            if messages.is_empty() {
+                continue;
+            }
             let thread = link.from.thread;
             let delay = self
                 .program

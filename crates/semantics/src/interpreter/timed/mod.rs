@@ -26,6 +26,8 @@ mod symmetry;
 mod transposition;
 mod wakeups;
 
+use std::hash::{Hash, Hasher};
+
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_language::program::{ClientId, LockId, PauseTarget, ServerId, ServiceId, ThreadId};
@@ -36,7 +38,7 @@ pub(super) use settle::interval;
 pub use symmetry::{Interchangeable, Permutation, Symmetry};
 
 /// A running timer.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Timer {
     /// What it measures. If it is shared, the first of its uses.
@@ -57,6 +59,17 @@ pub struct Timer {
     pub age: Nanos,
     /// The leases of the monitors' ledger that are live while it runs.
     promises: SmallVec<[(LockId, ServerId, ClientId); 2]>,
+}
+
+// Every edge of a search hashes its timers, and one word is much faster than a dozen.
+impl Hash for Timer {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        let times = [self.most, self.ahead, self.back, self.slack, self.age];
+        let mixed = times
+            .iter()
+            .fold(self.least, |all, it| all.rotate_left(11) ^ it);
+        (self.site, mixed).hash(hasher);
+    }
 }
 
 /// What a timer measures.

@@ -151,7 +151,7 @@ impl Run<'_> {
         let mut ready = SmallVec::new();
         for id in (0..).take(program.threads.len()) {
             let has_stepped = std::mem::take(&mut self.state.threads[usize::from(id)].acted);
-            if self.state.is_due_in_place(program, id) {
+            if self.state.is_due(program, id) {
                 ready.push((Site::Step(id), has_stepped));
             }
         }
