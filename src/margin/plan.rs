@@ -168,6 +168,9 @@ impl<'a> Plan<'a> {
     /// # Errors
     /// Otherwise.
     pub fn validate(&self, range: Range) -> Result<(), RequestError> {
+        if self.by_name.is_empty() && matches!(self.check_at(range.start), Ok(Some(_))) {
+            return Ok(());
+        }
         let mut near = range.around(range.start, range.from - 1, range.to + 1);
         let start = near
             .find(|it| self.check_at(*it).is_ok())

@@ -24,6 +24,7 @@ pub use compiled::Compiled;
 pub use coverage::Coverage;
 pub use describe::{Described, DescribedGroup, DescribedSlot};
 pub use lower::lower;
+pub use symmetry::interchangeable;
 
 /// The state-space reductions that the compiler applies. All are on by default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

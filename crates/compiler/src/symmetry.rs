@@ -8,10 +8,31 @@ use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
     Program, Service, ServiceId, Type,
 };
+use fencepost_semantics::interpreter::timed::Interchangeable;
+use fencepost_semantics::property::{Monitors, PropertySet, carrier};
 
 use crate::inspect::{
     affects_others, code_has_expr, contains, count_literals, has_expr, has_type, lines,
 };
+use crate::layout::Layout;
+
+/// The clients and servers that a compiled model without properties would permute. This is much faster than compiling it.
+#[must_use]
+pub fn interchangeable(program: &Program) -> Interchangeable {
+    let monitors = Monitors::new(program, carrier::built_in(program, PropertySet::EMPTY));
+    let Ok(Layout { unpermuted, .. }) = Layout::new(program, &monitors, 0) else {
+        return Interchangeable::default();
+    };
+    let names_clients = monitors.names_clients() || unpermuted.contains(&Domain::Client);
+    Interchangeable {
+        clients: if names_clients {
+            Vec::new()
+        } else {
+            clients(program)
+        },
+        services: services(program, &unpermuted),
+    }
+}
 
 /// The sets of two or more interchangeable clients. Each is alone on its node.
 pub(crate) fn clients(program: &Program) -> Vec<Vec<ClientId>> {

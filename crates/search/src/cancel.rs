@@ -97,9 +97,9 @@ impl Deadline {
     }
 
     fn lacks(&self, bytes: usize) -> Option<Limit> {
-        let needed = memory::resident().unwrap_or(0).saturating_add(bytes);
+        let needed = || memory::resident().unwrap_or(0).saturating_add(bytes);
         match self.limits.memory {
-            Some(max) if needed > max => Some(Limit::Memory(max)),
+            Some(max) if needed() > max => Some(Limit::Memory(max)),
             _ => (!memory::can_allocate(bytes.saturating_mul(2))).then_some(Limit::NoMemory),
         }
     }

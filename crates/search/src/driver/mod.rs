@@ -366,7 +366,14 @@ impl<'a> Driver<'a> {
         if has_deadline && bounds.iter().any(|it| findings.cutoffs.contains(it)) {
             findings.cutoffs.insert(Cutoff::Deadline);
         }
-        if program.without_merged_notices().is_some() {
+        let merges_notices = program.without_merged_notices().is_some();
+        // The further searches that these proofs need have only the program's own pauses.
+        if let Some(longest) = &mut findings.longest_pause
+            && (merges_notices || program.with_clock_ranges().is_some())
+        {
+            longest.proved = PropertySet::EMPTY;
+        }
+        if merges_notices {
             let doubtful = findings.unviolated.iter();
             let doubtful = doubtful.map(|it| (it, Undecided::MergedNotices));
             findings.undecided.extend(doubtful);

@@ -3,32 +3,29 @@
 //! A location is a state without the ages of its timers and the rates of its clocks. Its timers are its clocks.
 //! With symmetry reduction, each edge renames its target into a standard order.
 
+use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::hash::{BuildHasher, Hash};
 use std::ops::{Deref, Range};
 use std::rc::Rc;
-use std::sync::Arc;
 
-use fencepost_language::program::timing::{MAX_DURATIONS, Nanos};
 use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
-use fencepost_semantics::interpreter::timed::{
-    Interchangeable, Permutation, Site, Symmetry, Timer,
-};
+use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symmetry, Timer};
 use fencepost_semantics::interpreter::{
-    Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState,
+    Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState, Workspace,
 };
 use foldhash::fast::FixedState;
 use smallvec::SmallVec;
 
 use super::acceleration::{LoopCache, LoopHistory};
 use super::dbm::Window;
-use super::rates::Rates;
 use super::repetition::Repetition;
 use super::states::{States, Table};
 use super::wakeups;
+use super::windows::Windows;
 
 pub(super) type LocationId = usize;
 pub(super) type EdgeId = usize;
@@ -62,16 +59,16 @@ pub(super) struct Automaton {
     effects: Table<Rc<Effect>>,
     /// The location whose actions were last executed, with its state and highest counters.
     source: Option<(LocationId, ProductState, Vec<u16>)>,
+    /// The last target, whose parts the next action reuses.
+    spare: Option<(LocationId, ProductState)>,
+    workspace: Workspace,
     pub(super) coverage: CoverageRecorder,
     /// A counter class whose rank abstraction is inexact.
     pub(super) inexact_ranks: Option<ClassId>,
     /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, skips empty waits, and
     /// delivers plain replies before anything else.
     pub(super) is_relaxed: bool,
-    /// For each list of timers, their windows in true time at any rates.
-    windows: Vec<Rc<[Window]>>,
-    /// The deadline that those windows give to pauses, instead of the program's.
-    pub(super) pause_length: Option<Nanos>,
+    pub(super) windows: Windows,
     pub(super) loop_history: LoopHistory,
     /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
     pub(super) repetitions: HashMap<EdgeId, Repetition>,
@@ -169,7 +166,9 @@ impl Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
             symmetry: Symmetry::new(&product, symmetric),
+            workspace: Workspace::new(&product.world.program),
             product,
+            spare: None,
             merges_wakeups: false,
             has_merged: false,
             states: States::default(),
@@ -180,8 +179,7 @@ impl Automaton {
             source: None,
             inexact_ranks: None,
             is_relaxed: false,
-            windows: Vec::new(),
-            pause_length: None,
+            windows: Windows::default(),
             loop_history: LoopHistory::default(),
             repetitions: HashMap::new(),
             growth: 0,
@@ -192,40 +190,7 @@ impl Automaton {
 
     /// Whether its paths have to be translated before they are executions.
     pub(super) fn is_reduced(&self) -> bool {
-        self.symmetry.is_some() || self.has_merged || self.pause_length.is_some()
-    }
-
-    /// The product in which its paths are executions. `None` if there is no room for the length of its pauses.
-    pub(super) fn executable(&self) -> Option<Product> {
-        let Some(length) = self.pause_length else {
-            return Some(self.product.clone());
-        };
-        let mut program = self.program().clone();
-        let durations = &mut program.timing.as_mut()?.durations;
-        let index = durations.len().try_into().ok();
-        let index = index.filter(|it| *it <= MAX_DURATIONS)?;
-        durations.push(length);
-        for rule in &mut program.adversary.pauses {
-            rule.length = Some(index);
-        }
-        Some(Product::new(&Arc::new(program), self.product.asked))
-    }
-
-    /// Changes the deadline of all pauses.
-    pub(super) fn set_pause_length(&mut self, length: Nanos) {
-        self.pause_length = Some(length);
-        let lists = 0..self.windows.len();
-        self.windows = lists.map(|it| self.windows_of_list(it)).collect();
-    }
-
-    fn windows_of_list(&self, list: usize) -> Rc<[Window]> {
-        let mut timers = self.states.listed_timers(list).to_vec();
-        for timer in &mut timers {
-            if let (Site::Pause(_), Some(length)) = (timer.site, self.pause_length) {
-                timer.most = length;
-            }
-        }
-        Rates::Any.windows(self.program(), &timers)
+        self.symmetry.is_some() || self.has_merged || self.windows.pause_length.is_some()
     }
 
     /// Counts a new location or zone, and cancels the search at the memory limit.
@@ -238,9 +203,10 @@ impl Automaton {
 
     /// Cancels the search unless there is room for an algorithm on the graph.
     pub(super) fn reserve_for_graph(&self) {
-        crate::cancel::reserve(
-            HEADROOM + BYTES_PER_ELEMENT * (self.locations() + self.edges.len()),
-        );
+        let bytes = BYTES_PER_ELEMENT * (self.locations() + self.edges.len());
+        if bytes > HEADROOM / 4 {
+            crate::cancel::reserve(HEADROOM + bytes);
+        }
     }
 
     pub(super) fn locations(&self) -> usize {
@@ -253,7 +219,7 @@ impl Automaton {
 
     /// The windows of a location's timers, in true time at any rates.
     pub(super) fn windows(&self, id: LocationId) -> &Rc<[Window]> {
-        &self.windows[self.locations[id].timers]
+        &self.windows.of_list[self.locations[id].timers]
     }
 
     pub(super) fn actions(&self, id: LocationId) -> &[Action] {
@@ -266,9 +232,9 @@ impl Automaton {
     }
 
     /// A caller that has the location's state saves its reassembly.
-    fn listed(&self, id: LocationId, node: Option<ProductState>) -> &Rc<Actions> {
+    fn listed(&self, id: LocationId, node: Option<&ProductState>) -> &Rc<Actions> {
         self.locations[id].actions.get_or_init(|| {
-            let node = node.unwrap_or_else(|| self.state(id));
+            let node = node.map_or_else(|| Cow::Owned(self.state(id)), Cow::Borrowed);
             let (events, may_wait) = match node.is_mistake {
                 true => (Vec::new(), false),
                 false => self.product.untimed_events(&node),
@@ -345,9 +311,8 @@ impl Automaton {
         let id = self.states.insert(node, similar);
         if id == self.locations.len() {
             let timers = self.states.timer_list(id);
-            if timers == self.windows.len() {
-                self.windows.push(self.windows_of_list(timers));
-            }
+            self.windows
+                .extend(&self.product.world.program, &self.states);
             self.locations.push(Location {
                 timers,
                 actions: OnceCell::new(),
@@ -378,23 +343,29 @@ impl Automaton {
 
     /// Appends the edges of an action.
     fn execute(&mut self, from: LocationId, action: &Action) -> Box<Findings> {
-        let source = self.source.take().filter(|it| it.0 == from);
-        let (_, source, highest) = source.unwrap_or_else(|| {
-            let mut node = self.state(from);
-            let highest = self.product.highest_in_place(&mut node);
-            (from, node, highest)
-        });
+        let (source, highest) = match self.source.take() {
+            Some((at, node, highest)) if at == from => (node, highest),
+            other => {
+                let mut node = self.states.get_from(other.map(|it| (it.0, it.1)), from);
+                let highest = self.product.highest_in_place(&mut node);
+                (node, highest)
+            }
+        };
+        self.workspace.copy = Some(self.states.get_from(self.spare.take(), from).state);
         let mut findings = Box::<Findings>::default();
         let (product, cutoffs) = (&self.product, &findings.cutoffs);
         let wakes = source.state.woken_by(self.program(), &action.event);
         let is_postponed = action
             .guard
             .is_some_and(|it| source.state.timers[it].slack > 0);
-        let mut outcomes = Vec::new();
-        for (event, result) in product.outcomes(&source, &highest, &action.event, cutoffs) {
+        let (workspace, mut outcomes) = (&mut self.workspace, Vec::with_capacity(1));
+        for (event, result) in
+            product.outcomes_in(workspace, &source, &highest, &action.event, cutoffs)
+        {
             match (&result, wakes.filter(|_| is_postponed)) {
                 (Ok(step), Some(thread)) if wakeups::has_woken(step, thread) => {
-                    let all = wakeups::continuations(product, step, thread, &highest, cutoffs);
+                    let all =
+                        wakeups::continuations(product, workspace, step, thread, &highest, cutoffs);
                     outcomes.extend(all.into_iter().map(|it| (event.clone(), Some(it.0), it.1)));
                 }
                 _ => outcomes.push((event, None, result)),
@@ -423,8 +394,9 @@ impl Automaton {
             let to = self.intern(&mut node, Some(from));
             // A search follows faults last, if at all.
             if faults == 0 {
-                self.listed(to, Some(node));
+                self.listed(to, Some(&node));
             }
+            self.spare = Some((to, node));
             self.add_edge(from, to, effect);
         }
         self.source = Some((from, source, highest));
@@ -462,6 +434,12 @@ impl Automaton {
         let effect = share(&mut self.effects, effect);
         self.edges.push(Edge { from, to, effect });
         self.edges.len() - 1
+    }
+
+    /// The edges of an action, if a search has taken it.
+    pub(super) fn taken_edges(&self, from: LocationId, action: usize) -> Option<Range<EdgeId>> {
+        let result = self.locations[from].results.get(action)?;
+        result.edges.clone().filter(|_| result.findings.is_none())
     }
 
     /// As [`Automaton::edges_of`], and records the action's coverage and cutoffs.

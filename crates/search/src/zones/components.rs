@@ -88,12 +88,13 @@ impl Acceptance<'_> {
     /// The candidate components among the edges that a complete search has taken.
     pub(super) fn components(&self, automaton: &Automaton, reachable: &Reach) -> Vec<Component> {
         automaton.reserve_for_graph();
+        let allowed = Vec::from_iter((0..automaton.locations()).map(|it| self.allows_location(it)));
+        let edges = reachable
+            .taken()
+            .filter(|it| allowed[automaton.edges[*it].from]);
         let whole = Component {
-            locations: (0..automaton.locations())
-                .filter(|it| self.allows_location(*it))
-                .collect(),
-            edges: reachable
-                .taken()
+            locations: (0..allowed.len()).filter(|it| allowed[*it]).collect(),
+            edges: edges
                 .filter(|it| self.allows_edge(automaton, *it))
                 .collect(),
         };
@@ -171,18 +172,22 @@ impl Component {
         self.edges.binary_search(&edge).is_ok()
     }
 
-    fn strongly_connected(&self, automaton: &Automaton) -> Vec<Component> {
-        let mut graph = DiGraph::<(), (), usize>::default();
-        let nodes: Vec<_> = self.locations.iter().map(|_| graph.add_node(())).collect();
-        let ends = |edge: EdgeId| {
-            let position = |at| self.locations.binary_search(at).ok();
-            Some((
-                edge,
-                position(&automaton.edges[edge].from)?,
-                position(&automaton.edges[edge].to)?,
-            ))
+    /// Each edge between two of its locations, with their positions.
+    fn positioned_edges(&self, automaton: &Automaton) -> Vec<(EdgeId, usize, usize)> {
+        let positions: HashMap<_, _, FixedState> =
+            self.locations.iter().copied().zip(0..).collect();
+        let ends = |id: &EdgeId| {
+            let edge = &automaton.edges[*id];
+            Some((*id, *positions.get(&edge.from)?, *positions.get(&edge.to)?))
         };
-        let edges: Vec<_> = self.edges.iter().filter_map(|it| ends(*it)).collect();
+        self.edges.iter().filter_map(ends).collect()
+    }
+
+    /// Leaves out single locations that have a timer and no edge to end it.
+    fn strongly_connected(&self, automaton: &Automaton) -> Vec<Component> {
+        let edges = self.positioned_edges(automaton);
+        let mut graph = DiGraph::<(), ()>::with_capacity(self.locations.len(), edges.len());
+        let nodes: Vec<_> = self.locations.iter().map(|_| graph.add_node(())).collect();
         graph.extend_with_edges(edges.iter().map(|it| (nodes[it.1], nodes[it.2])));
         let (mut parts, mut part_of) = (Vec::new(), vec![0; nodes.len()]);
         for mut members in petgraph::algo::kosaraju_scc(&graph) {
@@ -205,29 +210,41 @@ impl Component {
         {
             parts[part_of[from]].edges.push(edge);
         }
+        parts.retain(|it| !it.edges.is_empty() || automaton.timers(it.locations[0]).is_empty());
         parts
     }
 
     /// Removes the locations with a timer that no path in the component ends: time cannot pass its deadline.
     fn remove_blocked(&mut self, automaton: &Automaton) -> bool {
-        let mut incoming: HashMap<LocationId, Vec<_>, FixedState> = HashMap::default();
-        let mut waiting = Vec::new();
-        for edge in self.edges.iter().map(|it| &automaton.edges[*it]) {
-            incoming.entry(edge.to).or_default().push(edge);
-            let ended =
-                (0..automaton.timers(edge.from).len()).filter(|it| edge.carry(*it).is_none());
-            waiting.extend(ended.map(|it| (edge.from, it)));
+        let counts = self.locations.iter().map(|it| automaton.timers(*it).len());
+        let mut can_end = Vec::from_iter(counts.map(|it| vec![false; it]));
+        let (mut incoming, mut waiting) = (vec![Vec::new(); can_end.len()], Vec::new());
+        for (edge, from, to) in self.positioned_edges(automaton) {
+            let edge = &automaton.edges[edge];
+            incoming[to].push((from, &edge.origins[..]));
+            for (timer, ends) in can_end[from].iter_mut().enumerate() {
+                if !*ends && edge.carry(timer).is_none() {
+                    *ends = true;
+                    waiting.push((from, timer));
+                }
+            }
         }
-        let mut can_end = HashSet::with_hasher(FixedState::default());
         while let Some((at, timer)) = waiting.pop() {
-            if can_end.insert((at, timer)) {
-                let edges = incoming.get(&at).into_iter().flatten();
-                waiting.extend(edges.filter_map(|it| Some((it.from, it.origins().nth(timer)??))));
+            for (from, origins) in &incoming[at] {
+                if let Some(origin) = usize::from(origins[timer]).checked_sub(1)
+                    && !std::mem::replace(&mut can_end[*from][origin], true)
+                {
+                    waiting.push((*from, origin));
+                }
             }
         }
         let before = self.locations.len();
-        self.locations
-            .retain(|at| (0..automaton.timers(*at).len()).all(|it| can_end.contains(&(*at, it))));
+        let kept = self
+            .locations
+            .iter()
+            .zip(can_end)
+            .filter(|it| !it.1.contains(&false));
+        self.locations = kept.map(|it| *it.0).collect();
         self.locations.len() < before
     }
 

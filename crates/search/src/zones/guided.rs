@@ -162,7 +162,9 @@ impl<'a> Guided<'a> {
             crate::cancel::report(progress, false);
             for (id, zone) in self
                 .abstraction
-                .successors(automaton, location, &zone, &|_, _| true)
+                .successors(automaton, location, &zone, &|_, edge| {
+                    self.distances.is_finite(edge.to)
+                })
             {
                 let edge = &automaton.edges[id];
                 self.add(

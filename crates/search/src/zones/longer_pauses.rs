@@ -11,14 +11,14 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::property::PropertySet;
 
-use super::Answer;
 use super::acceleration::Loops;
-use super::automaton::{Automaton, LocationId};
+use super::automaton::{Automaton, EdgeId, LocationId};
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::Reach;
-use super::safety::Goal;
+use super::safety;
 use super::sketch::Sketch;
+use super::windows::Windows;
 
 /// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
 const EXCESSES: [Nanos; 3] = [1, 8, 64];
@@ -55,7 +55,7 @@ pub fn pause_length(program: &Program) -> Option<Nanos> {
 /// What a search with longer pauses adds to the base, up to its first suspects.
 struct Trial {
     length: Nanos,
-    reach: Reach,
+    edges: Vec<EdgeId>,
     suspects: Vec<LocationId>,
 }
 
@@ -66,6 +66,8 @@ struct Search<'a> {
     /// Its locations in which a pause lasts.
     paused: Vec<LocationId>,
     delivers_first: bool,
+    /// The last trial that has reached a suspect while a pause was shortened.
+    shortest: Option<Trial>,
 }
 
 /// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
@@ -107,13 +109,10 @@ pub(super) fn longest(
     ))
 }
 
-/// The properties that a complete search without suspects proves, with no bound and no further search by the driver.
+/// The properties that a complete search without suspects proves with no bound.
 fn proved(automaton: &Automaton) -> PropertySet {
-    let (product, program) = (&automaton.product, automaton.program());
-    let is_exact = automaton.inexact_ranks.is_none()
-        && product.cutoffs.met().next().is_none()
-        && program.without_merged_notices().is_none()
-        && program.with_clock_ranges().is_none();
+    let product = &automaton.product;
+    let is_exact = automaton.inexact_ranks.is_none() && product.cutoffs.met().next().is_none();
     match is_exact {
         true => product.asked,
         false => PropertySet::EMPTY,
@@ -139,13 +138,14 @@ impl<'a> Search<'a> {
             base: Rc::new(base),
             // Pauses far beyond the edge can add very many locations, so a search like the scout's comes first.
             delivers_first: true,
+            shortest: None,
             automaton,
         })
     }
 
     /// Searches the locations that have a distance, or all of them. `None` if it reaches a fixed point without a suspect.
     fn run(&mut self, length: Nanos, within: Option<&Distances>) -> Option<Trial> {
-        self.automaton.set_pause_length(length);
+        self.set_length(length);
         let contains = |at| within.is_none_or(|it| it.is_finite(at));
         let sources = self.paused.iter().copied().filter(|it| contains(*it));
         let mut reach = Reach::resumed(self.automaton, &self.base, sources);
@@ -167,9 +167,9 @@ impl<'a> Search<'a> {
                 reach.explore(self.automaton, at, &|_, edge| contains(edge.to));
             }
         }
-        (!suspects.is_empty()).then_some(Trial {
+        (!suspects.is_empty()).then(|| Trial {
             length,
-            reach,
+            edges: reach.taken().collect(),
             suspects,
         })
     }
@@ -178,11 +178,10 @@ impl<'a> Search<'a> {
     fn shorten(&mut self, trial: Trial, mut safe: Nanos, resolution: Nanos) -> Nanos {
         let Trial {
             mut length,
-            reach,
+            edges,
             suspects,
         } = trial;
-        let within = Distances::to(self.automaton, reach.taken(), &suspects);
-        drop(reach);
+        let within = Distances::to(self.automaton, edges.into_iter(), &suspects);
         // The first trial usually comes close to the edge, so later ones descend in growing strides.
         let mut stride = if self.delivers_first {
             Nanos::MAX
@@ -198,33 +197,39 @@ impl<'a> Search<'a> {
             let target = next.max(target - target % resolution);
             stride = stride.saturating_mul(8);
             match self.run(target, Some(&within)) {
-                Some(_) => length = target,
+                Some(trial) => (length, self.shortest) = (target, Some(trial)),
                 None => safe = target,
             }
         }
     }
 
     fn refute(&mut self, length: Nanos) -> Option<Sketch> {
-        let trial = self.run(length, None)?;
+        let known = self.shortest.take().filter(|it| it.length == length);
+        known.and_then(|it| self.sketch(&it)).or_else(|| {
+            let trial = self.run(length, None)?;
+            self.sketch(&trial)
+        })
+    }
+
+    fn set_length(&mut self, length: Nanos) {
+        let automaton = &mut *self.automaton;
+        automaton.windows = Windows::new(automaton.program(), &automaton.states, Some(length));
+    }
+
+    fn sketch(&mut self, trial: &Trial) -> Option<Sketch> {
+        self.set_length(trial.length);
         let states = &self.automaton.states;
         let violated = |at: LocationId| states.remainder(at).violated;
         let property = violated(trial.suspects[0]).iter().next()?;
         let suspects = trial.suspects.iter().copied();
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));
-        let edges = self.base.taken().chain(trial.reach.taken());
+        let edges = self.base.taken().chain(trial.edges.iter().copied());
         let distances = Distances::to(self.automaton, edges, &suspects);
-        let goal = Goal {
-            contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
-            faults: distances.fewest_faults()?,
-            distances,
-        };
-        [Loops::WithoutFaults, Loops::All]
-            .into_iter()
-            .find_map(|loops| match goal.probe(self.automaton, loops) {
-                Answer::Found(mut witness, _) => {
-                    Sketch::of(&mut witness, property, &self.automaton.product, false)
-                }
-                Answer::Impossible | Answer::Undecided => None,
-            })
+        let (faults, levels) = (
+            distances.fewest_faults()?,
+            [Loops::WithoutFaults, Loops::All],
+        );
+        let mut witness = safety::refute(self.automaton, property, distances, faults, &levels)?;
+        Sketch::of(&mut witness, property, &self.automaton.product, false)
     }
 }

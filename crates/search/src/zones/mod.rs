@@ -30,6 +30,7 @@ mod symmetry;
 mod times;
 mod unroll;
 mod wakeups;
+mod windows;
 mod witness;
 
 use std::sync::Arc;
@@ -136,8 +137,9 @@ impl Engine for Zones {
                 }
                 let is_safe =
                     is_complete && findings.unviolated == pass.asked && pass.liveness().is_empty();
+                let is_built_in = program.properties.selected.is_none();
                 // If a limit stops this, the next search meets it again.
-                if let Some(range) = pass.hints.pauses.filter(|_| is_safe)
+                if let Some(range) = pass.hints.pauses.filter(|_| is_safe && is_built_in)
                     && let Ok(Some((longest, sketch))) =
                         deadline.run(|| longer_pauses::longest(&mut automaton, reach, range))
                 {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_semantics::interpreter::timed::Interchangeable;
+use fencepost_semantics::property::Property;
 
 use super::Answer;
 use super::acceleration::Loops;
@@ -27,6 +28,27 @@ pub(super) struct Goal<'a> {
     pub(super) distances: Distances,
     /// A lower bound on the faults that it takes.
     pub(super) faults: u32,
+}
+
+/// An execution that violates a property, if one is easy to find along the distances. `faults` is a lower bound.
+pub(super) fn refute(
+    automaton: &mut Automaton,
+    property: Property,
+    distances: Distances,
+    faults: u32,
+    levels: &[Loops],
+) -> Option<Witness> {
+    let goal = Goal {
+        contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
+        distances,
+        faults,
+    };
+    levels
+        .iter()
+        .find_map(|loops| match goal.probe(automaton, *loops) {
+            Answer::Found(witness, _) => Some(witness),
+            Answer::Impossible | Answer::Undecided => None,
+        })
 }
 
 impl Goal<'_> {
@@ -152,12 +174,12 @@ impl Goal<'_> {
         }
         let product = match automaton.symmetry {
             Some(_) => automaton.product.clone(),
-            None => automaton.executable()?,
+            None => automaton.windows.applied_to(&automaton.product)?,
         };
         let mut full = Automaton::new(product, &Interchangeable::default());
         let witness = if automaton.symmetry.is_some() {
             full.merges_wakeups = automaton.merges_wakeups;
-            full.pause_length = automaton.pause_length;
+            full.windows.pause_length = automaton.windows.pause_length;
             let path = symmetry::lift(automaton, path, &mut full);
             debug_assert!(path.is_some(), "renaming commutes with every event");
             self.witness(&mut full, &path?, loops)

@@ -7,12 +7,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_semantics::property::Property;
 
-use super::Answer;
 use super::acceleration::Loops;
 use super::automaton::{Automaton, LocationId};
 use super::guided::Distances;
 use super::reach::{Join, Reach};
-use super::safety::Goal;
+use super::safety;
 use super::successor::Abstraction;
 use super::witness::Witness;
 
@@ -46,14 +45,7 @@ impl Scout {
     /// An execution that violates a property, among what has been explored.
     pub(super) fn refute(&self, automaton: &mut Automaton, property: Property) -> Option<Witness> {
         let suspects = Vec::from_iter(self.suspects.get(&property)?.iter().copied());
-        let goal = Goal {
-            contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
-            distances: Distances::to(automaton, self.reach.taken(), &suspects),
-            faults: 0,
-        };
-        match goal.probe(automaton, Loops::All) {
-            Answer::Found(witness, _) => Some(witness),
-            Answer::Impossible | Answer::Undecided => None,
-        }
+        let distances = Distances::to(automaton, self.reach.taken(), &suspects);
+        safety::refute(automaton, property, distances, 0, &[Loops::All])
     }
 }

@@ -57,6 +57,13 @@ impl<T: Clone + Eq + Hash> Parts<T> {
             .map(|it| self.table[it].clone())
             .collect()
     }
+
+    /// Replaces the parts whose old and new numbers differ.
+    fn update(&self, list: &mut [T], numbers: &mut impl Iterator<Item = (u32, u32)>) {
+        for (part, (_, new)) in list.iter_mut().zip(numbers).filter(|(_, it)| it.0 != it.1) {
+            part.clone_from(&self.table[new as usize]);
+        }
+    }
 }
 
 /// Comparing with a likely number is faster than hashing.
@@ -110,9 +117,32 @@ impl States {
         node
     }
 
+    /// As [`States::get`], but reuses the parts that another state of the set has in common with it.
+    pub(super) fn get_from(&self, other: Option<(usize, ProductState)>, id: usize) -> ProductState {
+        let key = &self.keys[id];
+        let Some((other, mut node)) = other.filter(|it| self.keys[it.0][0] == key[0]) else {
+            return self.get(id);
+        };
+        let (old, state) = (&self.keys[other], &mut node.state);
+        if old[1] != key[1] {
+            state.timers.clone_from(&self.timers[key[1] as usize]);
+        }
+        node.memory.clone_from(&self.memories[key[2] as usize]);
+        let mut numbers = old[3..].iter().copied().zip(key[3..].iter().copied());
+        self.threads.update(&mut state.threads, &mut numbers);
+        self.services.update(&mut state.services, &mut numbers);
+        self.clients.update(&mut state.clients, &mut numbers);
+        self.links.update(&mut state.letters, &mut numbers);
+        node
+    }
+
     /// A state without its timers, monitors, threads, services, clients and messages.
     pub(super) fn remainder(&self, id: usize) -> &ProductState {
         &self.remainders[self.keys[id][0] as usize]
+    }
+
+    pub(super) fn timer_lists(&self) -> usize {
+        self.timers.len()
     }
 
     pub(super) fn listed_timers(&self, list: usize) -> &[Timer] {

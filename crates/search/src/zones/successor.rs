@@ -154,6 +154,8 @@ impl Abstraction {
     ) -> Vec<(EdgeId, Zone)> {
         crate::cancel::checkpoint();
         automaton.note_growth();
+        // Most actions need this part, and then no copy of their own.
+        let before_expiries = self.enable(automaton, at, None, zone);
         // Following an edge may execute actions of other locations, so all of this one's come first.
         let mut enabled = SmallVec::<[_; 16]>::new();
         let actions = automaton.actions(at);
@@ -167,7 +169,15 @@ impl Abstraction {
             .then(|| actions.iter().position(is_delivery));
         for action in first.flatten().map_or(0..actions.len(), |it| it..it + 1) {
             let guard = automaton.actions(at)[action].guard;
-            if let Some(zone) = self.enable(automaton, at, guard, zone) {
+            let known = automaton.taken_edges(at, action);
+            if known.is_some_and(|mut edges| !edges.any(|it| allows(it, &automaton.edges[it]))) {
+                continue;
+            }
+            let zone = match guard.is_some_and(|it| automaton.timers(at)[it].site.is_half_open()) {
+                true => Some(zone),
+                false => before_expiries.as_deref(),
+            };
+            if let Some(zone) = zone.and_then(|it| self.enable(automaton, at, guard, it)) {
                 enabled.push((automaton.take(at, action), zone));
             }
         }

@@ -1,21 +1,12 @@
 //! Connects an automaton that is reduced by symmetry to the full one, in which counterexamples are built.
 
-use std::sync::Arc;
-
-use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
-use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::PropertySet;
 
 use super::automaton::{Automaton, EdgeId, INITIAL};
 
 /// The clients and servers that the explicit search would reduce. Its conditions do not depend on the kind of time.
-pub(super) fn interchangeable(program: &Arc<Program>) -> Interchangeable {
-    let options = Options {
-        merges_servers: false,
-        ..Options::default()
-    };
+pub(super) fn interchangeable(program: &Program) -> Interchangeable {
     let mut in_ticks = Program::clone(program);
     in_ticks.timing = None;
     // A fault that never happens tells no clients apart.
@@ -24,14 +15,7 @@ pub(super) fn interchangeable(program: &Arc<Program>) -> Interchangeable {
         let lines = &mut in_ticks.codes[usize::from(fault.code)].lines;
         lines.fill(Instruction::End);
     }
-    let compiled = Compiled::new(&Arc::new(in_ticks), PropertySet::EMPTY, options);
-    compiled.map_or_else(
-        |_| Interchangeable::default(),
-        |it| Interchangeable {
-            clients: it.like_clients().to_vec(),
-            services: it.like_servers().to_vec(),
-        },
-    )
+    fencepost_compiler::interchangeable(&in_ticks)
 }
 
 /// The path of the `full` automaton that a path of the `reduced` one stands for.

@@ -6,7 +6,7 @@
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::interpreter::{Event, ModelError, ObservedStep, Product};
+use fencepost_semantics::interpreter::{Event, ModelError, ObservedStep, Product, Workspace};
 
 /// Whether an event has made a thread ready.
 pub(super) fn has_woken(step: &ObservedStep, thread: ThreadId) -> bool {
@@ -17,20 +17,15 @@ pub(super) fn has_woken(step: &ObservedStep, thread: ThreadId) -> bool {
 /// The steps and pauses that can follow the wake-up of a thread, each combined with it.
 pub(super) fn continuations(
     product: &Product,
+    workspace: &mut Workspace,
     wakeup: &ObservedStep,
     thread: ThreadId,
     highest: &[u16],
     cutoffs: &Cutoffs,
 ) -> Vec<(Event, Result<ObservedStep, ModelError>)> {
-    let pauses = product.world.program.pauses_of_thread(thread);
-    let (mut events, _) = product.untimed_events(&wakeup.node);
-    events.retain(|it| match it {
-        Event::Act { thread: own, .. } => *own == thread,
-        Event::Pause(target) => pauses.contains(target),
-        _ => false,
-    });
+    let events = product.world.steps_and_pauses(&wakeup.node.state, thread);
     let outcomes = events
         .iter()
-        .flat_map(|it| product.outcomes(&wakeup.node, highest, it, cutoffs));
+        .flat_map(|it| product.outcomes_in(workspace, &wakeup.node, highest, it, cutoffs));
     outcomes.collect()
 }
