@@ -32,6 +32,8 @@ pub(super) struct Term {
     /// `None` for a constant.
     pub(super) key: Option<String>,
     pub(super) coefficient: Fraction,
+    /// The parts of the coefficient that come from clocks of different rates, which are written apart.
+    pub(super) by_rate: Vec<Fraction>,
     /// The duration in the counterexample.
     pub(super) value: i64,
     /// The model rounds the key down to a multiple of this.
@@ -51,6 +53,13 @@ impl Term {
     fn at(&self, value: i64) -> i128 {
         let (numerator, denominator) = self.coefficient.terms();
         i128::from(value) * i128::from(numerator) / i128::from(denominator)
+    }
+
+    fn parts(&self) -> impl Iterator<Item = Term> {
+        self.by_rate.iter().map(|it| Term {
+            coefficient: *it,
+            ..self.clone()
+        })
     }
 
     fn in_names(&self) -> String {
@@ -124,8 +133,11 @@ impl Inequality {
 
     fn written(&self, term: fn(&Term) -> String) -> String {
         let [left, right] = [1, -1].map(|sign| {
-            let terms = self.terms.iter().filter(|it| it.sign() == sign);
-            let sum = terms.map(term).reduce(|sum, it| format!("{sum} + {it}"));
+            let parts = self.terms.iter().flat_map(Term::parts);
+            let sum = parts
+                .filter(|it| it.sign() == sign)
+                .map(|it| term(&it))
+                .reduce(|sum, it| format!("{sum} + {it}"));
             sum.unwrap_or_else(|| "0".to_owned())
         });
         format!("{left} {} {right}", if self.is_strict { ">" } else { ">=" })

@@ -225,10 +225,21 @@ impl<'a> Schedule<'a> {
     /// The times of the events cancel out in the sum of a cycle.
     fn sum(&self, cycle: &Cycle) -> Option<Inequality> {
         let term = |duration: &Duration| {
-            let mut slopes = cycle.members.iter().map(|it| duration.slopes[*it]);
+            let mut by_rate = BTreeMap::new();
+            for at in &cycle.members {
+                let rate = self.constraints[*at].rate;
+                let part = by_rate
+                    .entry((rate.own, rate.of))
+                    .or_insert(Fraction::from(0));
+                *part = part.minus(duration.slopes[*at])?;
+            }
             Some(Term {
                 key: duration.key.as_ref().map(|it| it.key.clone()),
-                coefficient: slopes.try_fold(Fraction::from(0), Fraction::minus)?,
+                coefficient: by_rate
+                    .values()
+                    .copied()
+                    .try_fold(Fraction::from(0), Fraction::plus)?,
+                by_rate: by_rate.into_values().collect(),
                 value: duration.value,
                 unit: duration.unit,
             })
