@@ -5,6 +5,7 @@ pub(crate) mod rows;
 mod scope;
 mod text;
 mod timeline;
+mod wording;
 
 use std::collections::BTreeSet;
 
@@ -206,7 +207,7 @@ impl Report {
         if findings.was_stopped {
             return Some(format!(
                 "the search was stopped after {}",
-                text::count(self.schedules(), "schedule")
+                wording::count(self.schedules(), "schedule")
             ));
         }
         let unconfirmed = findings.unconfirmed.iter().find_map(|(group, schedule)| {
@@ -258,7 +259,7 @@ impl Report {
                 format!("violated with {}{remark}", list(unexpected)),
             );
         }
-        let schedules = text::count(self.schedules(), "schedule");
+        let schedules = wording::count(self.schedules(), "schedule");
         match (self.verdict(property), self.doubt(property), missing) {
             (Verdict::NotAsked(reason), ..) if expected.is_some() => (
                 Status::Failed,

@@ -1,8 +1,8 @@
 //! The timelines of a report as rows, for drawing them.
 
 use super::Report;
-use super::text::joined;
 use super::timeline::{Line, lines, seconds};
+use super::wording::joined;
 use crate::findings::Step;
 use crate::schedule::worker_name;
 

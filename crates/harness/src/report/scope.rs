@@ -1,7 +1,7 @@
 //! What a test has covered, and what it has not.
 
 use super::Report;
-use super::text::{count, joined};
+use super::wording::{count, joined};
 use crate::schedule::{Kind, name_of, worker_name};
 
 impl Report {

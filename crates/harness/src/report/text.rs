@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::wording::{count, joined};
 use super::{Group, Report, Status, Verdict, timeline};
 use crate::options::StoreKind;
 use crate::property::{Cause, Property};
@@ -10,21 +11,12 @@ use crate::schedule::name_of;
 
 const WIDTH: usize = 100;
 
-pub(super) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
-
 fn paragraph(text: &str) -> String {
     let options = textwrap::Options::new(WIDTH)
         .subsequent_indent("  ")
         .word_splitter(textwrap::WordSplitter::NoHyphenation)
         .break_words(false);
     textwrap::fill(text, options) + "\n"
-}
-
-pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
-    let items: Vec<_> = items.into_iter().map(|it| it.to_string()).collect();
-    items.join(separator)
 }
 
 /// The timeline of groups whose shortest examples have the same schedule, with each violation in its place.

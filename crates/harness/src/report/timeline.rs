@@ -1,6 +1,6 @@
 //! Prints the steps of a run.
 
-use super::text::count;
+use super::wording::count;
 use crate::findings::Step;
 use crate::schedule::worker_name;
 

@@ -2,7 +2,9 @@
 //!
 //! Linux keeps a file's reads and writes coherent with its mappings, so this side needs no mapping of its own.
 
+mod choice;
 mod filter;
+mod linking;
 mod mechanism;
 mod process;
 mod real_time;

@@ -6,10 +6,10 @@ use nix::libc;
 use nix::sys::signal::Signal;
 use seccompiler::{BpfProgram, SeccompAction, SeccompCmpOp};
 
-use super::events::{Action, State};
 use super::page::SECOND;
-use super::tracee::{Call, Format, Outcome, Tracee, int};
-use super::waits::TIMED_CALLS;
+use super::state::State;
+use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
+use super::waits::{TIMED_CALLS, is_processor_clock};
 use crate::simulation::clock::filter;
 
 /// `/dev/random` and `/dev/urandom`.
@@ -51,13 +51,6 @@ pub(super) fn filter(is_server: bool) -> BpfProgram {
         .map(|it| (it, None))
         .chain(timed);
     filter::compile(rules.collect(), SeccompAction::Trace(0))
-}
-
-pub(super) fn is_processor_clock(clock: libc::clockid_t) -> bool {
-    matches!(
-        clock,
-        ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID
-    )
 }
 
 impl State {

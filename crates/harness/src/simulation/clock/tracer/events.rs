@@ -1,6 +1,5 @@
 //! The tracer's loop: handles each stop of a thread, and resumes it.
 
-use std::collections::HashMap;
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::sync::Mutex;
@@ -11,12 +10,10 @@ use nix::sys::ptrace::{self, Options};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::go::Monitor;
-use super::tracee::{Call, Failure, Outcome, Tracee};
-use super::waits::Wait;
+use super::state::{State, Thread};
+use super::tracee::{Action, Failure, Outcome, Tracee};
 use super::{WAKE_SIGNAL, lock};
 use crate::error::{Error, Result};
-use crate::simulation::clock::Clock;
 use crate::simulation::clock::sys::tracing::{deliver, next_event};
 
 const OPTIONS: Options = Options::PTRACE_O_EXITKILL
@@ -28,37 +25,6 @@ const OPTIONS: Options = Options::PTRACE_O_EXITKILL
     .union(Options::PTRACE_O_TRACEVFORK);
 /// The signal of a stop at the end of a system call.
 const RETURN: i32 = libc::SIGTRAP | 0x80;
-
-/// What to do with an intercepted system call.
-pub(super) enum Action {
-    Run,
-    /// Skips the call, with this result.
-    Answer(i64),
-    /// Makes this call instead, and stops when it returns.
-    Replace(Call),
-}
-
-#[derive(Default)]
-pub(super) struct Thread {
-    /// The call that was replaced, until its replacement returns.
-    replaced: Option<Call>,
-    pub(super) wait: Option<Wait>,
-    /// The last wait that a signal ended. The kernel restarts it if no handler runs.
-    pub(super) interrupted: Option<Wait>,
-    /// A `connect` that has passed the guard, and is about to be repeated.
-    pub(super) checked: Option<Call>,
-    pub(super) is_go: Option<bool>,
-    pub(super) monitor: Option<Monitor>,
-    /// The thread's next reading of the clock is no earlier than this.
-    pub(super) next_reading: i64,
-}
-
-pub(super) struct State {
-    pub(super) clock: Clock,
-    pub(super) threads: HashMap<Pid, Thread>,
-    /// `SO_RCVTIMEO` in nanoseconds, by the socket's inode. The kernel is not told of it.
-    pub(super) receive_timeouts: HashMap<u64, i64>,
-}
 
 /// Returns when `root` and its descendants have ended.
 pub(super) fn trace(root: Pid, state: &Mutex<State>) -> Result<ExitStatus> {
@@ -94,18 +60,6 @@ pub(super) fn trace(root: Pid, state: &Mutex<State>) -> Result<ExitStatus> {
 }
 
 impl State {
-    pub(super) fn new(clock: Clock) -> State {
-        State {
-            clock,
-            threads: HashMap::new(),
-            receive_timeouts: HashMap::new(),
-        }
-    }
-
-    pub(super) fn thread(&mut self, tracee: Tracee) -> &mut Thread {
-        self.threads.entry(tracee.0).or_default()
-    }
-
     fn on_stop(&mut self, tracee: Tracee, status: i32) -> Outcome<()> {
         let is_first = self.threads.is_empty();
         self.threads.entry(tracee.0).or_default();

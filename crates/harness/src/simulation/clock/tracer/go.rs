@@ -11,11 +11,11 @@ use nix::libc;
 use nix::unistd::Pid;
 
 use super::WAKE_SIGNAL;
-use super::events::{State, Thread};
 use super::page::{MICROSECOND, MILLISECOND};
+use super::state::{Monitor, State, Thread};
 use super::tracee::{Call, Outcome, Tracee, int};
 use crate::error::Result;
-use crate::simulation::clock::mechanism::Linking;
+use crate::simulation::clock::linking::Linking;
 use crate::simulation::clock::sys::signal_thread;
 use crate::simulation::quiescence::{Tree, processor_time};
 
@@ -25,15 +25,6 @@ const COLLECTOR_WAIT: i64 = 100 * MICROSECOND;
 const POLLED_EVENTS: i32 = 128;
 /// A process spins if it has used this much processor time at one instant.
 const PATIENCE: Duration = Duration::from_millis(100);
-
-/// The monitor thread of a process.
-pub(super) struct Monitor {
-    process: Pid,
-    /// The time that it sees, until the clock has caught up.
-    time: i64,
-    /// An instant, and the processor time from which the process counts as spinning then.
-    limit: Option<(i64, Duration)>,
-}
 
 impl Monitor {
     fn sees_spinning(&mut self, now: i64) -> bool {

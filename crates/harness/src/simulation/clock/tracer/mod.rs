@@ -9,6 +9,7 @@ mod events;
 mod go;
 mod page;
 mod sockets;
+mod state;
 mod tracee;
 mod waits;
 
@@ -20,7 +21,7 @@ use std::thread::JoinHandle;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use self::events::State;
+use self::state::State;
 use super::{Clock, Mechanism, filter, sys};
 use crate::error::Result;
 use crate::simulation::quiescence::Tree;

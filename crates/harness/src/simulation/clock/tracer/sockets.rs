@@ -5,8 +5,8 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
 use nix::libc;
 
-use super::events::{Action, State};
-use super::tracee::{Call, Format, Outcome, Tracee, int};
+use super::state::State;
+use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
 use crate::simulation::clock::timed_socket_word;
 
 impl State {

@@ -170,3 +170,12 @@ fn transfer(
         false => Err(Errno::EFAULT.into()),
     }
 }
+
+/// What to do with an intercepted system call.
+pub(super) enum Action {
+    Run,
+    /// Skips the call, with this result.
+    Answer(i64),
+    /// Makes this call instead, and stops when it returns.
+    Replace(Call),
+}

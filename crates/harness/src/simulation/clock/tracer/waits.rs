@@ -3,11 +3,10 @@
 use nix::libc::{self, c_long};
 
 use super::WAKE_SIGNAL;
-use super::calls::is_processor_clock;
-use super::events::{Action, State};
 use super::page::MILLISECOND;
+use super::state::{State, Wait};
 use super::tracee::Format::{self, Timespec, Timeval};
-use super::tracee::{Call, Outcome, Tracee, int};
+use super::tracee::{Action, Call, Outcome, Tracee, int};
 
 /// The kernel turns this result into `EINTR` if a signal handler runs, and otherwise calls `restart_syscall`.
 const ERESTART_RESTARTBLOCK: i64 = 516;
@@ -48,14 +47,11 @@ pub(super) const TIMED_CALLS: &[TimedCall] = &[
     timed(libc::SYS_semtimedop, 3, Some(Timespec), libc::EAGAIN),
 ];
 
-#[derive(Clone, Copy)]
-pub(super) struct Wait {
-    pub(super) call: Call,
-    /// The same wait without a timeout.
-    untimed: Call,
-    error: i32,
-    pub(super) duration: i64,
-    pub(super) deadline: i64,
+pub(super) fn is_processor_clock(clock: libc::clockid_t) -> bool {
+    matches!(
+        clock,
+        ..0 | libc::CLOCK_PROCESS_CPUTIME_ID | libc::CLOCK_THREAD_CPUTIME_ID
+    )
 }
 
 /// What a call's timeout counts from.

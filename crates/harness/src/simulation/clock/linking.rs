@@ -1,0 +1,33 @@
+//! Finds out how a program is linked, which decides whether it can preload the library.
+
+use std::fs::File;
+use std::path::Path;
+
+use elf::ElfStream;
+use elf::endian::AnyEndian;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Linking {
+    /// Go makes its own system calls, even if it is linked with glibc.
+    Go,
+    Glibc,
+    StaticOrMusl,
+}
+
+impl Linking {
+    /// `None` unless the file is a readable ELF file.
+    pub(super) fn of(program: &Path) -> Option<Linking> {
+        let mut file = ElfStream::<AnyEndian, _>::open_stream(File::open(program).ok()?).ok()?;
+        if file.section_header_by_name(".go.buildinfo").ok()?.is_some() {
+            return Some(Linking::Go);
+        }
+        let loader = match file.section_header_by_name(".interp").ok()?.copied() {
+            Some(section) => file.section_data(&section).ok()?.0,
+            None => &[],
+        };
+        Some(match String::from_utf8_lossy(loader).contains("ld-linux") {
+            true => Linking::Glibc,
+            false => Linking::StaticOrMusl,
+        })
+    }
+}
