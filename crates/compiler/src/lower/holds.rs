@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use fencepost_language::analysis::contenders::{Contender, mode};
+use fencepost_language::program::annotations::{Contender, mode};
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Pc, Place, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Signal;

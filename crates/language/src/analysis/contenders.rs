@@ -4,36 +4,11 @@
 //! other contenders of its client for that lock or a conflicting one, or if its holds can nest.
 
 use super::missing_annotations::Site;
+use crate::program::annotations::{Contender, mode};
 use crate::program::control_flow::{reach, reach_from};
 use crate::program::{
     ClientId, Code, Instruction, Literal, LockId, Pc, Program, ThreadId, Type, Variable,
 };
-
-/// What a contender's next `hold` and `drop` mean.
-pub mod mode {
-    /// They are its own.
-    pub const OWN: i32 = 0;
-    /// It has said `want` as holder, so `hold` opens an inner section.
-    pub const NESTING: i32 = 1;
-    /// It has said `under`, so it acts for its client.
-    pub const SHARING: i32 = 2;
-}
-
-/// Where a contender keeps its hold of one lock.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Contender {
-    /// Whether it has rivals.
-    pub has_rivals: bool,
-    /// Whether it can say `want` as holder, and has a `drop`.
-    pub can_nest: bool,
-    /// The generated variable of its client that counts its open holds.
-    pub depth: usize,
-    /// The one for its [`mode`].
-    pub mode: usize,
-    /// The number of its `hold while` among those of its client. The client's own have the numbers of their locks.
-    pub belief: usize,
-}
 
 impl Code {
     /// The `want`s that can follow a `hold` before its `drop`, if there is a `drop` at all.

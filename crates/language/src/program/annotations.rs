@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::contenders::Contender;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
@@ -41,6 +40,32 @@ pub struct Annotations {
     pub keeps_grants: bool,
     /// Whether a tick may pass while a handler is ready. See [`Program::at_any_pace`].
     pub has_slow_handlers: bool,
+}
+
+/// What a contender's next `hold` and `drop` mean.
+pub mod mode {
+    /// They are its own.
+    pub const OWN: i32 = 0;
+    /// It has said `want` as holder, so `hold` opens an inner section.
+    pub const NESTING: i32 = 1;
+    /// It has said `under`, so it acts for its client.
+    pub const SHARING: i32 = 2;
+}
+
+/// Where a contender keeps its hold of one lock.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Contender {
+    /// Whether it has rivals.
+    pub has_rivals: bool,
+    /// Whether it can say `want` as holder, and has a `drop`.
+    pub can_nest: bool,
+    /// The generated variable of its client that counts its open holds.
+    pub depth: usize,
+    /// The one for its [`mode`].
+    pub mode: usize,
+    /// The number of its `hold while` among those of its client. The client's own have the numbers of their locks.
+    pub belief: usize,
 }
 
 impl Annotations {

@@ -8,6 +8,7 @@ use super::env::{
     ClientEnv, Counters, Env, KindEnv, NodeEnv, OperationEnv, Procedure, ServiceEnv, Shape,
     SourceScope, ThreadEnv, VariableEnv, innermost,
 };
+use super::names::{RESERVED, check_name};
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::initial;
@@ -17,11 +18,6 @@ use crate::program::{DataField, DataId, Domain, Lock, LockId, ServerId, Sharing,
 use crate::resolve::declaration::{ModelDecl, Parameter};
 use crate::syntax::ast::{self, Item, Span, StateKind};
 use crate::syntax::limits;
-
-const RESERVED: [&str; 16] = [
-    "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
-    "client", "server", "id", "counter", "timer",
-];
 
 pub(super) fn declare<'p>(
     decl: &'p ModelDecl,
@@ -172,29 +168,6 @@ fn source_scope<'p>(
 fn report_duplicate(name: &ast::Name, what: &str, report: &mut Diagnostics) {
     let title = format!("there are two {what}s named {}", quoted(&name.node));
     report.error(&name.span, title);
-}
-
-/// Checks that a name is neither reserved nor a parameter.
-pub(super) fn check_name(
-    name: &ast::Name,
-    parameters: &[&Parameter],
-    report: &mut Diagnostics,
-) -> bool {
-    if RESERVED.contains(&name.node.as_str()) {
-        let title = format!("{} cannot be a name", quoted(&name.node));
-        report
-            .error(&name.span, title)
-            .note(format!("reserved words: {}", listed(RESERVED, "and")));
-        return false;
-    }
-    if parameters.iter().any(|one| one.name == name.node) {
-        let title = format!("{} is already the name of a parameter", quoted(&name.node));
-        report
-            .error(&name.span, title)
-            .help("choose a different name");
-        return false;
-    }
-    true
 }
 
 fn clients<'p>(env: &mut Env<'p>, decl: &'p ModelDecl, report: &mut Diagnostics) {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::annotation_sites::Sites;
 use super::constant::Parameters;
 use super::duration_table::DurationTable;
 use super::number::to_id;
@@ -69,7 +70,7 @@ pub(super) struct Env<'p> {
     /// The source and span of each `assert` in this pass.
     pub assertions: Vec<(u16, Span)>,
     /// The lines with `indefinitely` or `under` in this pass.
-    pub annotations: super::statement::Sites,
+    pub annotations: Sites,
     /// By routine.
     pub thread_names: BTreeMap<usize, ThreadNames>,
 }

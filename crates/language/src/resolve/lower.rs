@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::constant;
-use super::declare::check_name;
 use super::diagnostics::Diagnostics;
 use super::emit::{Emitter, Finished, Mark};
 use super::env::{Env, Part, SourceScope, Variable, VariableEnv};
+use super::names::check_name;
 use super::number::to_id;
 use super::type_exprs::{self, Owner};
 use super::types::{Ty, can_be_none, initial, optional};

@@ -7,6 +7,7 @@
 //! type is `none`. A final pass reports errors and produces the program.
 
 mod adversary;
+mod annotation_sites;
 mod backoff;
 mod call;
 mod call_failure;
@@ -24,6 +25,7 @@ mod expr;
 mod first_member;
 mod initial_state;
 mod lower;
+mod names;
 mod number;
 mod paths;
 mod place;

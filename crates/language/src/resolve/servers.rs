@@ -2,34 +2,11 @@
 //!
 //! The result is a literal, which excludes the servers from symmetry reduction.
 
-use super::diagnostics::Diagnostics;
-use super::env::Env;
 use super::lower::{Context, Lower, Typed};
+use super::type_exprs::server_literal;
 use super::types::Ty;
-use crate::document::wording::{counted, quoted};
-use crate::program::{Expr, Literal, ServerId, ServiceId, Type};
-use crate::syntax::ast::{self, Span, SpannedExpr};
-
-/// The server with a number as in traces, from 1.
-pub(super) fn server_literal(
-    env: &Env<'_>,
-    service: ServiceId,
-    number: i32,
-    span: &Span,
-    report: &mut Diagnostics,
-) -> Option<Literal> {
-    let service = &env.services[usize::from(service)];
-    let server = ServerId::try_from(number - 1).ok();
-    let server = server.filter(|it| *it < service.servers);
-    if server.is_none() {
-        let title = format!("{} has no server {number}", quoted(service.name));
-        let servers = counted(service.servers, "server");
-        report
-            .error(span, title)
-            .note(format!("it has {servers}, numbered from 1"));
-    }
-    server.map(Literal::Server)
-}
+use crate::program::{Expr, Literal, ServiceId, Type};
+use crate::syntax::ast::{self, SpannedExpr};
 
 impl Lower<'_, '_> {
     /// The service that an expression names, unless a variable has that name.

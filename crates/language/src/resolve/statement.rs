@@ -19,7 +19,6 @@ use crate::document::wording::{listed, quoted};
 use crate::program::{Basis, Expr, Instruction, Literal, Type};
 use crate::syntax::ast::{self, Block, Expr as Ast, Span, Spanned, SpannedExpr, Stmt};
 use crate::syntax::limits;
-pub(super) use annotations::Sites;
 use grants::Lease;
 
 impl Lower<'_, '_> {

@@ -5,14 +5,13 @@ use super::constant::{self, NotConstant, Parameters, Value};
 use super::diagnostics::Diagnostics;
 use super::env::{Env, SourceScope, initial_value_count};
 use super::number::to_id;
-use super::servers::server_literal;
 use super::size;
 use super::types::{can_be_none, duration, initial, is_duration, number, type_name};
 use crate::document::duration::checked;
-use crate::document::wording::{listed, quoted};
+use crate::document::wording::{counted, listed, quoted};
 use crate::program::timing::Nanos;
-use crate::program::{DataId, Domain, Literal, LockId, Type};
-use crate::syntax::ast::{self, Expr, Spanned, SpannedExpr, TypeExpr};
+use crate::program::{DataId, Domain, Literal, LockId, ServerId, ServiceId, Type};
+use crate::syntax::ast::{self, Expr, Span, Spanned, SpannedExpr, TypeExpr};
 use crate::syntax::hints;
 use crate::syntax::limits;
 
@@ -589,4 +588,25 @@ pub(super) fn named_lock(
         ty = row;
     }
     Some((first, env.lock_count(ty)))
+}
+
+/// The server with a number as in traces, from 1.
+pub(super) fn server_literal(
+    env: &Env<'_>,
+    service: ServiceId,
+    number: i32,
+    span: &Span,
+    report: &mut Diagnostics,
+) -> Option<Literal> {
+    let service = &env.services[usize::from(service)];
+    let server = ServerId::try_from(number - 1).ok();
+    let server = server.filter(|it| *it < service.servers);
+    if server.is_none() {
+        let title = format!("{} has no server {number}", quoted(service.name));
+        let servers = counted(service.servers, "server");
+        report
+            .error(span, title)
+            .note(format!("it has {servers}, numbered from 1"));
+    }
+    server.map(Literal::Server)
 }

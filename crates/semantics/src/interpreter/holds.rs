@@ -3,7 +3,7 @@
 //! A [`Contender`] has holds of its own, and its client acts as holder while any of them does. Other code acts for the
 //! client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
 
-use fencepost_language::analysis::contenders::{Contender, mode};
+use fencepost_language::program::annotations::{Contender, mode};
 use fencepost_language::program::{
     Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Place, ThreadId,
 };

@@ -1,49 +1,9 @@
-//! Lowers the annotations `indefinitely` and `under`, which end up in [`Annotations`].
+//! Lowers the annotations `indefinitely` and `under`, which end up in the program's `Annotations`.
 
-use crate::program::annotations::Annotations;
-use crate::program::{Code, Instruction, LockId};
+use crate::program::Instruction;
+use crate::resolve::annotation_sites::is_marked_by;
 use crate::resolve::lower::Lower;
 use crate::syntax::ast::{self, Formula, Span, SpannedExpr, Stmt};
-
-/// The source index and span of each annotated line. Instructions get their positions only when a routine is finished.
-#[derive(Debug, Default)]
-pub(in crate::resolve) struct Sites {
-    /// With the locks that each of its names can stand for.
-    indefinitely: Vec<(u16, Span, Vec<Vec<LockId>>)>,
-    /// Until [`Sites::locate`], each is lowered as a `want`, which names its lock in the same way.
-    under: Vec<(u16, Span)>,
-}
-
-impl Sites {
-    pub(in crate::resolve) fn locate(self, codes: &mut [Code]) -> Annotations {
-        let mut annotations = Annotations::default();
-        for (id, code) in (0..).zip(codes) {
-            let source = code.source;
-            for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {
-                let marks = self.indefinitely.iter();
-                for (_, _, names) in
-                    marks.filter(|it| it.0 == source && is_marked_by(&it.1, line, span))
-                {
-                    annotations.indefinitely.insert((id, pc));
-                    // The copies of a procedure can name different locks in the same place.
-                    for (index, locks) in names.iter().enumerate() {
-                        let all = annotations.marked_locks.entry((id, pc)).or_default();
-                        all.resize(all.len().max(index + 1), Vec::new());
-                        all[index].retain(|it| !locks.contains(it));
-                        all[index].extend(locks);
-                    }
-                }
-                if let Instruction::Want(lock) = *line
-                    && self.under.contains(&(source, span.clone()))
-                {
-                    annotations.under.insert((id, pc, lock));
-                    *line = Instruction::Either(vec![pc + 1]);
-                }
-            }
-        }
-        annotations
-    }
-}
 
 /// The locks that a statement names, if it is a mark.
 pub(super) fn as_mark(statement: &Stmt) -> Option<&[SpannedExpr]> {
@@ -59,19 +19,6 @@ pub(super) fn as_mark(statement: &Stmt) -> Option<&[SpannedExpr]> {
         Formula::IndefinitelyFor(locks) => Some(locks),
         _ => None,
     }
-}
-
-/// Whether an instruction is one of those that `indefinitely` at the end of a line refers to.
-fn is_marked_by(marked: &Span, line: &Instruction, span: &Span) -> bool {
-    match line {
-        Instruction::Jump(_) => *span == loop_head(marked),
-        line => line.can_wait() && !span.is_empty() && marked.contains(&span.start),
-    }
-}
-
-/// The span of the placeholder that begins a marked loop: the word `indefinitely`, which no other jump has.
-pub(super) fn loop_head(marked: &Span) -> Span {
-    marked.end - "indefinitely".len()..marked.end
 }
 
 impl Lower<'_, '_> {

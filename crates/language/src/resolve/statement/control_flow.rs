@@ -1,8 +1,8 @@
 //! Lowers branches, loops and nondeterministic choice to jumps.
 
-use super::annotations::loop_head;
 use super::has_label;
 use crate::program::{Expr, Instruction, Literal, Type};
+use crate::resolve::annotation_sites::loop_head;
 use crate::resolve::declare::head;
 use crate::resolve::emit::Mark;
 use crate::resolve::env::member_at;

@@ -1,7 +1,6 @@
 //! The formatter's rules for spacing between tokens.
 
-use crate::syntax::parse::formula::is_assertion;
-use crate::syntax::parse::stmt::begins_with_keyword;
+use crate::syntax::parse::lookahead::{begins_with_keyword, is_assertion};
 use crate::syntax::parse::token::{Lexeme, Token};
 
 pub(super) fn spaced(code: &str, lexemes: &[Lexeme]) -> String {

@@ -45,7 +45,7 @@ fn whole<'a, T>(
 impl Cursor<'_> {
     /// Whether the rest of the line is `assert C`, as opposed to a use of a name `assert`. The resolver
     /// decides what the call `assert(x)` means.
-    fn is_at_assertion(&self) -> bool {
+    pub(super) fn is_at_assertion(&self) -> bool {
         self.is_at(&["assert"])
             && match self.ahead(1) {
                 None | Some(Token::Symbol("=" | "," | "." | "[")) => false,
@@ -144,9 +144,4 @@ impl Cursor<'_> {
     fn formula(&self, formula: Formula, start: usize) -> SpannedExpr {
         at(Expr::Formula(Box::new(formula)), self.since(start))
     }
-}
-
-/// Whether a line is `assert C`.
-pub(crate) fn is_assertion(lexemes: &[Lexeme]) -> bool {
-    Cursor::new(lexemes).is_at_assertion()
 }

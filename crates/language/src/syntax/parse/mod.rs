@@ -10,8 +10,9 @@ mod expr;
 pub(crate) mod formula;
 mod increment;
 pub(super) mod indent;
+pub(super) mod lookahead;
 pub(super) mod reserved;
-pub(super) mod stmt;
+mod stmt;
 pub(crate) mod token;
 mod types;
 

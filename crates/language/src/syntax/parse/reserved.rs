@@ -1,8 +1,5 @@
 //! The keywords. The reserved ones cannot be names; the others are keywords only where the grammar has them.
 
-use super::stmt::STATEMENTS;
-use super::types::TYPE_WORDS;
-
 pub(crate) fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
 }
@@ -24,6 +21,48 @@ pub fn keywords() -> impl Iterator<Item = &'static str> {
     let tables = RESERVED.into_iter().chain(STATEMENTS).chain(TYPE_WORDS);
     tables.chain(CONTEXTUAL.split_whitespace())
 }
+
+pub(super) const STATEMENTS: [&str; 34] = [
+    "refuse",
+    "return",
+    "raise",
+    "start",
+    "stop",
+    "push",
+    "remove",
+    "read",
+    "write",
+    "revoke",
+    "send",
+    "retry",
+    "notify",
+    "await",
+    "if",
+    "else",
+    "loop",
+    "repeat",
+    "otherwise",
+    "either",
+    "or",
+    "for",
+    "break",
+    "continue",
+    "go",
+    "wait",
+    "want",
+    "hold",
+    "drop",
+    "serve",
+    "effect",
+    "no",
+    "any",
+    "all",
+];
+
+pub(super) const TYPE_WORDS: [&str; 12] = [
+    "yes", "client", "server", "id", "counter", "timer", "instant", "grant", "data", "copy",
+    "queue", "set",
+];
 
 /// The keywords that no other table has.
 const CONTEXTUAL: &str = "\

@@ -4,7 +4,8 @@ use super::block::{Tree, label_body_indent, trees};
 use super::cursor::{Cursor, MAX_DEPTH, ParseResult};
 use super::expr::{at, into_call};
 use super::increment::{self, Increment};
-use super::reserved::{is_reserved, is_statement};
+use super::lookahead::begins_with_keyword;
+use super::reserved::STATEMENTS;
 use super::token::{Lexeme, Line, Token};
 use crate::syntax::ast::{
     Basis, Binder, Block, DOUBLING, Expr, Formula, Guard, MaxWait, Span, Spanned, SpannedExpr, Stmt,
@@ -743,66 +744,9 @@ impl Cursor<'_> {
     }
 }
 
-/// Whether a statement begins with a keyword. A variable or a procedure can have the same name, unless it is reserved.
-pub(crate) fn begins_with_keyword(lexemes: &[Lexeme]) -> bool {
-    let mut line = Cursor::new(lexemes);
-    let Some(word) = line
-        .peek_word()
-        .filter(|it| is_statement(it) || *it == "under")
-    else {
-        return false;
-    };
-    match line.ahead(1) {
-        Some(Token::Symbol("=" | "," | "." | "[")) => false,
-        // `push(x)` calls a procedure, and `push (x) to q` does not.
-        Some(Token::Symbol("(")) => {
-            let is_call = |it: SpannedExpr| matches!(it.node, Expr::Call(_));
-            is_reserved(word) || !(line.place().is_ok_and(is_call) && line.ends_after(0))
-        }
-        _ => true,
-    }
-}
-
 fn is_call(value: &SpannedExpr) -> bool {
     matches!(value.node, Expr::Call(_) | Expr::Name(_) | Expr::Field(..))
 }
-
-pub(super) const STATEMENTS: [&str; 34] = [
-    "refuse",
-    "return",
-    "raise",
-    "start",
-    "stop",
-    "push",
-    "remove",
-    "read",
-    "write",
-    "revoke",
-    "send",
-    "retry",
-    "notify",
-    "await",
-    "if",
-    "else",
-    "loop",
-    "repeat",
-    "otherwise",
-    "either",
-    "or",
-    "for",
-    "break",
-    "continue",
-    "go",
-    "wait",
-    "want",
-    "hold",
-    "drop",
-    "serve",
-    "effect",
-    "no",
-    "any",
-    "all",
-];
 
 fn nearest<'a>(written: &str, words: &[&'a str]) -> Option<&'a str> {
     let distance = |word: &&&str| strsim::damerau_levenshtein(written, word);

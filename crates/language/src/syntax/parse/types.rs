@@ -2,14 +2,10 @@
 
 use super::cursor::{Cursor, ParseResult};
 use super::expr::at;
+use super::reserved::TYPE_WORDS;
 use super::token::Token;
 use crate::syntax::ast::{Declaration, Param, Spanned, TypeExpr};
 use crate::syntax::limits;
-
-pub(super) const TYPE_WORDS: [&str; 12] = [
-    "yes", "client", "server", "id", "counter", "timer", "instant", "grant", "data", "copy",
-    "queue", "set",
-];
 
 impl Cursor<'_> {
     pub(super) fn is_type_word(&self) -> bool {

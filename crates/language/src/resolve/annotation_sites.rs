@@ -1,0 +1,58 @@
+//! Maps the annotated lines of the source to instructions.
+
+use crate::program::annotations::Annotations;
+use crate::program::{Code, Instruction, LockId};
+use crate::syntax::ast::Span;
+
+/// The source index and span of each annotated line. Instructions get their positions only when a routine is finished.
+#[derive(Debug, Default)]
+pub(super) struct Sites {
+    /// With the locks that each of its names can stand for.
+    pub indefinitely: Vec<(u16, Span, Vec<Vec<LockId>>)>,
+    /// Until [`Sites::locate`], each is lowered as a `want`, which names its lock in the same way.
+    pub under: Vec<(u16, Span)>,
+}
+
+impl Sites {
+    pub(super) fn locate(self, codes: &mut [Code]) -> Annotations {
+        let mut annotations = Annotations::default();
+        for (id, code) in (0..).zip(codes) {
+            let source = code.source;
+            for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {
+                let marks = self.indefinitely.iter();
+                for (_, _, names) in
+                    marks.filter(|it| it.0 == source && is_marked_by(&it.1, line, span))
+                {
+                    annotations.indefinitely.insert((id, pc));
+                    // The copies of a procedure can name different locks in the same place.
+                    for (index, locks) in names.iter().enumerate() {
+                        let all = annotations.marked_locks.entry((id, pc)).or_default();
+                        all.resize(all.len().max(index + 1), Vec::new());
+                        all[index].retain(|it| !locks.contains(it));
+                        all[index].extend(locks);
+                    }
+                }
+                if let Instruction::Want(lock) = *line
+                    && self.under.contains(&(source, span.clone()))
+                {
+                    annotations.under.insert((id, pc, lock));
+                    *line = Instruction::Either(vec![pc + 1]);
+                }
+            }
+        }
+        annotations
+    }
+}
+
+/// Whether an instruction is one of those that `indefinitely` at the end of a line refers to.
+pub(super) fn is_marked_by(marked: &Span, line: &Instruction, span: &Span) -> bool {
+    match line {
+        Instruction::Jump(_) => *span == loop_head(marked),
+        line => line.can_wait() && !span.is_empty() && marked.contains(&span.start),
+    }
+}
+
+/// The span of the placeholder that begins a marked loop: the word `indefinitely`, which no other jump has.
+pub(super) fn loop_head(marked: &Span) -> Span {
+    marked.end - "indefinitely".len()..marked.end
+}

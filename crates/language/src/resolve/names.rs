@@ -1,0 +1,34 @@
+//! The names that a declaration cannot have.
+
+use super::declaration::Parameter;
+use super::diagnostics::Diagnostics;
+use crate::document::wording::{listed, quoted};
+use crate::syntax::ast;
+
+pub(super) const RESERVED: [&str; 16] = [
+    "all", "any", "caller", "majority", "me", "no", "nobody", "none", "now", "others", "yes",
+    "client", "server", "id", "counter", "timer",
+];
+
+/// Checks that a name is neither reserved nor a parameter.
+pub(super) fn check_name(
+    name: &ast::Name,
+    parameters: &[&Parameter],
+    report: &mut Diagnostics,
+) -> bool {
+    if RESERVED.contains(&name.node.as_str()) {
+        let title = format!("{} cannot be a name", quoted(&name.node));
+        report
+            .error(&name.span, title)
+            .note(format!("reserved words: {}", listed(RESERVED, "and")));
+        return false;
+    }
+    if parameters.iter().any(|one| one.name == name.node) {
+        let title = format!("{} is already the name of a parameter", quoted(&name.node));
+        report
+            .error(&name.span, title)
+            .help("choose a different name");
+        return false;
+    }
+    true
+}
