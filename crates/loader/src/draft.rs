@@ -1,48 +1,15 @@
 //! Loads a model as an editor has it: unsaved, and perhaps not valid TOML.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-
 use fencepost_language::document::node::Node;
 use fencepost_language::document::toml::Recovered;
-use fencepost_language::document::{SpecError, file_kind, read};
+use fencepost_language::document::{SpecError, file_kind};
 use fencepost_language::syntax::tokens;
 
 pub use crate::code_files::in_node as code_files;
+pub use crate::directory::Directory;
 use crate::formatted::WITH_CODE;
 use crate::library::Component;
 use crate::{ModelFile, Source};
-
-/// Where the code files of a model are.
-#[derive(Clone, Debug)]
-pub struct Directory {
-    /// The directory of the model file.
-    pub path: PathBuf,
-    /// Texts that replace those on disk, by the value of `file`.
-    pub unsaved: BTreeMap<String, String>,
-}
-
-impl Directory {
-    /// The directory of a model file.
-    #[must_use]
-    pub fn of(model: &Path) -> Directory {
-        Directory {
-            path: model.parent().unwrap_or(Path::new("")).to_path_buf(),
-            unsaved: BTreeMap::new(),
-        }
-    }
-
-    /// The text of a code file.
-    ///
-    /// # Errors
-    /// If it cannot be read.
-    pub fn read(&self, name: &str) -> Result<String, SpecError> {
-        match self.unsaved.get(name) {
-            Some(text) => Ok(text.clone()),
-            None => read::text(&self.path.join(name), "the code file"),
-        }
-    }
-}
 
 /// The code that `use` names.
 #[must_use]

@@ -7,9 +7,11 @@
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
 //! text is loaded.
 
+mod builder;
 mod client_count;
 mod code;
 mod code_files;
+mod directory;
 pub mod draft;
 mod escapes;
 mod evaluate;

@@ -1,23 +1,15 @@
-//! [`Model`], one resolved configuration of a model file, and its construction from a document.
+//! [`Model`], one resolved configuration of a model file.
 
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::program::{ClientId, PauseRule, Program};
-use fencepost_language::resolve::declaration::LocatedDiagnostic;
-use fencepost_language::resolve::{resolve_timed, resolve_with};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 
-use super::code::{ParseCache, Source, with_notes};
-use super::draft::Directory;
+use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
-use super::remarks::{self, Warning};
-use super::required::Required;
-use super::short::{self, Arrival, Short};
-use super::{long, overrides};
+use super::remarks::Warning;
+use super::short::{Arrival, Short};
 
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]
@@ -28,14 +20,14 @@ pub struct Model {
     pub sources: Arc<[Source]>,
     /// The parameters, with their values in this variant.
     pub parameters: Vec<fencepost_language::resolve::declaration::Parameter>,
-    bounds: Vec<String>,
-    fencing: Option<Fencing>,
+    pub(super) bounds: Vec<String>,
+    pub(super) fencing: Option<Fencing>,
     pub(super) required: Required,
-    line: String,
+    pub(super) line: String,
     /// The phrases of that line that describe the clocks.
-    clocks: Vec<String>,
-    rounded: Vec<String>,
-    warnings: Vec<Warning>,
+    pub(super) clocks: Vec<String>,
+    pub(super) rounded: Vec<String>,
+    pub(super) warnings: Vec<Warning>,
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
@@ -45,6 +37,15 @@ pub struct Model {
     pub expected: PropertySet,
     /// Likewise, those that it expects to be unknown.
     pub expected_unknown: PropertySet,
+}
+
+/// Where the requirements of a model come from.
+#[derive(Clone, Debug)]
+pub(super) enum Required {
+    /// The `require` key.
+    Listed(Vec<PropertyId>),
+    /// Every property, except notes and what this fencing rule does not guarantee.
+    Default(Option<Fencing>),
 }
 
 impl Model {
@@ -120,168 +121,9 @@ impl Model {
         })
     }
 
-    /// Since format 5, a mark names its lock if its client can hold several.
-    fn check_marks(&self) -> Result<(), SpecError> {
-        let unnamed = self
-            .program
-            .unnamed_mark()
-            .filter(|_| !self.format.predates_contenders());
-        let Some((code, pc, lock)) = unnamed else {
-            return Ok(());
-        };
-        let (code, lock) = (
-            &self.program.codes[usize::from(code)],
-            &self.program.locks[usize::from(lock)],
-        );
-        let place = self.sources[usize::from(code.source)].place(&code.spans[usize::from(pc)]);
-        let error = SpecError::at(
-            &place,
-            "which lock may it keep `indefinitely`?",
-            "its client can hold several",
-        );
-        Err(error.help([format!(
-            "name the lock, as in `indefinitely {}`; separate several with commas",
-            lock.name
-        )]))
-    }
-
     /// The pause rules with a non-zero budget.
     fn pauses(&self) -> impl Iterator<Item = &PauseRule> {
         let rules = self.program.adversary.pauses.iter();
         rules.filter(|rule| rule.count != Some(0))
-    }
-}
-
-#[derive(Debug)]
-pub(super) struct ModelBuilder {
-    pub origin: String,
-    /// The base directory of included files; `None` if the model is not on disk.
-    pub directory: Option<Directory>,
-    pub parse_cache: ParseCache,
-    pub format: FileFormat,
-}
-
-impl ModelBuilder {
-    pub(super) fn model(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.build(root, false)
-    }
-
-    pub(super) fn as_written(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        self.build(root, true)
-    }
-
-    fn build(&self, root: &Node, as_written: bool) -> Result<Model, Vec<SpecError>> {
-        let model = match short::is_long(root) {
-            true => self.long(root, self.directory.as_ref(), as_written)?,
-            false => self.short(root)?,
-        };
-        model.check_marks().map_err(|error| vec![error])?;
-        model.with_requirements(root).map_err(|error| vec![error])
-    }
-
-    fn short(&self, root: &Node) -> Result<Model, Vec<SpecError>> {
-        let short = short::read(root)?;
-        let text = short::expanded(root, &short, &[]);
-        let text = SourceText::file(format!("{} (in full)", self.origin), text);
-        let mut long = toml::parse(&text).map_err(|error| vec![error])?;
-        // `[clock]` is the same in both forms. The original has the places for its errors.
-        if let (Some(clock), Some(long)) = (root.entry("clock"), long.table_mut()) {
-            long.put(clock.clone());
-        }
-        let model = self.long(&long, None, true)?;
-        Ok(Model {
-            fencing: Some(short.fencing),
-            required: Required::Default(Some(short.fencing)),
-            line: [&[short::line(&short)], &model.clocks[..]]
-                .concat()
-                .join("; "),
-            rounded: [&short.times.rounded[..], &model.rounded].concat(),
-            short: Some(Arc::new(short)),
-            ..model
-        })
-    }
-
-    fn long(
-        &self,
-        root: &Node,
-        directory: Option<&Directory>,
-        as_written: bool,
-    ) -> Result<Model, Vec<SpecError>> {
-        let mut errors = Errors::default();
-        let read = long::read(root, directory, &self.parse_cache, as_written, &mut errors);
-        if read.has_invalid_durations {
-            return Err(errors.sorted());
-        }
-        let resolved = match &read.times.timing {
-            Some(timing) => resolve_timed(&read.decl, &read.properties, timing),
-            None => resolve_with(&read.decl, &read.properties).map(|it| (it, BTreeSet::new())),
-        };
-        let program = resolved.map_err(|found| {
-            let found = found
-                .iter()
-                .filter(|it| read.broken.is_independent(it, &read.decl));
-            errors.extend(found.map(|found| to_spec_error(&read, root, found)));
-        });
-        let program = program.map(|(mut program, remarks)| {
-            program.sharing.fair_polling = read.fair_polling;
-            if self.format.predates_annotations() {
-                super::older_files::assume_wants(&mut program);
-            }
-            let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
-            warnings.extend(remarks::about_annotations(&program, &read.sources));
-            (program, rounded, warnings)
-        });
-        match program {
-            Ok((program, rounded, warnings)) => errors.unless(|| Model {
-                clocks: read.clocks(),
-                rounded: [read.times.rounded, rounded].concat(),
-                warnings,
-                bounds: [read.bounds, program.assumptions()].concat(),
-                program: Arc::new(program),
-                sources: read.sources.into(),
-                parameters: read.decl.parameters,
-                fencing: read.fencing,
-                required: Required::Default(match self.format.predates_require() {
-                    true => read.fencing,
-                    false => read.library_rule,
-                }),
-                line: read.line,
-                short: None,
-                set: overrides::numbers(root),
-                format: self.format,
-                expected: PropertySet::EMPTY,
-                expected_unknown: PropertySet::EMPTY,
-            }),
-            Err(()) => Err(errors.sorted()),
-        }
-    }
-}
-
-/// Maps a resolver diagnostic to its file location.
-fn to_spec_error(read: &long::LongForm, root: &Node, found: &LocatedDiagnostic) -> SpecError {
-    let source = found
-        .source
-        .and_then(|source| read.sources.get(usize::from(source)));
-    let place = found
-        .parameter
-        .and_then(|place| read.places.get(usize::try_from(place).ok()?));
-    let diagnostic = &found.diagnostic;
-    match (source, place) {
-        (Some(source), place) => {
-            let error = source.to_spec_error(diagnostic);
-            match (&found.beside, place) {
-                (Some((span, label)), _) => error.beside(&source.place(span), &**label),
-                (None, Some(place)) => error.beside(place, ""),
-                (None, None) => error,
-            }
-        }
-        (None, Some(place)) => {
-            let error = SpecError::at(place, &*diagnostic.title, &*diagnostic.label);
-            with_notes(error, diagnostic)
-        }
-        (None, None) => {
-            let error = SpecError::new(&*diagnostic.title).in_file(&root.place.text().origin);
-            with_notes(error, diagnostic)
-        }
     }
 }

@@ -14,11 +14,12 @@ use fencepost_language::document::{
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::STEP_KEY;
 
+use super::builder::ModelBuilder;
 use super::code::ParseCache;
-use super::draft::Directory;
+use super::directory::Directory;
 use super::file_format::FileFormat;
 use super::formatted::Formatted;
-use super::model::{Model, ModelBuilder};
+use super::model::Model;
 use super::origin::is_built_in;
 use super::settings::Settings;
 use super::variant::{self, Variant};

@@ -5,16 +5,8 @@ use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::Node;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 
+use crate::model::Required;
 use crate::{Fencing, Model};
-
-/// Where the requirements of a model come from.
-#[derive(Clone, Debug)]
-pub(super) enum Required {
-    /// The `require` key.
-    Listed(Vec<PropertyId>),
-    /// Every property, except notes and what this fencing rule does not guarantee.
-    Default(Option<Fencing>),
-}
 
 impl Model {
     /// The properties that show whether data or effects come to harm.

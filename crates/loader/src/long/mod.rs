@@ -25,7 +25,7 @@ use fencepost_language::resolve::declaration::{ModelDecl, PropertyDecl};
 
 use super::code::{ParseCache, Source};
 use super::keys;
-use crate::draft::Directory;
+use crate::directory::Directory;
 use crate::fencing::Fencing;
 use crate::times::Times;
 use broken::Broken;

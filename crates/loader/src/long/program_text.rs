@@ -8,7 +8,7 @@ use fencepost_language::syntax::ast::{Code, Item, TypeExpr};
 
 use super::reader::Reader;
 use crate::code::Source;
-use crate::draft::Directory;
+use crate::directory::Directory;
 use crate::keys;
 use crate::library::{COMPONENTS, Component};
 

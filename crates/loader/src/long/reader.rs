@@ -14,7 +14,7 @@ use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
 
 use super::broken::Broken;
 use crate::code::{ParseCache, Source};
-use crate::draft::Directory;
+use crate::directory::Directory;
 use crate::fencing::Fencing;
 use crate::times::{self, Times};
 use crate::{evaluate, keys};
