@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use fencepost_language::document::node::Node;
 use fencepost_language::document::toml::Recovered;
-use fencepost_language::document::{Location, SourceText, SpecError};
+use fencepost_language::document::{Location, SourceText, SpecError, harmless};
 use fencepost_loader::draft::{self, Directory};
 use fencepost_loader::{Model, ModelFile, Source};
+use gen_lsp_types::{Diagnostic, DiagnosticSeverity, Message};
 
 use crate::outline::Outline;
 use crate::text::Lines;
@@ -90,5 +91,20 @@ impl Analysis {
     /// The span of a location, if it is in the document.
     pub(crate) fn span(&self, place: &Location) -> Option<Range<usize>> {
         (place.text().origin == self.text.origin).then(|| place.span())
+    }
+
+    pub(crate) fn diagnostic(
+        &self,
+        span: &Range<usize>,
+        severity: DiagnosticSeverity,
+        message: &str,
+    ) -> Diagnostic {
+        Diagnostic {
+            range: self.lines().range(span),
+            severity: Some(severity),
+            source: Some("fencepost".to_owned()),
+            message: Message::String(harmless(message)),
+            ..Diagnostic::default()
+        }
     }
 }

@@ -42,6 +42,7 @@ pub mod timeline;
 mod value;
 mod variables;
 pub mod view;
+mod witness;
 pub mod wrap;
 pub(crate) mod writes;
 

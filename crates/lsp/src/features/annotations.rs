@@ -9,7 +9,6 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
 
-use super::diagnostics;
 use crate::analysis::Analysis;
 use crate::text::{Edit, line_at, line_break};
 
@@ -70,7 +69,7 @@ impl Missing {
     pub(super) fn diagnostic(&self, analysis: &Analysis) -> Option<Diagnostic> {
         let (severity, message) = (DiagnosticSeverity::Warning, Cutoff::MissingWant.reason());
         self.is_certain
-            .then(|| diagnostics::new(analysis, &self.span, severity, message))
+            .then(|| analysis.diagnostic(&self.span, severity, message))
     }
 
     /// The ways to insert it. Under a label, lines are aligned either with the first statement or with each other.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fencepost_language::document::{Location, SpecError, harmless};
-use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Message};
+use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};
 
 use super::{annotations, expectations};
 use crate::analysis::Analysis;
@@ -45,33 +45,12 @@ fn warnings(analysis: &Analysis) -> Vec<Diagnostic> {
             let start = row.start + before.map(char::len_utf8).sum::<usize>();
             let code = text[start..row.end].split('#').next().unwrap_or_default();
             let span = start..start + code.trim_end().len();
-            let diagnostic = || {
-                new(
-                    analysis,
-                    &span,
-                    DiagnosticSeverity::Warning,
-                    &warning.message,
-                )
-            };
+            let diagnostic =
+                || analysis.diagnostic(&span, DiagnosticSeverity::Warning, &warning.message);
             found.entry(start).or_insert_with(diagnostic);
         }
     }
     found.into_values().collect()
-}
-
-pub(super) fn new(
-    analysis: &Analysis,
-    span: &Range<usize>,
-    severity: DiagnosticSeverity,
-    message: &str,
-) -> Diagnostic {
-    Diagnostic {
-        range: analysis.lines().range(span),
-        severity: Some(severity),
-        source: Some("fencepost".to_owned()),
-        message: Message::String(harmless(message)),
-        ..Diagnostic::default()
-    }
 }
 
 pub(super) fn of_error(
@@ -103,8 +82,7 @@ pub(super) fn of_error(
     });
     Diagnostic {
         related_information: Some(related.collect()).filter(|it: &Vec<_>| !it.is_empty()),
-        ..new(
-            analysis,
+        ..analysis.diagnostic(
             &span(analysis, error),
             DiagnosticSeverity::Error,
             &lines.join("\n"),

@@ -7,7 +7,6 @@ use fencepost_language::document::wording::listed;
 use fencepost_semantics::property::{Property, PropertyId};
 use gen_lsp_types::{Diagnostic, DiagnosticSeverity};
 
-use super::diagnostics;
 use crate::analysis::Analysis;
 use crate::text::Edit;
 
@@ -59,7 +58,7 @@ impl Missing<'_> {
         let names = listed(self.properties.iter().map(|it| it.name()), "and");
         let message = format!("the variant has no expectation for {names}");
         let span = self.table.place.span();
-        diagnostics::new(analysis, &span, DiagnosticSeverity::Warning, &message)
+        analysis.diagnostic(&span, DiagnosticSeverity::Warning, &message)
     }
 
     /// Adds verdicts in the style in which the table is written.

@@ -10,7 +10,6 @@ use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::Property;
 
-use super::grants::Grants;
 use super::shared::Context;
 use crate::syntax::{Block, any, clear, set, when};
 use crate::variables::Variables;
@@ -24,14 +23,14 @@ impl Attempts {
     pub(super) fn new(
         cx: &Context<'_>,
         lock: LockId,
-        grants: &Grants,
+        can_miss_grant: impl Fn(ClientId) -> bool,
         variables: &mut Variables,
     ) -> Attempts {
         let (program, progress) = (
             cx.program,
             cx.asks_any(&[Property::StuckLock, Property::WorkDone]),
         );
-        let clients = cx.clients().filter(|it| progress || grants.can_miss(it.0));
+        let clients = cx.clients().filter(|it| progress || can_miss_grant(it.0));
         let wants = |code| {
             program.codes[usize::from(code)]
                 .lines

@@ -89,7 +89,7 @@ impl<'a> Monitors<'a> {
             Lock {
                 tokens: Tokens::new(&cx, lock, variables),
                 beliefs: Beliefs::new(&cx, lock, variables),
-                attempts: Attempts::new(&cx, lock, &grants, variables),
+                attempts: Attempts::new(&cx, lock, |client| grants.can_miss(client), variables),
                 leases,
                 grants,
             }

@@ -16,6 +16,7 @@ use crate::episodes::MIN_REPEATS;
 use crate::narrate::Narration;
 use crate::slice::{Criteria, Slice, awaited};
 use crate::timeline::cell::{NBSP, assignment};
+use crate::witness::witness;
 use crate::{Trace, changes, phrase, time, variables};
 
 /// Explains in one paragraph how the trace violates the property.
@@ -46,26 +47,6 @@ pub fn unmarked_holders(trace: &Trace, property: Property) -> Vec<(ThreadId, Pc)
             it.unmarked
         }
         _ => Vec::new(),
-    }
-}
-
-/// The oracle's witness of the first violation.
-pub(crate) fn witness(trace: &Trace, property: Property) -> Result<Witness, String> {
-    let events = trace.steps[..trace.length_until(property)]
-        .iter()
-        .map(|it| it.event.clone());
-    let loop_from = trace
-        .loop_from
-        .filter(|_| trace.violation(property).is_none());
-    let witness =
-        fencepost_oracle::witness(trace.program(), property, events.collect(), loop_from)?;
-    match witness
-        .steps()
-        .last()
-        .is_none_or(|last| *last < trace.steps.len())
-    {
-        true => Ok(witness),
-        false => Err("it needs a second round of the loop".to_string()),
     }
 }
 

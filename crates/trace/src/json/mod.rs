@@ -14,7 +14,8 @@ use serde_json::{Value as Json, json};
 use super::rule::Rule;
 use super::snapshot::{ClientState, ResourceState, ServerView};
 use super::view::{self, LeaseView, ObservationView, StepWithTime};
-use super::{Metadata, Trace, calls, explanation, time};
+use super::{Metadata, Trace, calls, time};
+use crate::witness::witness;
 
 /// The format version. Removing or redefining a field increments it; adding one does not.
 pub const FORMAT: u32 = 1;
@@ -66,8 +67,7 @@ fn document(
                 .collect(),
         }
     });
-    let witness =
-        Property::from_name(metadata.property).and_then(|it| explanation::witness(trace, it).ok());
+    let witness = Property::from_name(metadata.property).and_then(|it| witness(trace, it).ok());
     let document = Document {
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),

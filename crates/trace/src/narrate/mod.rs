@@ -3,6 +3,7 @@
 //! Stored schedules select events by a prefix of their summary, and thread steps by a prefix of their lane text.
 //! Append new information to those, or keep the former wording as an alias.
 
+mod action;
 mod aliases;
 mod environment;
 pub(crate) mod network;

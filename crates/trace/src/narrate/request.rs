@@ -4,8 +4,8 @@ use fencepost_language::program::call_failure::Failure;
 use fencepost_language::program::{self, ClientId, DataId, Instruction, LockId, Pc, ServerId};
 use fencepost_semantics::interpreter::{ClearedBy, Observation, Response};
 
+use super::action::Action;
 use super::service::LeaseChange;
-use super::thread::Action;
 use super::{Narration, Narrator, grouped, refusal};
 use crate::calls::{Call, Stage};
 use crate::phrase::{self, lock_suffix, of_lock, on_some, plain, prefixed};

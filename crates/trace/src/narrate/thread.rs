@@ -4,59 +4,12 @@ use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, ClientId, Expr, Instruction, ThreadId};
 use fencepost_semantics::interpreter::{DeliveryStage, Observation, ObservedValue, Reply};
 
+use super::action::Action;
 use super::request::finds_timeout;
 use super::{Narration, Narrator};
 use crate::phrase::{self, plain, prefixed};
 use crate::timeline::cell::{TextStyle, assignment};
 use crate::{changes, variables};
-
-/// One thing that a client does, as a verb phrase.
-#[derive(Default)]
-pub(super) struct Action {
-    /// Its wording, by which schedules select it.
-    pub lane: String,
-    /// The text in the client's lane, if it says more.
-    pub shown: Option<String>,
-    /// The text in the step's summary, if it differs.
-    pub summary: Option<String>,
-    /// The clause in an explanation, with its subject, if it differs.
-    pub clause: Option<String>,
-    pub fails: bool,
-}
-
-impl Action {
-    pub(super) fn new(lane: impl Into<String>) -> Action {
-        Action {
-            lane: lane.into(),
-            ..Action::default()
-        }
-    }
-
-    pub(super) fn shown(self, shown: String) -> Action {
-        Action {
-            shown: Some(shown),
-            ..self
-        }
-    }
-
-    pub(super) fn summary(self, summary: String) -> Action {
-        Action {
-            summary: Some(summary),
-            ..self
-        }
-    }
-
-    pub(super) fn clause(self, clause: String) -> Action {
-        Action {
-            clause: Some(clause),
-            ..self
-        }
-    }
-
-    pub(super) fn failing(self, fails: bool) -> Action {
-        Action { fails, ..self }
-    }
-}
 
 impl Narrator<'_> {
     pub(super) fn thread_step(&self, out: &mut Narration, thread: ThreadId) {

@@ -16,7 +16,8 @@ use crate::changes;
 use crate::episodes::MIN_REPEATS;
 use crate::timeline::cell::assignment;
 use crate::timeline::row::Row;
-use crate::{Trace, explanation, phrase};
+use crate::witness::witness;
+use crate::{Trace, phrase};
 pub(crate) use criteria::Criteria;
 use dependences::{Dependences, Kind};
 use guards::Guards;
@@ -40,7 +41,7 @@ impl Slice {
         let criteria = match trace.evidence() {
             Some(evidence) => Criteria::of_condition(trace, &evidence),
             None => {
-                let witness = explanation::witness(trace, property).ok()?;
+                let witness = witness(trace, property).ok()?;
                 Criteria::of_witness(trace, property, &witness)
             }
         };

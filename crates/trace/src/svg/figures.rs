@@ -3,51 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::{ClientId, Machine, Program, ServerId, ServiceId};
+use fencepost_language::program::{ClientId, Machine, Program};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
+use super::elements::{Actor, Fate, Symbol};
 use super::rows::{Moment, Rows};
 use crate::calls::{self, Stage, Tracked};
 use crate::rule::Rule;
 use crate::state_messages;
-
-/// The owner of a lifeline.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Actor {
-    Client(ClientId),
-    Server(ServiceId, ServerId),
-}
-
-impl Actor {
-    fn on(program: &Program, machine: Machine) -> Vec<Actor> {
-        match machine {
-            Machine::Node(node) => program.inhabitants(node).map(Actor::Client).collect(),
-            Machine::Server(service, server) => vec![Actor::Server(service, server)],
-        }
-    }
-
-    pub(super) fn servers(program: &Program, service: ServiceId) -> Vec<Actor> {
-        let servers = 0..program.services[usize::from(service)].servers;
-        servers.map(|it| Actor::Server(service, it)).collect()
-    }
-}
-
-/// What a mark shows. Of several at one place, the last in this order is drawn.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Symbol {
-    Step,
-    Write,
-    Refused,
-    Fault,
-    Crash,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Fate {
-    Arrives,
-    Lost,
-    InFlight,
-}
 
 /// A request or reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{Program, ServerId};
 
-use super::figures::{Actor, Figures};
+use super::elements::Actor;
+use super::figures::Figures;
 use super::paint::{Canvas, Colour, LINE, length, lines_height, text_width};
 use super::rows::Rows;
 use super::spans::{self, Span};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::figures::{Actor, Fate, Figures, Symbol};
+use super::elements::{Actor, Condition, Fate, Symbol};
+use super::figures::Figures;
 use super::lanes::Lanes;
 use super::paint::{Canvas, Colour, Point, text_width};
 use super::rows::Rows;
-use super::spans::Condition;
 use crate::timeline::cell::TextStyle;
 
 const MARGIN: f64 = 10.0;

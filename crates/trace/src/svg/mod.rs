@@ -8,6 +8,7 @@
 //! The SVG is self-contained and embeddable: no style sheet, script or class names. Colours are
 //! based on the colour-blind-safe Okabe-Ito palette, and never carry information alone.
 
+mod elements;
 mod figures;
 mod lanes;
 mod legend;

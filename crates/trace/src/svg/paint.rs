@@ -2,8 +2,7 @@
 
 use std::fmt::Write;
 
-use super::figures::{Actor, Fate, Symbol};
-use super::spans::Condition;
+use super::elements::{Actor, Condition, Fate, Symbol};
 use crate::escape::markup;
 use crate::timeline::cell::{TextStyle, width};
 

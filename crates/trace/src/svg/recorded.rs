@@ -3,11 +3,10 @@
 use fencepost_language::document::wording::counted;
 
 use super::Diagram;
-use super::figures::{Actor, Fate, Symbol};
+use super::elements::{Actor, Condition, Fate, Symbol};
 use super::lanes::Lanes;
 use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, length, text_width, towards};
 use super::rows::{Band, Text};
-use super::spans::Condition;
 use crate::timeline::cell::TextStyle;
 
 /// Real requests are longer than those of a model.

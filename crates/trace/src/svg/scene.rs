@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 use fencepost_language::document::wording::counted;
 use fencepost_semantics::property::Property;
 
-use super::figures::{Actor, Arrow, Fate, Figures};
+use super::elements::{Actor, Fate};
+use super::figures::{Arrow, Figures};
 use super::lanes::{Lane, Lanes};
 use super::legend::{Legend, Sign};
 use super::paint::{CHARACTER, Canvas, Colour, GAP, MARGIN, Point, length, text_width, towards};

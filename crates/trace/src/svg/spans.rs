@@ -1,34 +1,10 @@
 //! The bars of a diagram: pauses, downtime, beliefs and leases.
 
-use fencepost_language::program::{ClientId, LockId, Machine};
+use fencepost_language::program::Machine;
 
-use super::figures::Actor;
+use super::elements::{Actor, Condition};
 use super::rows::{Moment, Rows};
 use crate::{Frame, LeaseEnd, LeaseInterval};
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Condition {
-    Paused,
-    Down,
-    /// The client acts as holder.
-    Holder(ClientId, LockId),
-    /// The server records a lease of this client.
-    Lease(ClientId, LockId),
-    /// The lease is still valid, but the server no longer records it.
-    Promise(ClientId, LockId),
-}
-
-impl Condition {
-    /// The client and lock, if the condition is drawn beside the lifeline rather than on it.
-    pub(super) fn track(self) -> Option<(ClientId, LockId)> {
-        match self {
-            Condition::Paused | Condition::Down => None,
-            Condition::Holder(client, lock)
-            | Condition::Lease(client, lock)
-            | Condition::Promise(client, lock) => Some((client, lock)),
-        }
-    }
-}
 
 /// A period in which a condition holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

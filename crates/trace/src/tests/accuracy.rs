@@ -9,10 +9,11 @@ use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
-use crate::explanation::{explain, witness};
+use crate::explanation::explain;
 use crate::slice::Slice;
 use crate::timeline;
 use crate::timeline::rows::Line;
+use crate::witness::witness;
 use crate::{Step, Trace};
 
 /// The word by which a step's fault must be named.
