@@ -6,8 +6,8 @@ use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Thread
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
-use super::grants::Grants;
 use super::history::{History, Position, What};
+use super::leases::Leases;
 use super::rivals::Party;
 
 /// A value for each agent and lock, with the positions at which it changes.
@@ -56,22 +56,22 @@ impl<'a> Agents<'a> {
         self.grants.0.insert((agent, lock, at), grant);
     }
 
-    /// Follows the record at a position for one lock. `grants` must include that record.
-    pub(super) fn follow(&mut self, grants: &Grants<'_>, lock: LockId, at: Position) {
-        if let Some(&(_, _, client)) = grants.begun.last().filter(|it| (it.0, it.1) == (at, lock)) {
-            self.begin_grant(grants, client, lock, at);
+    /// Follows the record at a position for one lock. `leases` must include that record.
+    pub(super) fn follow(&mut self, leases: &Leases<'_>, lock: LockId, at: Position) {
+        if let Some(&(_, _, client)) = leases.begun.last().filter(|it| (it.0, it.1) == (at, lock)) {
+            self.begin_grant(leases, client, lock, at);
         }
         match self.history.records[at].what {
-            What::Seen(seen) => self.follow_observation(grants, lock, at, seen),
-            What::Signal(signal) => self.follow_signal(grants, lock, at, signal),
+            What::Seen(seen) => self.follow_observation(leases, lock, at, seen),
+            What::Signal(signal) => self.follow_signal(leases, lock, at, signal),
         }
     }
 
-    fn begin_grant(&mut self, grants: &Grants<'_>, client: ClientId, lock: LockId, at: Position) {
+    fn begin_grant(&mut self, leases: &Leases<'_>, client: ClientId, lock: LockId, at: Position) {
         let history = self.history;
-        let continued = grants.latest(lock, client, at).filter(|last| {
+        let continued = leases.latest(lock, client, at).filter(|last| {
             let is_between = |it: Position| *last < it && it < at;
-            !grants
+            !leases
                 .begun
                 .iter()
                 .any(|it| it.1 == lock && is_between(it.0))
@@ -102,7 +102,7 @@ impl<'a> Agents<'a> {
 
     fn follow_observation(
         &mut self,
-        grants: &Grants<'_>,
+        leases: &Leases<'_>,
         lock: LockId,
         at: Position,
         seen: &Observation,
@@ -119,11 +119,11 @@ impl<'a> Agents<'a> {
                 client,
                 lock: held,
                 now: true,
-            } if held == lock && grants.holds(lock, client, at + 1) => {
+            } if held == lock && leases.holds(lock, client, at + 1) => {
                 self.get_by_hold(client, lock, at);
             }
             Observation::TookNotice(client, _) => {
-                self.get_by_answer(grants, client, None, lock, at);
+                self.get_by_answer(leases, client, None, lock, at);
             }
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
@@ -131,7 +131,7 @@ impl<'a> Agents<'a> {
                     for agent in Agent::all_of(program, client) {
                         self.attempts.0.insert((agent, lock, at), false);
                         self.obtained.0.insert((agent, lock, at), false);
-                        self.take(agent, lock, at, grants.latest(lock, client, at));
+                        self.take(agent, lock, at, leases.latest(lock, client, at));
                     }
                 }
             }
@@ -139,9 +139,9 @@ impl<'a> Agents<'a> {
         }
     }
 
-    fn follow_signal(&mut self, grants: &Grants<'_>, lock: LockId, at: Position, signal: &Signal) {
+    fn follow_signal(&mut self, leases: &Leases<'_>, lock: LockId, at: Position, signal: &Signal) {
         let program = self.history.program;
-        let newest = |client: ClientId| grants.latest(lock, client, at);
+        let newest = |client: ClientId| leases.latest(lock, client, at);
         let nearest = |client: ClientId| {
             let on_node = program.inhabitants(program.clients[usize::from(client)].node);
             newest(client).or(on_node.filter_map(newest).max())
@@ -166,12 +166,12 @@ impl<'a> Agents<'a> {
             }
             Signal::Acts(thread, it, true) if it == lock => {
                 let client = program.client_of(thread);
-                if program.sharing.is_implicit() || grants.holds(lock, client, at) {
+                if program.sharing.is_implicit() || leases.holds(lock, client, at) {
                     self.get((client, Some(thread)), lock, at);
                 }
             }
             Signal::Answered(agent, true) => {
-                self.get_by_answer(grants, agent.client(program), agent.thread(), lock, at);
+                self.get_by_answer(leases, agent.client(program), agent.thread(), lock, at);
             }
             Signal::TakesGrant(agent, it)
                 if it == lock && !self.obtained.before(agent, lock, at) =>
@@ -201,13 +201,13 @@ impl<'a> Agents<'a> {
 
     fn get_by_answer(
         &mut self,
-        grants: &Grants<'_>,
+        leases: &Leases<'_>,
         client: ClientId,
         thread: Option<ThreadId>,
         lock: LockId,
         at: Position,
     ) {
-        if !has_hold(self.history, client, lock) && grants.holds(lock, client, at) {
+        if !has_hold(self.history, client, lock) && leases.holds(lock, client, at) {
             for party in self.history.parties(client, lock) {
                 if party.1.is_none() || thread.is_none() || party.1 == thread {
                     self.get(party, lock, at);

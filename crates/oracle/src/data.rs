@@ -22,7 +22,9 @@ struct Write {
 
 impl Write {
     fn action(&self, grants: &Grants<'_>) -> Action {
-        grants.action(self.lock, self.client, self.at, self.grant)
+        grants
+            .leases
+            .action(self.lock, self.client, self.at, self.grant)
     }
 }
 
@@ -65,7 +67,7 @@ pub(super) fn stale_overwrite(history: &History<'_>, grants: &Grants<'_>) -> Opt
 pub(super) fn unlocked_write(history: &History<'_>, grants: &Grants<'_>) -> Option<Witness> {
     writes(history, grants, true)
         .iter()
-        .find(|it| !grants.holds(it.lock, it.client, it.at))
+        .find(|it| !grants.leases.holds(it.lock, it.client, it.at))
         .map(|it| Witness::UnlockedWrite(it.data, it.action(grants)))
 }
 
@@ -74,13 +76,13 @@ pub(super) fn false_rejection(history: &History<'_>, grants: &Grants<'_>) -> Opt
     let write = writes(history, grants, false).into_iter().find(|it| {
         let newest = history
             .clients()
-            .filter_map(|client| grants.latest(it.lock, client, it.at))
+            .filter_map(|client| grants.leases.latest(it.lock, client, it.at))
             .max();
         it.grant == newest
             && history.program.sharing.permits(it.lock) == 1
             && newest
-                .and_then(|it| grants.grantee(it))
-                .is_some_and(|holder| grants.holds(it.lock, holder, it.at))
+                .and_then(|it| grants.leases.grantee(it))
+                .is_some_and(|holder| grants.leases.holds(it.lock, holder, it.at))
     })?;
     Some(Witness::FalseRejection(write.data, write.action(grants)))
 }

@@ -1,36 +1,22 @@
-//! Leases as intervals in absolute time, the sequence of grants, and the properties of the lock service.
+//! Follows a history to find its leases and who acts under them, and checks releases and tokens.
 
 use std::collections::BTreeMap;
 
-use fencepost_language::program::{ClientId, Instruction, LockId, ServerId, Type};
+use fencepost_language::program::{ClientId, LockId, ServerId};
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::interpreter::{ClearedBy, Observation};
 
 use super::agents::Agents;
 use super::history::{History, Position, What};
+use super::leases::{Lease, Leases};
 use super::witness::{Action, Claim, Witness};
-
-/// One promise of one server. A renewal is another lease.
-struct Lease {
-    lock: LockId,
-    server: ServerId,
-    client: ClientId,
-    from: Position,
-    /// The first tick in which it does not run.
-    expires: u64,
-    released: Option<Position>,
-    /// Whether it only copies the promise of another server.
-    is_copy: bool,
-}
 
 /// Whom the `grant` fields name. A server may forget a lease that still runs.
 type Fields = BTreeMap<(LockId, ServerId, Option<ClientId>), ClientId>;
 
 pub(super) struct Grants<'a> {
     history: &'a History<'a>,
-    leases: Vec<Lease>,
-    /// Where a client gains a quorum, in order.
-    pub(super) begun: Vec<(Position, LockId, ClientId)>,
+    pub(super) leases: Leases<'a>,
     /// A running lease is cleared by another client's call, or by a late one of its own.
     pub(super) foreign_release: Option<Witness>,
     pub(super) agents: Agents<'a>,
@@ -40,8 +26,7 @@ impl<'a> Grants<'a> {
     pub(super) fn of(history: &'a History<'a>) -> Grants<'a> {
         let mut grants = Grants {
             history,
-            leases: Vec::new(),
-            begun: Vec::new(),
+            leases: Leases::new(history),
             foreign_release: None,
             agents: Agents::new(history),
         };
@@ -53,7 +38,7 @@ impl<'a> Grants<'a> {
             }
             (0..)
                 .take(history.program.locks.len())
-                .for_each(|lock| agents.follow(&grants, lock, at));
+                .for_each(|lock| agents.follow(&grants.leases, lock, at));
         }
         Grants { agents, ..grants }
     }
@@ -92,7 +77,8 @@ impl<'a> Grants<'a> {
                     released: None,
                     is_copy: false,
                 };
-                self.add(lease, !is_renewal && named == self.quorum(lock));
+                self.leases
+                    .add(lease, !is_renewal && named == self.leases.quorum(lock));
             }
             Observation::Joined {
                 lock,
@@ -101,11 +87,12 @@ impl<'a> Grants<'a> {
             } => {
                 fields.insert(field(lock, server, client), client);
                 let expires = self
+                    .leases
                     .running(lock, client, at)
                     .map(|it| it.expires)
                     .max()
                     .unwrap_or(0);
-                self.add(
+                self.leases.add(
                     Lease {
                         lock,
                         server,
@@ -129,7 +116,7 @@ impl<'a> Grants<'a> {
                 lock,
                 now: true,
             } if sharing.is_implicit() && !history.believes(client, lock, at) => {
-                self.begun.push((at, lock, client));
+                self.leases.begun.push((at, lock, client));
             }
             Observation::Expired {
                 lock,
@@ -152,9 +139,9 @@ impl<'a> Grants<'a> {
                     self.foreign_release = self.rival_release(lock, server, client, at);
                 }
                 if is_own || by == ClearedBy::Contract {
-                    self.release(lock, server, client, at);
+                    self.leases.release(lock, server, client, at);
                 } else if let ClearedBy::Client(by) = by
-                    && let Some(lease) = self.lease(lock, server, client, at)
+                    && let Some(lease) = self.leases.lease(lock, server, client, at)
                 {
                     let witness = Witness::ForeignRelease(history.action(by, at), lease);
                     self.foreign_release.get_or_insert(witness);
@@ -166,7 +153,7 @@ impl<'a> Grants<'a> {
                 client,
                 ..
             } if !self.is_late(agents, lock, server, client, at) => {
-                self.release(lock, server, client, at);
+                self.leases.release(lock, server, client, at);
             }
             _ => {}
         }
@@ -185,17 +172,19 @@ impl<'a> Grants<'a> {
         let caller = history
             .calling_rival(lock, at)
             .filter(|_| program.can_miss_grants(client, lock))?;
-        let lease = self.lease(lock, server, client, at)?;
-        let everywhere = self.is_replicated(lock);
+        let lease = self.leases.lease(lock, server, client, at)?;
+        let everywhere = self.leases.is_replicated(lock);
         let is_here = |l, s, c| (l, c) == (lock, client) && (everywhere || s == server);
         let promises = || {
             self.leases
+                .all
                 .iter()
                 .filter(|it| is_here(it.lock, it.server, it.client) && !it.is_copy)
                 .map(|it| it.from)
         };
         let began = promises().rfind(|at| {
             !self
+                .leases
                 .running(lock, client, *at)
                 .any(|it| is_here(lock, it.server, client))
         });
@@ -232,38 +221,6 @@ impl<'a> Grants<'a> {
         ))
     }
 
-    fn add(&mut self, lease: Lease, is_new: bool) {
-        let Lease {
-            lock, client, from, ..
-        } = lease;
-        if lease.expires > self.history.tick(from) {
-            self.leases.push(lease);
-            if self.holds(lock, client, from + 1) && (is_new || !self.holds(lock, client, from)) {
-                self.begun.push((from, lock, client));
-            }
-        }
-    }
-
-    fn release(&mut self, lock: LockId, server: ServerId, client: ClientId, at: Position) {
-        let everywhere = self.is_replicated(lock);
-        for lease in &mut self.leases {
-            if (lease.lock, lease.client) == (lock, client)
-                && (everywhere || lease.server == server)
-            {
-                lease.released.get_or_insert(at);
-            }
-        }
-    }
-
-    /// Whether servers copy one another's promises. A release at one of them then ends all.
-    fn is_replicated(&self, lock: LockId) -> bool {
-        let program = self.history.program;
-        let field = |lock: LockId| program.locks[usize::from(lock)].name.split('[').next();
-        program.reachable_lines().any(|line| {
-            matches!(line, Instruction::Grant { place, joins: true, .. } if matches!(place.ty, Type::Grant(first) if field(first) == field(lock)))
-        })
-    }
-
     /// Whether a release was meant for an earlier lease: it precedes the acquiring request on their connection,
     /// or it came another way and does not cancel that request, or its thread was under an older grant.
     fn is_late(
@@ -280,16 +237,16 @@ impl<'a> Grants<'a> {
             .issuer(at)
             .and_then(|it| agents.grant(it, lock, sent));
         let has_missed_grant = under.is_some()
-            && under < self.latest(lock, client, sent)
+            && under < self.leases.latest(lock, client, sent)
             && !history.program.uses_lock_in_one_thread(client, lock);
         let Some(release) = history.records[at].message else {
             return has_missed_grant;
         };
-        let everywhere = self.is_replicated(lock);
+        let everywhere = self.leases.is_replicated(lock);
         let is_here = |it: &Lease| {
             (it.lock, it.client) == (lock, client) && (everywhere || it.server == server)
         };
-        let is_leased = |at| self.running(lock, client, at).any(is_here);
+        let is_leased = |at| self.leases.running(lock, client, at).any(is_here);
         let links = &history.program.network.links;
         let sender = history.route(release).0.map(|it| links[it].from.thread);
         let can_cancel = sender.is_none_or(|it| history.program.is_only_asker(it, lock));
@@ -304,6 +261,7 @@ impl<'a> Grants<'a> {
         );
         for lease in self
             .leases
+            .all
             .iter()
             .filter(|it| is_here(it) && !it.is_copy && it.from > sent && !is_leased(it.from))
         {
@@ -320,142 +278,10 @@ impl<'a> Grants<'a> {
         is_late
     }
 
-    fn quorum(&self, lock: LockId) -> usize {
-        self.history.program.locks[usize::from(lock)]
-            .quorum
-            .max(1)
-            .into()
-    }
-
-    /// The leases of a client that run just before a position.
-    fn running(
-        &self,
-        lock: LockId,
-        client: ClientId,
-        at: Position,
-    ) -> impl Iterator<Item = &Lease> {
-        let tick = self.history.tick(at);
-        self.leases.iter().filter(move |it| {
-            (it.lock, it.client) == (lock, client)
-                && it.from < at
-                && tick < it.expires
-                && it.released.is_none_or(|end| at <= end)
-        })
-    }
-
-    /// On how many servers a client has a lease just before a position.
-    fn servers(&self, lock: LockId, client: ClientId, at: Position) -> usize {
-        let servers = self.running(lock, client, at).map(|it| it.server);
-        servers.collect::<std::collections::BTreeSet<_>>().len()
-    }
-
-    /// Whether a client has a live quorum just before a position. Without a `grant`, its belief stands for one.
-    pub(super) fn holds(&self, lock: LockId, client: ClientId, at: Position) -> bool {
-        match self.history.program.sharing.is_implicit() {
-            true => self.history.believes(client, lock, at),
-            false => self.servers(lock, client, at) >= self.quorum(lock),
-        }
-    }
-
-    /// The client's latest grant before a position, identified by where it began.
-    pub(super) fn latest(&self, lock: LockId, client: ClientId, at: Position) -> Option<Position> {
-        let latest = self
-            .begun
-            .iter()
-            .rfind(|it| it.0 < at && (it.1, it.2) == (lock, client));
-        latest.map(|it| it.0)
-    }
-
     /// The grant under which the request that causes a record was issued.
     pub(super) fn under(&self, lock: LockId, at: Position) -> Option<Position> {
         self.agents
             .grant(self.history.issuer(at)?, lock, self.history.issued(at))
-    }
-
-    /// The client that a grant was made to.
-    pub(super) fn grantee(&self, grant: Position) -> Option<ClientId> {
-        self.begun.iter().find(|it| it.0 == grant).map(|it| it.2)
-    }
-
-    /// A client's latest lease at one server that runs just before a position.
-    fn lease(
-        &self,
-        lock: LockId,
-        server: ServerId,
-        client: ClientId,
-        at: Position,
-    ) -> Option<Claim> {
-        let here = self
-            .running(lock, client, at)
-            .filter(|it| it.server == server);
-        Some(self.history.claim(client, lock, here.last()?.from))
-    }
-
-    /// A client's grant, if it is live just before a position.
-    pub(super) fn live(&self, lock: LockId, client: ClientId, at: Position) -> Option<Claim> {
-        let began = self.latest(lock, client, at)?;
-        self.holds(lock, client, at)
-            .then(|| self.history.claim(client, lock, began))
-    }
-
-    /// Whether a quorum of servers could promise the lock to a client just before a position, without an overlap.
-    pub(super) fn is_free(&self, lock: LockId, client: ClientId, at: Position) -> bool {
-        let (history, program) = (self.history, self.history.program);
-        let (new, known) = (
-            history.claim(client, lock, at),
-            &program.locks[usize::from(lock)],
-        );
-        let servers = if known.shared {
-            1
-        } else {
-            program.services[usize::from(known.service)].servers
-        };
-        let is_free = |server: &ServerId| {
-            let claim = |client, lock| match program.sharing.is_implicit() {
-                true => history.belief(client, lock, at),
-                false => self.lease(lock, *server, client, at),
-            };
-            history.conflict(new, claim).is_none()
-        };
-        (0..servers).filter(is_free).count() >= self.quorum(lock)
-    }
-
-    /// The action at a position, with the grant under which it was issued.
-    pub(super) fn action(
-        &self,
-        lock: LockId,
-        client: ClientId,
-        at: Position,
-        grant: Option<Position>,
-    ) -> Action {
-        Action {
-            grant: grant.and_then(|it| Some(self.history.claim(self.grantee(it)?, lock, it))),
-            ..self.history.action(client, at)
-        }
-    }
-
-    /// Conflicting leases of one server overlap.
-    pub(super) fn leases_overlap(&self) -> Option<Witness> {
-        self.leases
-            .iter()
-            .filter(|new| !new.is_copy)
-            .find_map(|new| {
-                let lease = |client, lock| self.lease(lock, new.server, client, new.from);
-                let claim = self.history.claim(new.client, new.lock, new.from);
-                self.history
-                    .conflict(claim, lease)
-                    .map(|it| Witness::GrantOverlap(new.server, it))
-            })
-    }
-
-    /// Clients that exclude each other hold a live quorum at the same instant.
-    pub(super) fn quorums_overlap(&self) -> Option<Witness> {
-        self.begun.iter().find_map(|&(at, lock, client)| {
-            let new = self.history.claim(client, lock, at);
-            self.history
-                .conflict(new, |client, lock| self.live(lock, client, at + 1))
-                .map(Witness::DoubleGrant)
-        })
     }
 
     /// The first token of a grant is not higher than the first token of an earlier grant, or than any token shown
@@ -472,10 +298,10 @@ impl<'a> Grants<'a> {
             else {
                 continue;
             };
-            let grant = self.latest(lock, client, at);
+            let grant = self.leases.latest(lock, client, at);
             let earlier = || shown.iter().filter(|it| it.0 == lock);
             let is_first = grant.is_some() && earlier().all(|it| it.1 != grant);
-            let hold = (self.action(lock, client, at, grant), token);
+            let hold = (self.leases.action(lock, client, at, grant), token);
             let conflict = earlier().find_map(|&(_, other, its, was_first)| match other < grant {
                 true => (token <= its.1).then_some([its, hold]),
                 false => (was_first && its.1 <= token).then_some([hold, its]),

@@ -7,6 +7,7 @@ mod agents;
 mod data;
 mod grants;
 mod history;
+mod leases;
 mod progress;
 mod rivals;
 #[cfg(test)]
@@ -47,8 +48,8 @@ fn violations(
         {
             None
         }
-        Property::GrantOverlap => grants.leases_overlap(),
-        Property::DoubleGrant => grants.quorums_overlap(),
+        Property::GrantOverlap => grants.leases.leases_overlap(),
+        Property::DoubleGrant => grants.leases.quorums_overlap(),
         Property::TokenOrder => grants.tokens_out_of_order(),
         Property::ForeignRelease => grants.foreign_release.clone(),
         Property::BeliefOverlap => history

@@ -67,7 +67,7 @@ impl<'a> Cycle<'a> {
     pub(super) fn belief_without_end(&self) -> Option<Witness> {
         self.locks().find_map(|lock| {
             let client = self.running().find(|client| {
-                let lacks_quorum = |at: &Position| !self.grants.holds(lock, *client, *at);
+                let lacks_quorum = |at: &Position| !self.grants.leases.holds(lock, *client, *at);
                 let holds = self.history.seen().filter(|(at, seen)| {
                     *at >= self.begin
                         && matches!(seen, Observation::Held { .. })
@@ -143,7 +143,7 @@ impl<'a> Cycle<'a> {
             });
             let mut instants = issues.map(|it| it.0).chain(waits.map(|it| it.0));
             instants.any(|at| {
-                history.believes(*client, lock, at) && self.grants.holds(lock, *client, at)
+                history.believes(*client, lock, at) && self.grants.leases.holds(lock, *client, at)
             })
         })?;
         history
@@ -157,6 +157,7 @@ impl<'a> Cycle<'a> {
         let holder = self.locks().flat_map(|it| self.keepers(it)).find(|it| {
             let mut grants = self
                 .grants
+                .leases
                 .begun
                 .iter()
                 .filter(|new| new.0 >= self.begin && new.1 == it.lock);
@@ -185,11 +186,11 @@ impl<'a> Cycle<'a> {
         let live = self
             .history
             .clients()
-            .filter_map(move |it| self.grants.live(lock, it, self.begin));
+            .filter_map(move |it| self.grants.leases.live(lock, it, self.begin));
         live.filter(|it| {
             self.ends
                 .iter()
-                .all(|at| self.grants.holds(it.lock, it.client, *at))
+                .all(|at| self.grants.leases.holds(it.lock, it.client, *at))
         })
     }
 
@@ -220,7 +221,8 @@ impl<'a> Cycle<'a> {
             && clients().any(|it| self.is_healthy(it, lock));
         let believes = |client: &ClientId| {
             let holds = |lock, at| {
-                self.history.believes(*client, lock, at) && self.grants.holds(lock, *client, at)
+                self.history.believes(*client, lock, at)
+                    && self.grants.leases.holds(lock, *client, at)
             };
             self.family(lock)
                 .any(|lock| self.ends.iter().any(|at| holds(lock, *at)))
@@ -322,7 +324,7 @@ impl<'a> Cycle<'a> {
                                 .all(|it| history.takes_part(thread, it, at) == (it == lock))
                     };
                     names.into_iter().any(means_lock)
-                        && self.grants.holds(lock, client, at)
+                        && self.grants.leases.holds(lock, client, at)
                         && match *rival {
                             Some(rival) => {
                                 history.takes_part(rival, lock, at)

@@ -3,6 +3,7 @@
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
+use fencepost_semantics::property::belief_change;
 
 use super::history::{History, Position, What};
 use super::witness::{Claim, Conflict, Witness};
@@ -108,18 +109,7 @@ impl History<'_> {
         let sharing = &self.program.sharing;
         self.seen()
             .find_map(|(at, seen)| {
-                let (Observation::Held {
-                    client,
-                    lock,
-                    now: true,
-                    ..
-                }
-                | Observation::Believes {
-                    client,
-                    lock,
-                    now: true,
-                }) = *seen
-                else {
+                let (client, lock, true) = belief_change(seen)? else {
                     return None;
                 };
                 let mut others: Vec<Claim> = self

@@ -29,7 +29,7 @@ impl Cycle<'_> {
                 is_ever_free: self
                     .ends
                     .iter()
-                    .any(|at| self.grants.is_free(lock, client, *at)),
+                    .any(|at| self.grants.leases.is_free(lock, client, *at)),
                 polls: self.polls(party, lock),
             };
             let is_assumed_to_win =
