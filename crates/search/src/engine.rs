@@ -1,6 +1,7 @@
 //! The [`Engine`] trait: one search of one program, which yields [`Findings`] or a reason to restart.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::property::{Property, PropertySet};
@@ -8,7 +9,7 @@ use fencepost_semantics::property::{Property, PropertySet};
 use crate::failure::Failure;
 use crate::findings::Findings;
 use crate::limits::Limits;
-use crate::log::Log;
+use crate::log::{Entry, Log};
 use crate::zones::Hints;
 
 /// A program and the properties to check.
@@ -89,6 +90,26 @@ impl Pass {
     pub fn liveness(&self) -> PropertySet {
         let asked = self.asked.iter();
         asked.filter(|it| Property::is_about_loops(*it)).collect()
+    }
+
+    /// Runs a search and lists it.
+    pub(crate) fn logged<E>(
+        &self,
+        search: impl FnOnce(&Pass) -> Result<Findings, E>,
+    ) -> Result<Findings, E> {
+        let begin = Instant::now();
+        let result = search(self);
+        self.log.push(Entry {
+            reason: self.reason,
+            asked: self.asked,
+            states: result.as_ref().ok().map(|it| it.statistics.states),
+            time: begin.elapsed(),
+        });
+        result
+    }
+
+    pub(crate) fn because(self, reason: &'static str) -> Pass {
+        Pass { reason, ..self }
     }
 }
 

@@ -1,11 +1,9 @@
 //! The list of the searches that a check has taken. It influences no verdict.
 
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use fencepost_semantics::property::PropertySet;
-
-use crate::{Findings, Pass};
 
 /// One call of an engine.
 #[derive(Clone, Debug)]
@@ -26,6 +24,11 @@ pub struct Entry {
 pub struct Log(Arc<Mutex<Vec<Entry>>>);
 
 impl Log {
+    pub(crate) fn push(&self, entry: Entry) {
+        let mut entries = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        entries.push(entry);
+    }
+
     /// The searches so far, in order.
     #[must_use]
     pub fn entries(&self) -> Vec<Entry> {
@@ -33,28 +36,5 @@ impl Log {
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .clone()
-    }
-}
-
-impl Pass {
-    /// Runs a search and lists it.
-    pub(crate) fn logged<E>(
-        &self,
-        search: impl FnOnce(&Pass) -> Result<Findings, E>,
-    ) -> Result<Findings, E> {
-        let begin = Instant::now();
-        let result = search(self);
-        let mut entries = self.log.0.lock().unwrap_or_else(PoisonError::into_inner);
-        entries.push(Entry {
-            reason: self.reason,
-            asked: self.asked,
-            states: result.as_ref().ok().map(|it| it.statistics.states),
-            time: begin.elapsed(),
-        });
-        result
-    }
-
-    pub(crate) fn because(self, reason: &'static str) -> Pass {
-        Pass { reason, ..self }
     }
 }

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use fencepost_semantics::property::PropertySet;
 
-use super::cycles::{CycleVerdict, Family, LivenessMode};
+use super::cycles::{CycleVerdict, Family};
 use super::edge_log::EdgeLog;
 use super::explore::Summary;
-use super::job::Job;
+use super::job::{Job, LivenessMode};
 use super::recurrent::Recurrent;
 use super::space::Space;
 use super::store::Store;

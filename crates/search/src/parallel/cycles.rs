@@ -17,6 +17,7 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Expander;
+use super::job::LivenessMode;
 use super::paths::{Goal, Path, to_goals};
 use super::recurrent::Recurrent;
 use super::space::Space;
@@ -328,14 +329,4 @@ impl ConcreteSteps<'_> {
         inside.retain(|(_, _, next)| component.is_some() && self.component_of(next) == component);
         inside
     }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LivenessMode {
-    /// Find the cheapest lasso of each property.
-    FindLassos,
-    /// Only prove the absence of cycles; leave other properties open.
-    RuleOut,
-    /// Do not look for cycles.
-    LeaveOpen,
 }

@@ -6,7 +6,6 @@ use fencepost_semantics::next_state::NextState;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
-use super::cycles::LivenessMode;
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
@@ -44,4 +43,14 @@ pub(crate) struct Job {
     pub(super) cross_check: CrossCheck,
     pub(super) cache: Arc<TransitionCache>,
     pub(super) renamings: Renamings,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum LivenessMode {
+    /// Find the cheapest lasso of each property.
+    FindLassos,
+    /// Only prove the absence of cycles; leave other properties open.
+    RuleOut,
+    /// Do not look for cycles.
+    LeaveOpen,
 }

@@ -9,7 +9,7 @@ use super::summary::{FailedState, Summary};
 use crate::parallel::columns::{BATCH, Columns};
 use crate::parallel::edge_log::{EdgeLog, Recorder};
 use crate::parallel::expand::Expander;
-use crate::parallel::locality::Outbox;
+use crate::parallel::outbox::Outbox;
 use crate::parallel::pack::ExpandError;
 use crate::parallel::tree::{Root, Scratch};
 use crate::parallel::zeno::TimeCheck;
