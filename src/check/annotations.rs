@@ -5,26 +5,11 @@ use std::sync::Arc;
 
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
-use fencepost_search::{Abort, Engine, Failure, Findings, Limits, Pass, Undecided, Verdict};
+use fencepost_search::{Engine, Failure, Limits, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Level, Property, PropertyId, belief_change};
 
-use super::search::{Query, Search};
-
-/// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
-pub(super) struct Local<'a>(pub &'a dyn Engine);
-
-impl Engine for Local<'_> {
-    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        self.0.search(
-            &Pass {
-                is_local: true,
-                ..pass.clone()
-            },
-            limits,
-        )
-    }
-}
+use super::search::{Local, Query, Search};
 
 /// Whether the property is about getting the lock or getting work done.
 pub(crate) fn is_progress(id: PropertyId) -> bool {

@@ -5,18 +5,17 @@
 
 use std::sync::Arc;
 
-use fencepost_search::views::{self, ViewFindings};
-use fencepost_search::{Limit, Statistics, Undecided, Verdict};
+use fencepost_search::views;
+use fencepost_search::{Limit, Undecided, Verdict};
 use fencepost_semantics::interpreter::can_relay_notice;
 use fencepost_semantics::property::{PropertyId, PropertySet};
 use indexmap::{IndexMap, IndexSet};
 
-use super::budget::Answer;
 use super::clients::{AbstractionFailure, ClientFamily, ClientScope};
+use super::place::place;
 use super::plan::CheckPlan;
-use super::result::{CheckResult, PropertyResult};
-use super::search::{Method, Query, Search};
-use crate::report::coverage::place;
+use super::result::{Answer, AnyClients, CheckResult, PropertyResult};
+use super::search::{Method, Query};
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;
@@ -24,20 +23,6 @@ const MOST_CLIENTS: usize = 5;
 /// Each client multiplies the states, so these searches have a limit even if the user has set none.
 const MOST_STATES: usize = 3_000_000;
 const MOST_ZONES: usize = 300_000;
-
-/// The searches beyond the configured number of clients.
-#[derive(Debug, Default)]
-pub(crate) struct AnyClients {
-    pub views: ViewFindings,
-    /// The ordinary searches, each with its number of clients.
-    pub searches: Vec<(usize, Arc<Search>)>,
-    /// The sum over the abstraction and the ordinary searches.
-    pub statistics: Statistics,
-    /// The user's limit, if it stopped one of them.
-    pub limit: Option<Limit>,
-    /// The bounds of the proofs, beyond those of the configured number.
-    pub bounds: IndexSet<String>,
-}
 
 /// What is known about a property that is proved for the configured number of clients, and violated for none so far.
 struct Open {
@@ -63,7 +48,7 @@ pub(super) fn extend<E>(
 ) -> Result<(), E> {
     let plan = Arc::clone(&check.plan);
     let configured = plan.model.program.clients.len();
-    let same = family.plan(&plan, configured).map(Arc::new);
+    let same = plan.with_clients(family, configured).map(Arc::new);
     for row in check.properties.values_mut() {
         row.clients = Some(ClientScope::Exactly(configured));
         // Commands that repeat a counterexample need a number.
@@ -190,7 +175,7 @@ fn search_with<E>(
     let mut stop = |id: &PropertyId, why: String| {
         open[id].stopped.get_or_insert((count, why));
     };
-    let plan = match family.plan(&check.plan, count) {
+    let plan = match check.plan.with_clients(family, count) {
         Ok(plan) => Arc::new(plan),
         Err(error) => {
             let why = format!("the model is invalid ({})", error.title());

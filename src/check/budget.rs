@@ -12,8 +12,7 @@ use fencepost_search::{Limit, Limits, Stop};
 
 use super::any_clients;
 use super::plan::CheckPlan;
-use super::result::CheckResult;
-use super::runtime_error::RuntimeError;
+use super::result::{Answer, CheckResult};
 use super::search::{Query, Search};
 
 /// What is left of the limits of a command.
@@ -29,9 +28,6 @@ pub struct Budget {
     /// Tests replace the clock.
     now: fn() -> Instant,
 }
-
-/// The result of one query; a model error ends only the check that it belongs to.
-pub type Answer = Result<Search, RuntimeError>;
 
 struct Slot {
     query: Query,

@@ -7,8 +7,6 @@ use fencepost_search::views::{self, ViewFindings};
 use fencepost_search::{Failure, Limit, Limits};
 use fencepost_semantics::property::PropertySet;
 
-use super::plan::CheckPlan;
-
 /// The configurations that differ only in their number of clients.
 #[derive(Debug)]
 pub(crate) struct ClientFamily {
@@ -49,16 +47,19 @@ pub(crate) enum AbstractionFailure {
 
 impl ClientFamily {
     /// `None` unless the configuration asks for any number of clients.
-    pub(super) fn of(file: &ModelFile, plan: &CheckPlan) -> Option<Arc<ClientFamily>> {
-        let others = plan.overrides.iter().filter(|it| !file.counts_clients(it));
-        file.asks_for_any_clients(plan.variant.as_deref(), &plan.overrides)
-            .then(|| {
-                Arc::new(ClientFamily {
-                    file: file.clone(),
-                    variant: plan.variant.clone(),
-                    overrides: others.cloned().collect(),
-                })
+    pub(super) fn of(
+        file: &ModelFile,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Option<Arc<ClientFamily>> {
+        let others = overrides.iter().filter(|it| !file.counts_clients(it));
+        file.asks_for_any_clients(variant, overrides).then(|| {
+            Arc::new(ClientFamily {
+                file: file.clone(),
+                variant: variant.map(String::from),
+                overrides: others.cloned().collect(),
             })
+        })
     }
 
     /// Why more clients would be more than further copies of the same one.
@@ -73,26 +74,16 @@ impl ClientFamily {
     }
 
     /// The count comes last, as `--clients` does.
-    fn overrides(&self, count: usize) -> Vec<Override> {
+    pub(super) fn overrides(&self, count: usize) -> Vec<Override> {
         let count = Override::new(CLIENT_COUNT, &count.to_string());
         [&self.overrides, std::slice::from_ref(&count)].concat()
     }
 
-    fn model(&self, count: usize) -> Result<Model, SpecError> {
+    pub(super) fn model(&self, count: usize) -> Result<Model, SpecError> {
         let model = self
             .file
             .model(self.variant.as_deref(), &self.overrides(count));
         model.map_err(fencepost_loader::first)
-    }
-
-    /// The same check with this many clients.
-    pub(super) fn plan(&self, plan: &CheckPlan, count: usize) -> Result<CheckPlan, SpecError> {
-        Ok(CheckPlan {
-            model: self.model(count)?,
-            overrides: self.overrides(count),
-            any_clients: None,
-            ..plan.clone()
-        })
     }
 
     pub(super) fn prove(

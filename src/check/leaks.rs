@@ -11,8 +11,7 @@ use fencepost_search::{
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Monitors, Property, PropertyId};
 
-use super::annotations::Local;
-use super::search::{Query, Search};
+use super::search::{Local, Query, Search};
 
 const STUCK: PropertyId = PropertyId::BuiltIn(Property::StuckLock);
 const LEAKED: PropertyId = PropertyId::LEAKED_LOCK;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
-use fencepost_loader::{Expected, Model, Settings};
+use fencepost_loader::{Expected, Model, Settings, SpecError};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
@@ -111,5 +111,19 @@ impl CheckPlan {
             Criterion::Expectations(expected) => expected.get(&id).copied(),
             Criterion::Deciding(_) => None,
         }
+    }
+
+    /// The same check with this many clients.
+    pub(super) fn with_clients(
+        &self,
+        family: &ClientFamily,
+        count: usize,
+    ) -> Result<CheckPlan, SpecError> {
+        Ok(CheckPlan {
+            model: family.model(count)?,
+            overrides: family.overrides(count),
+            any_clients: None,
+            ..self.clone()
+        })
     }
 }

@@ -92,7 +92,7 @@ impl<'a> Request<'a> {
     /// Extends the plan to any number of clients, if its variant or overrides ask for that.
     pub(crate) fn with_any_clients(&self, plan: CheckPlan) -> CheckPlan {
         CheckPlan {
-            any_clients: ClientFamily::of(self.file, &plan),
+            any_clients: ClientFamily::of(self.file, plan.variant.as_deref(), &plan.overrides),
             ..plan
         }
     }

@@ -3,17 +3,20 @@
 use std::sync::Arc;
 
 use fencepost_loader::Model;
+use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Verdict};
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
-use super::any_clients::AnyClients;
 use super::clients::ClientScope;
 use super::plan::CheckPlan;
 use super::runtime_error::RuntimeError;
 use super::search::{Query, Search};
 use super::status::{Conclusion, Status};
+
+/// The result of one query; a model error ends only the check that it belongs to.
+pub type Answer = Result<Search, RuntimeError>;
 
 /// The result of a [`CheckPlan`].
 #[derive(Debug)]
@@ -26,6 +29,20 @@ pub struct CheckResult {
     pub(crate) error: Option<RuntimeError>,
     /// The further searches of a plan that asks for any number of clients.
     pub(crate) any_clients: Option<AnyClients>,
+}
+
+/// The searches beyond the configured number of clients.
+#[derive(Debug, Default)]
+pub(crate) struct AnyClients {
+    pub views: ViewFindings,
+    /// The ordinary searches, each with its number of clients.
+    pub searches: Vec<(usize, Arc<Search>)>,
+    /// The sum over the abstraction and the ordinary searches.
+    pub statistics: Statistics,
+    /// The user's limit, if it stopped one of them.
+    pub limit: Option<Limit>,
+    /// The bounds of the proofs, beyond those of the configured number.
+    pub bounds: IndexSet<String>,
 }
 
 /// The result for one property.

@@ -9,14 +9,13 @@ use std::time::Instant;
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{
-    Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Stop, Task,
-    Undecided, Verdict,
+    Abort, Cause, Checked, Counterexample, Engine, Failure, Findings, Hints, Limits, Pass, Stop,
+    Task, Undecided, Verdict,
 };
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
 use fencepost_trace::Trace;
 
-use super::annotations::Local;
 use super::clients::ClientFamily;
 
 /// Properties that can be searched together: built-in ones, or a single other one.
@@ -292,5 +291,20 @@ impl Search {
     /// Replays one of the counterexamples.
     pub(crate) fn trace(&self, found: &Counterexample) -> Trace {
         Trace::of_choices(&self.product(), &found.choices, found.loop_from)
+    }
+}
+
+/// Runs the passes of an engine in this process alone. Other processes of a cluster do not know the counterexamples.
+pub(super) struct Local<'a>(pub &'a dyn Engine);
+
+impl Engine for Local<'_> {
+    fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        self.0.search(
+            &Pass {
+                is_local: true,
+                ..pass.clone()
+            },
+            limits,
+        )
     }
 }

@@ -9,6 +9,7 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
+use fencepost::check::Conclusion;
 use fencepost::report::ReportOptions;
 use fencepost::report::sanitise::Sanitised;
 use fencepost_language::document::encoding::Encoding;
@@ -117,4 +118,15 @@ pub(super) fn panic_message() -> String {
         "error: this is a bug in fencepost, please report it with the command that shows it\n  {}",
         last.unwrap_or_else(|| "no panic message".to_string())
     )
+}
+
+impl CliError {
+    /// Prints the error and returns its exit code.
+    pub(super) fn report(self) -> u8 {
+        emit_stderr(self.message());
+        match self {
+            CliError::InvalidInput(_) | CliError::Diagnostic(_) => INVALID_INPUT,
+            CliError::Internal(_) => Conclusion::Unknown.exit_code(),
+        }
+    }
 }

@@ -1,9 +1,6 @@
 //! The result and error types of subcommands.
 
-use fencepost::check::Conclusion;
 use fencepost::report::sanitise::Sanitised;
-
-use super::output::emit_stderr;
 
 pub(super) const INVALID_INPUT: u8 = 2;
 
@@ -22,15 +19,6 @@ impl CliError {
         match self {
             CliError::InvalidInput(message) | CliError::Internal(message) => message.into(),
             CliError::Diagnostic(message) => message.clone(),
-        }
-    }
-
-    /// Prints the error and returns its exit code.
-    pub(super) fn report(self) -> u8 {
-        emit_stderr(self.message());
-        match self {
-            CliError::InvalidInput(_) | CliError::Diagnostic(_) => INVALID_INPUT,
-            CliError::Internal(_) => Conclusion::Unknown.exit_code(),
         }
     }
 }

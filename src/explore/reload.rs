@@ -6,7 +6,6 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use serde::Serialize;
 
 use super::Stateright;
-use super::routes::Routes;
 
 /// The model that [`Server::serve_reloadable`](super::Server::serve_reloadable) shows. Clones share it.
 #[derive(Clone, Debug)]
@@ -64,12 +63,8 @@ impl Reloadable {
         previous.stop();
     }
 
-    pub(super) fn routes(&self) -> Routes {
-        let (stateright, status) = self.lock().clone();
-        Routes {
-            reload: Some(status),
-            ..Routes::with_stateright(stateright)
-        }
+    pub(super) fn current(&self) -> (Stateright, Arc<Status>) {
+        self.lock().clone()
     }
 
     fn set_status(&self, checking: bool, error: Option<String>) {

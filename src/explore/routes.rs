@@ -11,7 +11,7 @@ use super::host::AllowedHosts;
 use super::http::{self, Request, Response};
 use super::navigation::Navigator;
 use super::page;
-use super::reload::Status;
+use super::reload::{Reloadable, Status};
 use super::stateright::Stateright;
 
 const RUN_TO_COMPLETION: &str = "/.runtocompletion";
@@ -32,6 +32,14 @@ impl Routes {
             content: Arc::clone(&stateright.content),
             stateright: Some(stateright),
             reload: None,
+        }
+    }
+
+    pub(super) fn reloadable(model: &Reloadable) -> Routes {
+        let (stateright, status) = model.current();
+        Routes {
+            reload: Some(status),
+            ..Routes::with_stateright(stateright)
         }
     }
 

@@ -58,7 +58,7 @@ impl Server {
     /// As [`Server::serve_with`].
     pub fn serve_reloadable(&self, model: &Reloadable, stop: &AtomicBool) -> io::Result<()> {
         let model = model.clone();
-        self.run(move || model.routes(), stop)
+        self.run(move || Routes::reloadable(&model), stop)
     }
 
     /// Answers each request with the routes that are `current` when it arrives.

@@ -27,9 +27,8 @@ use bisect::{Bisection, Verdict};
 use extension::{Extension, extensible, is_pause_length};
 use inequality::Reason;
 pub use json::json;
-pub use plan::Plan;
+pub use plan::{Plan, Target};
 use remedy::Remedies;
-pub use remedy::Target;
 use schedule::Schedule;
 pub use text::text;
 

@@ -6,8 +6,14 @@ use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::bisect::Range;
-use super::remedy::Target;
 use crate::check::{CheckPlan, Request, RequestError, is_progress};
+
+/// A value of the margin's key that should be safe, with its check.
+#[derive(Debug)]
+pub struct Target {
+    pub(super) value: i64,
+    pub(super) check: CheckPlan,
+}
 
 /// A configuration, the key to vary and the properties to require.
 #[derive(Debug)]

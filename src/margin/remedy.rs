@@ -9,7 +9,7 @@ use indexmap::IndexMap;
 
 use super::inequality::{Inequality, PAUSE_KEY, Reason, Term};
 use super::schedule::Schedule;
-use super::{Margin, Plan, Verdict};
+use super::{Margin, Plan, Target, Verdict};
 use crate::check::{CheckPlan, CheckResult};
 
 const SECOND: i64 = 1_000_000_000;
@@ -22,13 +22,6 @@ const SMALL_STEPS: usize = 4;
 
 /// Further values are at most this many times shorter than the first, because short periods make large searches.
 const MAX_REDUCTION: i64 = 3;
-
-/// A value of the margin's key that should be safe, with its check.
-#[derive(Debug)]
-pub struct Target {
-    pub(super) value: i64,
-    pub(super) check: CheckPlan,
-}
 
 /// The answer to a [`Target`].
 #[derive(Debug)]

@@ -1,12 +1,10 @@
 //! Describes, by source line, the code and branches that a complete search never executed.
 
 use fencepost_language::program::{CodeId, Pc};
-use fencepost_language::syntax::ast::Span;
-use fencepost_loader::{Model, Source};
+use fencepost_loader::Model;
 use fencepost_semantics::coverage::{Uncovered, UncoveredKind};
-use fencepost_trace::escape::printable;
 
-use crate::check::CheckResult;
+use crate::check::{CheckResult, place};
 
 pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let Some(first) = check.searches.first() else {
@@ -25,12 +23,6 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
         last = Some(place);
     }
     lines
-}
-
-/// "file:line".
-pub(crate) fn place(source: &Source, span: &Span) -> String {
-    let (line, _) = source.line_and_column(span);
-    format!("{}:{line}", printable(source.origin()))
 }
 
 /// The location and the text of the source line of an instruction.

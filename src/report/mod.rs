@@ -8,7 +8,7 @@ pub mod catalogue;
 pub(crate) mod clients;
 pub(crate) mod colour;
 mod command;
-pub(crate) mod coverage;
+mod coverage;
 pub(crate) mod explanation;
 mod file_names;
 mod finding;
