@@ -203,7 +203,7 @@ impl<'a> Builder<'a> {
             .map(|it| self.has_role(it, role::AWAITED)))
     }
 
-    /// Whether the replies that have arrived decide a call.
+    /// Whether the replies that have arrived decide a call, as [`Call::is_decided_by`].
     pub(super) fn is_decided(&self, thread: ThreadId, call: &Call) -> Expr {
         let positive = self.count_replies(thread, call, stage::YES);
         let possible =

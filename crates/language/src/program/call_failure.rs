@@ -46,13 +46,21 @@ impl Call {
         matches!(self.answer, ReplyMode::Count | ReplyMode::Each)
     }
 
+    /// Whether the positive answers are enough, or the outstanding ones cannot change the result.
+    #[must_use]
+    pub fn is_decided_by(&self, positive: usize, outstanding: usize) -> bool {
+        let enough = usize::from(self.enough);
+        positive >= enough
+            || outstanding == 0
+            || !self.waits_for_all() && positive + outstanding < enough
+    }
+
     /// The failure, given how many of the called servers have answered yes, no, and not at all.
     #[must_use]
     pub fn failure_of(&self, positive: usize, negative: usize, silent: usize) -> Option<Failure> {
-        let enough = usize::from(self.enough);
-        if positive >= enough {
+        if positive >= usize::from(self.enough) {
             None
-        } else if positive + silent >= enough || self.waits_for_all() && silent > 0 {
+        } else if !self.is_decided_by(positive, silent) {
             Some(Failure::TimedOut)
         } else {
             (negative > 0).then_some(Failure::Refused)

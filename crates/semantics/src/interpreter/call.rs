@@ -370,8 +370,7 @@ impl CallState {
         let count = |is: fn(&Reply) -> bool| self.replies.iter().filter(|it| is(&it.1)).count();
         let positive = count(|it| matches!(it, Reply::Yes(_)));
         let waiting = count(|it| matches!(it, Reply::Waits(_)));
-        let enough = usize::from(call.enough);
-        positive >= enough || waiting == 0 || !call.waits_for_all() && positive + waiting < enough
+        call.is_decided_by(positive, waiting)
     }
 }
 

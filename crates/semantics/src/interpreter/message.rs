@@ -91,15 +91,8 @@ impl State {
         let awaited = || self.awaited(program, thread, call);
         let positive =
             awaited().filter(|message| matches!(message.way, DeliveryStage::Answered(Some(_))));
-        let (positive, open) = (
-            positive.count(),
-            awaited().filter(|message| message.is_open()).count(),
-        );
-        let enough = usize::from(call.enough);
-        match call.waits_for_all() {
-            true => positive >= enough || open == 0,
-            false => positive >= enough || positive + open < enough,
-        }
+        let open = awaited().filter(|message| message.is_open());
+        call.is_decided_by(positive.count(), open.count())
     }
 
     /// Whether a thread is at a call that has enough positive replies.

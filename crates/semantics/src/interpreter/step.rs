@@ -162,10 +162,12 @@ impl Run<'_> {
                 }
                 let outcomes =
                     self.at_servers((frame.executor, frame.code), call, &args, &servers, false)?;
-                let waits = outcomes.iter().any(|it| matches!(it.1, Outcome::Waits(_)));
-                let state = waits.then(|| CallState::of(outcomes.clone()));
-                if let Some(state) = state.filter(|it| !it.is_decided(call)) {
-                    self.state.threads[usize::from(id)].call = Some(state);
+                let positive = outcomes.iter().filter(|it| matches!(it.1, Outcome::Yes(_)));
+                let waiting = outcomes
+                    .iter()
+                    .filter(|it| matches!(it.1, Outcome::Waits(_)));
+                if !call.is_decided_by(positive.count(), waiting.count()) {
+                    self.state.threads[usize::from(id)].call = Some(CallState::of(outcomes));
                     self.outdate_locals(frame);
                     return Ok(Next::Yield(pc, self.timeout(frame, call.within.as_ref())?));
                 }

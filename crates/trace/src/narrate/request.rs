@@ -248,7 +248,8 @@ impl Request<'_> {
         let (yes, no) = (count(Response::Yes), count(Response::No));
         let silent = self.servers.len().saturating_sub(yes + no);
         let later = count(Response::Later);
-        let is_open = line.waits_for_all() || yes + later >= usize::from(line.enough);
+        // A `send` needs no answer, but its operation can wait.
+        let is_open = line.enough == 0 || !line.is_decided_by(yes, later);
         match yes {
             1.. if !needs_quorum || yes >= usize::from(line.enough) => None,
             _ if later > 0 && is_open => Some("waits"),
