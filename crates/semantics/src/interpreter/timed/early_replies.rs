@@ -13,28 +13,43 @@ use crate::interpreter::{DeliveryStage, State};
 impl State {
     /// Returns whether there was such a reply.
     pub fn deliver_early_replies(&mut self, program: &Program) -> bool {
-        let mut has_delivered = false;
-        for link in 0..self.letters.len() {
-            for number in 0..self.letters[link].len() {
-                has_delivered |= self.deliver_early(program, link, number);
+        let (mut has_delivered, mut end) = (false, 0);
+        for links in program
+            .network
+            .links
+            .chunk_by(|one, next| one.from.thread == next.from.thread)
+        {
+            let (thread, start) = (links[0].from.thread, end);
+            end += links.len();
+            let mut messages = self.letters[start..end].iter().flatten();
+            if messages.any(|it| matches!(it.way, DeliveryStage::Answers { .. }))
+                && let Some(Instruction::Call(call)) = self.line(program, thread)
+                && has_plain_replies(program, call)
+            {
+                for link in start..end {
+                    for number in 0..self.letters[link].len() {
+                        has_delivered |= self.deliver_early(program, call, link, number);
+                    }
+                }
             }
         }
         has_delivered
     }
 
-    fn deliver_early(&mut self, program: &Program, link: usize, number: usize) -> bool {
+    fn deliver_early(
+        &mut self,
+        program: &Program,
+        call: &Call,
+        link: usize,
+        number: usize,
+    ) -> bool {
         let DeliveryStage::Answers { left, values } = &self.letters[link][number].way else {
             return false;
         };
         let thread = program.network.links[link].from.thread;
-        let (Some(timer), Some(Instruction::Call(call))) =
-            (timer_of(*left), self.line(program, thread))
-        else {
+        let Some(timer) = timer_of(*left).filter(|_| self.has_wakeups(program, thread)) else {
             return false;
         };
-        if !has_plain_replies(program, call) || !self.has_wakeups(program, thread) {
-            return false;
-        }
         let was_decided = self.is_call_decided(program, thread, call);
         let answered = DeliveryStage::Answered(values.clone());
         let in_flight = std::mem::replace(&mut self.letters[link][number].way, answered);
