@@ -8,14 +8,40 @@ use crate::property::{Cause, Property};
 use crate::schedule::{Millis, Schedule};
 
 /// A line of a timeline.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Step {
     pub(crate) time: Millis,
     /// `None` for what servers and time do.
     pub(crate) worker: Option<usize>,
+    pub(crate) action: Action,
+    /// The server of a message.
+    pub(crate) server: Option<String>,
     pub(crate) text: String,
     /// For a request: what it shares with its repetitions, such as further polls.
     pub(crate) pattern: Option<String>,
+}
+
+/// What a line of a timeline shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Action {
+    /// A request and its answer.
+    Call,
+    /// A request that is not answered at once.
+    Request,
+    /// A message from the server.
+    Notice,
+    /// An injected fault.
+    Fault,
+    /// The worker begins to act as holder.
+    Hold,
+    /// It drops the lock, or ends.
+    Drop,
+    /// A violation in the rows before.
+    Violation,
+    /// Anything else.
+    #[default]
+    Other,
 }
 
 /// A violation in a schedule that has shown it twice, unless the search was stopped in between.

@@ -26,8 +26,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 pub use error::{Error, Result};
+pub use findings::Action;
 pub use options::Options;
-pub use report::rows::{Action, Row};
+pub use report::rows::Row;
 pub use report::{Case, Report, Status};
 pub use runtime::Runtime;
 pub use template::Template;

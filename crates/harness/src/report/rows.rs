@@ -3,7 +3,7 @@
 use super::Report;
 use super::timeline::{Line, lines, seconds};
 use super::wording::joined;
-use crate::findings::Step;
+use crate::findings::{Action, Step};
 use crate::schedule::worker_name;
 
 /// One row of a timeline.
@@ -20,29 +20,6 @@ pub struct Row {
     pub action: Action,
     /// As in the text report.
     pub text: String,
-}
-
-/// What a [`Row`] shows.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Action {
-    /// A request and its answer.
-    Call,
-    /// A request that is not answered at once.
-    Request,
-    /// A message from the server.
-    Notice,
-    /// An injected fault.
-    Fault,
-    /// The worker begins to act as holder.
-    Hold,
-    /// It drops the lock, or ends.
-    Drop,
-    /// A violation in the rows before.
-    Violation,
-    /// Anything else.
-    #[default]
-    Other,
 }
 
 impl Report {
@@ -91,38 +68,14 @@ fn rows(steps: &[Step]) -> impl Iterator<Item = Row> {
             text,
             ..Row::default()
         },
-        Line::Step(step) => {
-            let (action, server) = action(step);
-            Row {
-                time: seconds(step),
-                worker: step.worker.map(worker_name),
-                server: server.map(String::from),
-                action,
-                text: step.text.trim().to_owned(),
-            }
-        }
+        Line::Step(step) => Row {
+            time: seconds(step),
+            worker: step.worker.map(worker_name),
+            server: step.server.clone(),
+            action: step.action,
+            text: step.text.trim().to_owned(),
+        },
     })
-}
-
-/// The action and the server. The start of a step's text is ours, and not the worker's.
-fn action(step: &Step) -> (Action, Option<&str>) {
-    let text = step.text.trim();
-    let (first, rest) = text.split_once(' ').unwrap_or((text, ""));
-    match first {
-        _ if step.pattern.is_some() && first.starts_with('#') => {
-            let action = if rest.contains(" → ") {
-                Action::Call
-            } else {
-                Action::Request
-            };
-            (action, rest.split(':').next())
-        }
-        _ if step.pattern.is_some() => (Action::Notice, text.split(" sends ").next()),
-        "hold" => (Action::Hold, None),
-        "drop" | "exited" | "was" => (Action::Drop, None),
-        "FAULT:" => (Action::Fault, None),
-        _ => (Action::Other, None),
-    }
 }
 
 #[cfg(test)]
@@ -131,20 +84,14 @@ mod tests {
 
     #[test]
     fn a_message_names_its_server_and_direction() {
-        for (text, expected) in [
-            ("#3 lock 2: SET a:b → OK", (Action::Call, Some("lock 2"))),
-            ("#4 lock: BLPOP a", (Action::Request, Some("lock"))),
-            ("   lock sends hold", (Action::Notice, Some("lock"))),
-            ("hold 7", (Action::Hold, None)),
-            ("was killed by SIGKILL", (Action::Drop, None)),
-        ] {
-            let step = Step {
-                time: 0,
-                worker: Some(0),
-                text: text.to_owned(),
-                pattern: expected.1.map(String::from),
-            };
-            assert_eq!(action(&step), expected);
-        }
+        let step = Step {
+            action: Action::Request,
+            server: Some("lock 2".to_owned()),
+            text: "#4 lock 2: BLPOP a → b".to_owned(),
+            ..Step::default()
+        };
+        let row = rows(&[step]).next().unwrap();
+        assert_eq!(row.action, Action::Request);
+        assert_eq!(row.server.as_deref(), Some("lock 2"));
     }
 }

@@ -61,6 +61,7 @@ mod tests {
             worker: Some(1),
             text: text.to_owned(),
             pattern: is_request.then(|| "poll".to_owned()),
+            ..Step::default()
         };
         let mut steps: Vec<_> = (0..4).map(|it| step(it * 100, "SET", true)).collect();
         steps.push(step(300, "holds", false));

@@ -6,7 +6,7 @@ use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
-use crate::findings::Step;
+use crate::findings::{Action, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, MOST_WORKERS, Millis, Trigger, worker_name};
 
@@ -165,7 +165,18 @@ impl Record {
             time: self.now,
             worker,
             text: text.into(),
-            pattern: None,
+            ..Step::default()
+        });
+    }
+
+    /// Adds a step that drawings mark on the lifeline of a worker.
+    pub(super) fn mark(&mut self, worker: usize, action: Action, text: impl Into<String>) {
+        self.steps.push(Step {
+            time: self.now,
+            worker: Some(worker),
+            action,
+            text: text.into(),
+            ..Step::default()
         });
     }
 
@@ -173,6 +184,8 @@ impl Record {
     pub(super) fn message(
         &mut self,
         worker: usize,
+        action: Action,
+        server: String,
         is_lock_server: bool,
         text: String,
         pattern: String,
@@ -180,6 +193,8 @@ impl Record {
         self.steps.push(Step {
             time: self.now,
             worker: Some(worker),
+            action,
+            server: Some(server),
             text,
             pattern: Some(pattern),
         });

@@ -6,6 +6,7 @@ use std::process::ExitStatus;
 use clap::Parser;
 
 use super::*;
+use crate::findings::Action;
 use crate::schedule::{Fault, Millis};
 use crate::simulation::ledger::{Ledger, Origin};
 use crate::simulation::node::STORE;
@@ -41,6 +42,8 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
     record.now = now;
     record.message(
         worker,
+        Action::Call,
+        "server".to_owned(),
         matches!(verb, "sets" | "locks" | "deletes" | "asks"),
         step.to_owned(),
         String::new(),

@@ -2,6 +2,7 @@
 
 use super::Run;
 use crate::error::Result;
+use crate::findings::Action;
 use crate::schedule::{Fault, Trigger};
 use crate::simulation::contract::is_first_write;
 use crate::simulation::ledger::Origin;
@@ -140,7 +141,10 @@ impl Run<'_, '_> {
             None => connection.receive_reply().unwrap_or_default(),
         };
         if let Some(number) = request.number {
-            let arrow = if reply.text.is_empty() { "" } else { " → " };
+            let (action, arrow) = match reply.text.is_empty() {
+                true => (Action::Request, ""),
+                false => (Action::Call, " → "),
+            };
             let pattern = format!(
                 "{node} {}{arrow}{}",
                 request.pattern(),
@@ -163,7 +167,8 @@ impl Run<'_, '_> {
             self.traffic[worker].burst += 1;
             self.record.digest_fact((worker, node, request.shape()));
             let text = format!("#{number} {name}: {}{arrow}{}", request.text(), reply.text);
-            self.record.message(worker, node != STORE, text, pattern);
+            self.record
+                .message(worker, action, name, node != STORE, text, pattern);
         }
         self.record.workers[worker].has_sent_write |=
             node == STORE && is_first_write(&request.text(), worker);

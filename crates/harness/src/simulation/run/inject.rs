@@ -2,6 +2,7 @@
 
 use super::Run;
 use crate::error::Result;
+use crate::findings::Action;
 use crate::schedule::{Fault, Kind};
 use crate::simulation::faults;
 use crate::simulation::ledger::Origin;
@@ -28,7 +29,7 @@ impl Run<'_, '_> {
         {
             self.record.apply(*fault, node, 0);
             let beginning = faults::beginning(fault.kind, 0, &self.server_name(node));
-            self.record.note(Some(fault.worker), beginning);
+            self.record.mark(fault.worker, Action::Fault, beginning);
             self.shift_clock(*fault, node)?;
         }
         Ok(())
@@ -47,7 +48,7 @@ impl Run<'_, '_> {
             Kind::PauseReply | Kind::DelayReply | Kind::LoseReply => self.forward(index)?,
             _ => beginning += &format!(" ({})", self.connections[index].requests[0].text()),
         }
-        self.record.note(Some(worker), beginning);
+        self.record.mark(worker, Action::Fault, beginning);
         if let Some(duration) = duration {
             let ends = self.record.now.saturating_add(duration);
             self.faults.begin(fault, id, lock_node, ends, &self.record);

@@ -2,6 +2,7 @@
 
 use super::{LINGER, Run};
 use crate::error::Result;
+use crate::findings::Action;
 use crate::schedule::{Trigger, Work};
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
@@ -23,7 +24,7 @@ impl Run<'_, '_> {
                 .filter(|_| status.code().is_some_and(|it| it != 0));
             let cause = cause.map(|it| format!(": {it}")).unwrap_or_default();
             self.record
-                .note(Some(worker), worker::ending(status) + &cause);
+                .mark(worker, Action::Drop, worker::ending(status) + &cause);
             self.record.digest_fact((worker, status.code()));
             self.record.workers[worker].exit = Some((self.record.moment(), status));
             self.ledger.observe_drop(worker, &mut self.record);
@@ -79,7 +80,7 @@ impl Run<'_, '_> {
             ),
             ["drop"] => {
                 let was_holding = self.record.is_holding(worker);
-                self.record.note(Some(worker), "drop");
+                self.record.mark(worker, Action::Drop, "drop");
                 self.record.workers[worker].has_dropped = true;
                 self.record.workers[worker].has_given_up =
                     self.record.last_hold(worker).is_none() && self.setup.rounds == 1;
@@ -94,7 +95,7 @@ impl Run<'_, '_> {
             }
             _ => return Ok(()),
         };
-        self.record.note(Some(worker), line.trim());
+        self.record.mark(worker, Action::Hold, line.trim());
         if !self.record.is_holding(worker)
             && self.record.holds_of(worker).count() < self.setup.rounds
         {
@@ -180,9 +181,16 @@ impl Run<'_, '_> {
             );
         }
         for (worker, node, reply) in replies {
-            let text = format!("   {} sends {reply}", self.server_name(node));
-            self.record
-                .message(worker, node != STORE, text.clone(), text);
+            let name = self.server_name(node);
+            let text = format!("   {name} sends {reply}");
+            self.record.message(
+                worker,
+                Action::Notice,
+                name,
+                node != STORE,
+                text.clone(),
+                text,
+            );
         }
         Ok(())
     }
