@@ -3,6 +3,7 @@
 pub mod ast;
 pub mod diagnostic;
 pub mod format;
+pub mod function;
 pub mod hints;
 pub(crate) mod limits;
 pub(crate) mod parse;

@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use fencepost_language::syntax::function::Function;
 use gen_lsp_types::{Position, SemanticToken, SemanticTokens};
 
 use crate::analysis::Analysis;
@@ -74,7 +75,7 @@ fn token_type(cursor: &Cursor<'_>) -> &'static str {
         Meaning::Unknown if text.starts_with(|it: char| it.is_ascii_punctuation() && it != '_') => {
             "operator"
         }
-        Meaning::Unknown if ["min", "max", "round-down"].contains(&text) => "function",
+        Meaning::Unknown if Function::named(text).is_some() => "function",
         Meaning::Unknown => "variable",
         Meaning::Symbol(symbol) => match symbol.kind {
             Kind::Argument => "parameter",

@@ -11,6 +11,7 @@ use crate::document::fraction::Fraction;
 use crate::document::wording::{did_you_mean, quoted};
 use crate::resolve::declaration::{Constant, Parameter};
 use crate::syntax::ast::{BinaryOp, CallTarget, Expr, Span, SpannedExpr};
+use crate::syntax::function::Function;
 use crate::syntax::hints;
 
 #[derive(Debug)]
@@ -96,14 +97,6 @@ impl Value {
     }
 }
 
-/// A built-in function of two numbers or durations.
-#[derive(Clone, Copy)]
-pub(super) enum Function {
-    Min,
-    Max,
-    RoundDown,
-}
-
 /// The operands and the function of a call such as `min(a, b)`.
 pub(super) fn function_call(expr: &SpannedExpr) -> Option<(&SpannedExpr, &SpannedExpr, Function)> {
     let Expr::Call(call) = &expr.node else {
@@ -114,10 +107,8 @@ pub(super) fn function_call(expr: &SpannedExpr) -> Option<(&SpannedExpr, &Spanne
         && call.enough.is_none()
         && call.gather.is_none()
         && call.within.is_none();
-    match (call.operation.node.as_str(), &call.args[..]) {
-        ("min", [one, other]) if is_plain => Some((one, other, Function::Min)),
-        ("max", [one, other]) if is_plain => Some((one, other, Function::Max)),
-        ("round-down", [one, other]) if is_plain => Some((one, other, Function::RoundDown)),
+    match &call.args[..] {
+        [one, other] if is_plain => Some((one, other, Function::named(&call.operation.node)?)),
         _ => None,
     }
 }
