@@ -49,18 +49,28 @@ impl Range {
     }
 }
 
-/// One search. An error from `check` ends it.
+/// What a search can ask about values.
+pub(super) trait Checker {
+    type Error;
+
+    fn check(&mut self, value: i64) -> Result<Verdict, Self::Error>;
+
+    /// Whether the latest counterexample seems to carry over to a value. This is much cheaper than a check.
+    fn seems_violated(&self, value: i64) -> bool;
+
+    /// Whether the proof of any value above 0 is extended to larger ones.
+    fn extends_proofs(&self) -> bool;
+
+    /// What that extension suggests: the last safe value, and a violated one close to it.
+    fn likely_edge(&self) -> Option<(i64, i64)>;
+}
+
+/// One search. An error from a check ends it.
 pub(super) struct Bisection<'a, E> {
     pub range: Range,
     /// Whether a violation persists at all larger values.
     pub is_monotone: bool,
-    pub check: &'a mut dyn FnMut(i64) -> Result<Verdict, E>,
-    /// Whether the latest counterexample seems to carry over to a value. This is much cheaper than a check.
-    pub seems_violated: &'a dyn Fn(i64) -> bool,
-    /// Whether the proof of any value above 0 is extended to larger ones.
-    pub extends_proofs: bool,
-    /// What that extension suggests: the last safe value, and a violated one close to it.
-    pub likely_edge: &'a dyn Fn() -> Option<(i64, i64)>,
+    pub checker: &'a mut dyn Checker<Error = E>,
     pub points: BTreeMap<i64, Verdict>,
 }
 
@@ -76,7 +86,7 @@ impl<E> Bisection<'_, E> {
                 break;
             }
             let target = match range.tries_ends {
-                true if self.extends_proofs && at > range.resolution => {
+                true if self.checker.extends_proofs() && at > range.resolution => {
                     range.from.max(range.resolution)
                 }
                 true => range.from,
@@ -90,7 +100,7 @@ impl<E> Bisection<'_, E> {
         }
         at = start;
         while !self.has_ended(start, at, Verdict::Violated) {
-            let target = match (self.likely_edge)() {
+            let target = match self.checker.likely_edge() {
                 Some((_, next)) if at < next => next,
                 _ if range.tries_ends => range.to,
                 _ => range.floor(at + at.max(range.stride)).min(range.to),
@@ -121,11 +131,11 @@ impl<E> Bisection<'_, E> {
     /// working, so checks begin there.
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
         let (ends, range) = (low..=high, self.range);
-        if self.extends_proofs && self.points[&low] == Verdict::Safe {
-            if low == 0 && (self.likely_edge)().is_none() {
+        if self.checker.extends_proofs() && self.points[&low] == Verdict::Safe {
+            if low == 0 && self.checker.likely_edge().is_none() {
                 self.narrow(range.resolution, &mut low, &mut high)?;
             }
-            if let Some((safe, violated)) = (self.likely_edge)() {
+            if let Some((safe, violated)) = self.checker.likely_edge() {
                 self.narrow(safe, &mut low, &mut high)?;
                 self.narrow(violated, &mut low, &mut high)?;
             }
@@ -174,7 +184,7 @@ impl<E> Bisection<'_, E> {
             _ => return None,
         };
         let is_open = high - low > self.range.resolution;
-        (is_open && (self.seems_violated)(violated) && !(self.seems_violated)(safe))
+        (is_open && self.checker.seems_violated(violated) && !self.checker.seems_violated(safe))
             .then_some(())?;
         let mut beyond = safe;
         loop {
@@ -182,7 +192,7 @@ impl<E> Bisection<'_, E> {
             if middle <= violated.min(beyond) {
                 return Some((violated, safe));
             }
-            match (self.seems_violated)(middle) {
+            match self.checker.seems_violated(middle) {
                 true => violated = middle,
                 false => beyond = middle,
             }
@@ -203,7 +213,7 @@ impl<E> Bisection<'_, E> {
     /// Records a point near `value`, strictly between `low` and `high`. `None` if no valid value is left there.
     fn probe(&mut self, value: i64, low: i64, high: i64) -> Result<Option<i64>, E> {
         for candidate in self.range.around(value, low, high) {
-            let verdict = (self.check)(candidate)?;
+            let verdict = self.checker.check(candidate)?;
             if verdict != Verdict::Invalid {
                 self.points.insert(candidate, verdict);
                 self.infer_unknown();
@@ -238,6 +248,32 @@ mod tests {
     use super::Verdict::{Invalid, Safe, Unknown, Violated};
     use super::*;
 
+    struct Example<F> {
+        start: i64,
+        verdict: F,
+    }
+
+    impl<F: Fn(i64) -> Verdict> Checker for Example<F> {
+        type Error = ();
+
+        fn check(&mut self, value: i64) -> Result<Verdict, ()> {
+            Ok((self.verdict)(value))
+        }
+
+        /// Right at some values, and wrong at others.
+        fn seems_violated(&self, value: i64) -> bool {
+            self.start != 0 && (self.verdict)(value - self.start % 100) == Violated
+        }
+
+        fn extends_proofs(&self) -> bool {
+            self.start <= 50
+        }
+
+        fn likely_edge(&self) -> Option<(i64, i64)> {
+            (self.start == 50).then_some((5_000, 5_080))
+        }
+    }
+
     /// The adjacent points with different verdicts.
     fn changes(start: i64, is_monotone: bool, verdict: impl Fn(i64) -> Verdict) -> Vec<(i64, i64)> {
         let mut search = Bisection {
@@ -250,11 +286,7 @@ mod tests {
                 tries_ends: is_monotone && start % 20 == 10,
             },
             is_monotone,
-            check: &mut |value| Ok::<_, ()>(verdict(value)),
-            // Right at some values, and wrong at others.
-            seems_violated: &|value| start != 0 && verdict(value - start % 100) == Violated,
-            extends_proofs: start <= 50,
-            likely_edge: &|| (start == 50).then_some((5_000, 5_080)),
+            checker: &mut Example { start, verdict },
             points: BTreeMap::new(),
         };
         assert_eq!(search.run(), Ok(()));

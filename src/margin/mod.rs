@@ -2,6 +2,7 @@
 //! unless the proof of a shorter pause extends to it.
 
 mod bisect;
+mod checks;
 mod cycle;
 mod extension;
 mod inequality;
@@ -12,19 +13,17 @@ mod remedy;
 mod schedule;
 mod text;
 
-use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 use fencepost_language::document::wording::counted;
-use fencepost_search::{Hints, Limit, PauseRange, Sketch};
+use fencepost_search::Limit;
 use indexmap::IndexSet;
 
 use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
 use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
-use extension::{Extension, extensible, is_pause_length};
+use checks::Checks;
 use inequality::Reason;
 pub use json::json;
 pub use plan::{Plan, Target};
@@ -68,83 +67,11 @@ impl<'a> Plan<'a> {
         range: Range,
         mut search: impl FnMut(CheckPlan) -> Result<Option<CheckResult>, E>,
     ) -> Result<Margin<'a>, E> {
-        let (mut checks, mut extended) = (BTreeMap::<_, CheckResult>::new(), BTreeSet::new());
-        let mut is_stopped = false;
-        // That of the latest timed counterexample.
-        let sketch = RefCell::new(None::<Arc<Sketch>>);
-        let extension = RefCell::new(None::<Extension>);
-        let extends_proofs = range.tries_ends
-            && matches!(self.check_at(range.to), Ok(Some(plan)) if is_pause_length(&plan, range.to));
-        let mut search = |plan: CheckPlan, pauses: Option<PauseRange>| {
-            let hints = Hints {
-                sketch: sketch.borrow().clone(),
-                pauses,
-            };
-            let Some(check) = search(plan.refuting(hints))? else {
-                return Ok(None);
-            };
-            if pauses.is_some() {
-                extension.replace(Extension::of(&check));
-            }
-            let mut searches = check.searches.iter();
-            if let Some(latest) = searches.find_map(|it| it.findings.sketches.first()) {
-                sketch.replace(Some(Arc::clone(latest)));
-            }
-            Ok::<_, E>(Some(check))
-        };
-        let seems_violated = |value| {
-            let fits = |it: &Arc<Sketch>| matches!(self.check_at(value), Ok(Some(plan)) if it.fits(&plan.model.program));
-            sketch.borrow().as_ref().is_some_and(fits)
-        };
-        let mut check = |value| {
-            if is_stopped {
-                return Err(None);
-            }
-            let Ok(plan) = self.check_at(value) else {
-                return Ok(Verdict::Invalid);
-            };
-            let Some(mut plan) = plan else {
-                return Ok(Verdict::Safe);
-            };
-            // A report that has no edge shows the check at the end of the range.
-            let is_extended = value < range.to
-                && (extension.borrow().as_ref())
-                    .is_some_and(|it| it.remove_proved(&mut plan, value));
-            if plan.properties.is_empty() {
-                extended.insert(value);
-                return Ok(Verdict::Safe);
-            }
-            let violated = checks
-                .iter()
-                .find(|it| Verdict::of(it.1) == Verdict::Violated);
-            let pauses = (extends_proofs && extension.borrow().is_none()).then(|| PauseRange {
-                longest: violated.map_or(range.to, |it| *it.0),
-                resolution: range.resolution,
-            });
-            let Some(check) = search(plan, pauses).map_err(Some)? else {
-                return Ok(Verdict::Safe);
-            };
-            let is_safe = Verdict::of(&check) == Verdict::Safe;
-            extended.extend((is_extended && is_safe).then_some(value));
-            // A proof without pauses cannot be extended, but that of the shortest one can.
-            if value == 0
-                && is_safe
-                && pauses.is_some_and(|it| it.longest > range.resolution)
-                && let Ok(Some(plan)) = self.check_at(range.resolution)
-                && let Some(plan) = extensible(plan)
-            {
-                search(plan, pauses).map_err(Some)?;
-            }
-            is_stopped = check.cut_off().is_some() || check.error.is_some();
-            Ok(Verdict::of(checks.entry(value).or_insert(check)))
-        };
+        let mut checks = Checks::new(&self, range, &mut search);
         let mut bisection = Bisection {
             range,
             is_monotone: self.is_monotone,
-            check: &mut check,
-            seems_violated: &seems_violated,
-            extends_proofs,
-            likely_edge: &|| extension.borrow().as_ref().map(Extension::edge),
+            checker: &mut checks,
             points: BTreeMap::new(),
         };
         if let Err(Some(error)) = bisection.run() {
@@ -156,14 +83,17 @@ impl<'a> Plan<'a> {
             .configured
             .is_some_and(|it| points.contains_key(&it));
         let plan = self.check_as_configured().ok().flatten();
-        let plan = plan.filter(|_| !is_point && !is_stopped);
+        let plan = plan.filter(|_| !is_point && !checks.is_stopped);
         let mut margin = Margin {
-            as_configured: plan.map(|it| search(it, None)).transpose()?.flatten(),
+            as_configured: plan
+                .map(|it| checks.search(it, None))
+                .transpose()?
+                .flatten(),
             points,
+            checks: checks.results,
+            extended: checks.extended,
             plan: self,
             range,
-            checks,
-            extended,
             reason: None,
             remedies: None,
         };
