@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 
 use super::clocks::Rate;
-use super::timing::Nanos;
 use super::{CodeId, Program};
+use crate::document::duration::Nanos;
 
 /// The result of analysing the uses of `now` and `left of`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

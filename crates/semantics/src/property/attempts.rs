@@ -1,4 +1,4 @@
-//! Ghost state: which threads and handlers have an open attempt for which lock, and when a client gets the lock.
+//! Ghost state: which threads and handlers have an open attempt for which lock.
 //!
 //! `want` opens an attempt. It lasts until its [`Party`] gets the lock or crashes, or the thread drops it or gives up.
 
@@ -8,9 +8,7 @@ use fencepost_language::program::{
     ClientId, Instruction, LockId, Machine, Program, ServiceId, ThreadId,
 };
 
-use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
-use super::ledger::Ledger;
-use super::rivals::Rivals;
+use super::layout::{Footprint, Layout, SlotIndex, get, of_lock};
 use super::uses::Uses;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
@@ -36,7 +34,7 @@ impl From<ClientId> for Party {
 pub(crate) struct Attempts {
     all: Vec<Attempt>,
     /// The clients and locks that have attempts or assumed `want`s.
-    askers: Vec<Asker>,
+    pub(super) askers: Vec<Asker>,
     /// The locks that an agent asks for by calling an operation, if it may do so without an attempt.
     requests: BTreeMap<(Agent, ServiceId, u8), Vec<LockId>>,
 }
@@ -47,47 +45,16 @@ pub(crate) struct Attempt {
     pub(crate) party: Party,
     pub(crate) lock: LockId,
     node: u8,
-    slot: SlotIndex,
+    pub(super) slot: SlotIndex,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Asker {
-    party: Party,
-    lock: LockId,
-    has_hold: bool,
+pub(super) struct Asker {
+    pub(super) party: Party,
+    pub(super) lock: LockId,
+    pub(super) has_hold: bool,
     /// An assumed `want` opens no attempt, so the client needs none to get the lock.
-    is_assumed: bool,
-}
-
-/// What can make a client get a lock.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum Acquisition {
-    /// A `hold` that leaves it acting as holder.
-    Hold(Party, LockId),
-    /// The timer of a `hold while` starts again, which counts if the client has a quorum.
-    Timer(Party, LockId),
-    /// A positive answer or a notice, which counts for the locks that it has no `hold` for. An answer names its thread.
-    Answer(ClientId, Option<ThreadId>),
-}
-
-impl Acquisition {
-    pub(crate) fn of(seen: &Observation) -> Option<Acquisition> {
-        match *seen {
-            Observation::Held {
-                client,
-                lock,
-                now: true,
-                ..
-            } => Some(Acquisition::Hold(client.into(), lock)),
-            Observation::Believes {
-                client,
-                lock,
-                now: true,
-            } => Some(Acquisition::Timer(client.into(), lock)),
-            Observation::TookNotice(client, _) => Some(Acquisition::Answer(client, None)),
-            _ => None,
-        }
-    }
+    pub(super) is_assumed: bool,
 }
 
 impl Attempt {
@@ -203,71 +170,6 @@ impl Attempts {
 
     pub(crate) fn add_agent_reads(&self, agent: Agent, footprint: &mut Footprint) {
         self.of_agent(agent).for_each(|it| footprint.read(it.slot));
-    }
-
-    fn affected_by(&self, acquisition: Acquisition) -> impl Iterator<Item = &Asker> {
-        self.askers.iter().filter(move |it| match acquisition {
-            Acquisition::Hold(party, lock) | Acquisition::Timer(party, lock) => {
-                it.lock == lock && (party == it.party || party == it.party.client.into())
-            }
-            Acquisition::Answer(client, thread) => {
-                it.party.client == client
-                    && !it.has_hold
-                    && it.party.rival.zip(thread).is_none_or(|it| it.0 == it.1)
-            }
-        })
-    }
-
-    /// Ends the attempts that an acquisition fulfils, and calls `gets` for each party that gets a lock.
-    pub(crate) fn fulfil(
-        &self,
-        ledger: &Ledger,
-        rivals: &Rivals,
-        memory: &mut [u16],
-        acquisition: Acquisition,
-        mut gets: impl FnMut(Party, LockId),
-    ) {
-        for &Asker {
-            party,
-            lock,
-            is_assumed,
-            ..
-        } in self.affected_by(acquisition)
-        {
-            let own = || self.of(party.client, lock).filter(|it| it.party == party);
-            // A client's hold is for all of its threads only if it is not that of one of them.
-            let is_anothers = matches!(acquisition, Acquisition::Hold(by, _) | Acquisition::Timer(by, _) if by != party)
-                && rivals.any_acts(memory, party.client, lock) == 1;
-            let asks = is_assumed || own().any(|it| it.is_open(memory));
-            if asks
-                && !is_anothers
-                && (matches!(acquisition, Acquisition::Hold(..))
-                    || matches!(acquisition, Acquisition::Timer(..)) && ledger.implicit.is_some()
-                    || ledger.holds_quorum(memory, lock, party.client))
-            {
-                own().for_each(|it| set(memory, it.slot, 0));
-                gets(party, lock);
-            }
-        }
-    }
-
-    /// Adds the footprint of [`Attempts::fulfil`], and returns whether the client can get a lock.
-    pub(crate) fn add_acquisition(
-        &self,
-        ledger: &Ledger,
-        rivals: &Rivals,
-        acquisition: Acquisition,
-        footprint: &mut Footprint,
-    ) -> bool {
-        for asker in self.affected_by(acquisition) {
-            rivals.add_reads(asker.party.client, asker.lock, footprint);
-            self.of(asker.party.client, asker.lock)
-                .for_each(|it| footprint.change(it.slot));
-            if !matches!(acquisition, Acquisition::Hold(..)) {
-                ledger.add_quorum_reads(asker.lock, asker.party.client, footprint);
-            }
-        }
-        self.affected_by(acquisition).next().is_some()
     }
 
     /// The slots that a crash clears.

@@ -7,6 +7,7 @@
 //!
 //! A liveness property has no monitor; it describes cycles for the search to find.
 
+mod acquisition;
 mod attempts;
 mod belief_overlap;
 

@@ -8,7 +8,8 @@ use std::sync::Arc;
 use fencepost_language::program::properties::Ghost;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, ThreadId};
 
-use super::attempts::{Acquisition, Party};
+use super::acquisition::Acquisition;
+use super::attempts::Party;
 use super::belief_overlap::BeliefOverlap;
 use super::context::Input;
 use super::double_grant::DoubleGrant;
