@@ -25,7 +25,10 @@ pub fn search(
     execution: &Execution,
     invocation: &Invocation,
 ) -> Result<String, SpecError> {
-    let mut changes = file.overrides(overrides)?;
+    // `check` refuses a key that is set twice.
+    let mut changes = file.overrides(&[])?;
+    changes.retain(|own| overrides.iter().all(|given| given.key() != own.key()));
+    changes.extend_from_slice(overrides);
     if file.variant().is_none() {
         changes = with_fencing(changes, execution);
     }
@@ -86,7 +89,7 @@ const CAVEAT: &str = "This is one schedule. Its violations are real, but their a
 fn with_fencing(mut overrides: Vec<Override>, execution: &Execution) -> Vec<Override> {
     let key = "resource.fencing";
     if let Some(fencing) = execution.model.fencing()
-        && !overrides.iter().any(|set| set.argument().starts_with(key))
+        && !overrides.iter().any(|set| set.key() == key)
     {
         overrides.insert(0, Override::new(key, fencing.name()));
     }

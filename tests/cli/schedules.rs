@@ -63,6 +63,23 @@ fn reports(changes: &[(&str, &str)]) -> String {
 }
 
 #[test]
+fn the_suggested_check_has_an_override_in_place_of_the_setting_of_the_schedule() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("story.toml");
+    let set = "set = { resource.fencing = 'off', lock.ttl = 9, lock.servers = 1 }";
+    std::fs::write(&file, format!("{set}\n{VALID}")).unwrap();
+    let path = file.to_str().unwrap();
+    let output = fencepost(&[
+        "run",
+        path,
+        "--set=resource.fencing=on",
+        "--set=lock.ttl=10",
+    ]);
+    let expected = " check --set 'lock.servers=1' --fencing on --set 'lock.ttl=10'\n";
+    assert!(stdout(&output).ends_with(expected), "{output:?}");
+}
+
+#[test]
 fn built_in_schedules_match_their_directory_and_cite_a_source() {
     let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("models/schedules");
     let files: BTreeSet<_> = std::fs::read_dir(directory)
