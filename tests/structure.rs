@@ -34,7 +34,6 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         "crates/replay",
         "property/fixtures.rs",
         "src/catalogue.rs",
-        "document/keys.rs",
     ];
     if exempt.iter().any(|name| path.ends_with(name)) {
         return;

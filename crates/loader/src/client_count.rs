@@ -8,11 +8,9 @@ use fencepost_language::document::node::{Entry, Node, Value};
 use fencepost_language::document::wording::quoted;
 use fencepost_language::document::{Location, SpecError};
 
+use super::common_keys::CLIENT_COUNT;
 use super::short;
 use crate::Source;
-
-/// The key that `--clients` sets. `clients` means the same, unless a parameter has that name.
-pub const CLIENT_COUNT: &str = "client.count";
 
 pub(super) fn is_key(root: &Node, key: &str) -> bool {
     let is_parameter = |it: &Entry| it.node.entry(key).is_some();

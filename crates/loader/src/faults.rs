@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::keys::{Key, names, range};
+use fencepost_language::document::keys::{names, range};
 use fencepost_language::resolve::declaration::OWN_FAULTS;
 
 use super::keys;
@@ -36,7 +36,6 @@ fn of_table(table: &str, of: &[&str], keys: &[&str]) -> Vec<String> {
 
 /// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
-    let is_one_of = |keys: &[Key], key: &str| names(keys).any(|known| known == key);
     let parts: Vec<&str> = key.split('.').collect();
     match parts[..] {
         ["adversary", .., "pauses", "count"] => Some(range::PAUSE_COUNT),
@@ -51,7 +50,9 @@ pub(super) fn numbers(key: &str) -> Option<RangeInclusive<u16>> {
         ["clock", .., "jump", "times"] => Some(keys::JUMPS),
         ["clock", .., "drift"] => Some(0..=0),
         ["clock", .., "offset"] => Some(keys::CLOCK_TICKS),
-        ["clock", .., "jump", key] if is_one_of(keys::JUMP, key) => Some(keys::CLOCK_TICKS),
+        ["clock", .., "jump", key] if names(keys::JUMP).any(|it| it == key) => {
+            Some(keys::CLOCK_TICKS)
+        }
         _ => None,
     }
 }

@@ -13,7 +13,7 @@ use fencepost_semantics::property::Property;
 
 use super::fencing::Fencing;
 use super::origin::is_built_in;
-use super::short::{self, Short, Step};
+use super::short::shape::{Short, Step};
 
 /// The properties of format 1.
 const ORIGINAL_PROPERTIES: [Property; 8] = [
@@ -64,11 +64,11 @@ impl FileFormat {
     }
 
     /// Reads or infers the format of a whole file.
-    pub(super) fn of(root: &Node) -> Result<FileFormat, SpecError> {
+    pub(super) fn of(root: &Node, is_long: bool) -> Result<FileFormat, SpecError> {
         let declared = root.entry("format");
         let number = match declared {
-            Some(entry) => read(&entry.node, short::is_long(root))?,
-            None => infer(root),
+            Some(entry) => read(&entry.node, is_long)?,
+            None => infer(root, is_long),
         };
         Ok(FileFormat {
             number,
@@ -99,7 +99,7 @@ fn read(node: &Node, is_long: bool) -> Result<u16, SpecError> {
 }
 
 /// A file without the key is older than format 4, and is dated by its form and expectations.
-fn infer(root: &Node) -> u16 {
+fn infer(root: &Node, is_long: bool) -> u16 {
     let variants = root.entry("variant").and_then(|entry| entry.node.list());
     let variants = variants.unwrap_or_default();
     let expects_later_property = variants
@@ -108,7 +108,6 @@ fn infer(root: &Node) -> u16 {
         .flat_map(|table| &table.entries)
         .filter_map(|entry| Property::from_name(&entry.key))
         .any(|property| !ORIGINAL_PROPERTIES.contains(&property));
-    let is_long = short::is_long(root);
     if is_built_in(&root.place.text().origin) {
         FileFormat::CURRENT
     } else if is_long && variants.is_empty() {

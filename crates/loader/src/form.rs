@@ -1,7 +1,7 @@
 //! Dispatches an override to the short or the long form.
 
+use fencepost_language::document::SpecError;
 use fencepost_language::document::node::{Entry, Node};
-use fencepost_language::document::{SpecError, overrides as short_overrides};
 
 use super::{client_count, overrides as long_overrides, short};
 
@@ -13,6 +13,6 @@ pub(super) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), 
     } else if entry.key == "drift" || entry.key.starts_with("clock.") {
         long_overrides::put_clock(root, &entry.clone().in_layer(layer))
     } else {
-        short_overrides::apply(root, entry, layer)
+        short::overrides::apply(root, entry, layer)
     }
 }

@@ -2,16 +2,21 @@
 
 use std::ops::RangeInclusive;
 
-use fencepost_language::document::keys::{FORMAT, Key, key};
+use fencepost_language::document::client::MAX_CLIENTS;
+use fencepost_language::document::keys::range;
+use serde_json::{Value, json};
 
-use super::library::Component;
+use crate::common_keys as common;
+use crate::file_format::FileFormat;
+use crate::key::{
+    Key, any_table, array, boolean, bound, budget, client_name, described, key, list, number,
+    number_or_expression, one_of, or_duration, table, words,
+};
+use crate::library::{COMPONENTS, Component, ComponentParameter};
 
 pub(super) const MAX_SERVICES: usize = 8;
 
 pub(super) const MAX_NAME_LEN: usize = 32;
-
-/// The largest number that a parameter of the library takes.
-pub(super) const MAX_PARAMETER: u16 = 10_000;
 
 pub(super) const BUDGET: RangeInclusive<u16> = 0..=1000;
 
@@ -26,83 +31,163 @@ pub(super) const RESERVED: [&str; 10] = [
     "any", "all", "none", "nobody", "majority", "me", "caller", "now", "yes", "no",
 ];
 
+const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FileFormat::range(true)))];
+
 /// Keys outside of any table.
 pub(super) const TOP: &[Key] = &[
-    key("name", r#""my-lock""#),
-    key("summary", r#""a one-line description""#),
-    key("source", r#""where this comes from""#),
-    key("bounds", r#"["at most 2 rounds for each client"]"#),
-    key("require", r#"["stale-overwrite", "lost-update"]"#),
-    key("fair-polling", "true"),
+    common::NAME,
+    common::SUMMARY,
+    common::SOURCE,
+    key("bounds", r#"["at most 2 rounds for each client"]"#)
+        .about("The bounds that qualify every proof, one phrase each.")
+        .takes(|| array(words())),
+    common::REQUIRE,
+    key("fair-polling", "true")
+        .about("For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.")
+        .takes(boolean),
 ];
 
 const TABLES: &[Key] = &[
-    key("parameter", "[parameter]"),
-    key("service", "[service.lock]"),
-    key("client", "[client.worker]"),
-    key("node", "[node.host]"),
-    key("network", "[network]"),
-    key("clock", "[clock]"),
-    key("time", "[time]"),
-    key("adversary", "[adversary]"),
-    key("property", "[property.my-invariant]"),
-    key("variant", "[[variant]]"),
+    key("parameter", "[parameter]")
+        .about("Constants of a check: numbers, durations, yes or no, or one of several words.")
+        .takes(|| named(parameter())),
+    key("service", "[service.lock]")
+        .about("Servers with the same state and operations.")
+        .takes(|| named(service_schema())),
+    key("client", "[client.worker]")
+        .about("The kinds of clients and their code.")
+        .takes(|| named(table(&client(None), &[]))),
+    key("node", "[node.host]")
+        .about("Variables that all clients on a node share.")
+        .takes(|| named(table(NODE, &[]))),
+    key("network", "[network]")
+        .about("Message delivery (`delay`, `under-way`, `reorder`), globally or per service; message faults (`loss`, `lost-answers`, `duplicates`), also per operation; and `partition`.")
+        .takes(any_table),
+    key("clock", "[clock]")
+        .about("Clock skew, drift and jumps.")
+        .takes(clock),
+    common::TIME,
+    key("adversary", "[adversary]")
+        .about("The allowed faults.")
+        .takes(adversary),
+    key("property", "[property.my-invariant]")
+        .about("Invariants, reachability goals and response properties.")
+        .takes(|| named(property())),
+    common::VARIANTS.takes(|| array(table(VARIANT, &["name"]))),
+];
+
+/// Keys of a `[[variant]]`.
+pub(super) const VARIANT: &[Key] = &[
+    common::VARIANT_NAME.takes(words),
+    common::VARIANT_SUMMARY,
+    common::KIND,
+    common::SET
+        .about("The overrides: parameters, and other keys with their whole dotted name.")
+        .takes(any_table),
+    common::EXPECT.takes(|| common::expectations(true)),
 ];
 
 /// Keys of a parameter that is a choice.
-pub(super) const CHOICE: &[Key] = &[key("value", r#""off""#), key("one-of", r#"["off", "on"]"#)];
+pub(super) const CHOICE: &[Key] = &[
+    key("value", r#""off""#)
+        .about("The value, one of the words if there are any.")
+        .takes(|| json!({ "type": ["number", "boolean", "string"] })),
+    key("one-of", r#"["off", "on"]"#)
+        .about("The allowed words.")
+        .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 })),
+];
 
 /// Keys of `[service.NAME]` that are not about its code.
-pub(super) const SERVICE: &[Key] = &[key("servers", "5"), key("quorum", r#""majority""#)];
+pub(super) const SERVICE: &[Key] = &[
+    key("servers", "5")
+        .about("The number of servers (default: 1).")
+        .takes(|| number_or_expression(&range::SERVERS)),
+    key("quorum", r#""majority""#)
+        .about("How many servers must grant the lock: `majority`, a number, or an expression.")
+        .takes(|| number_or_expression(&range::SERVERS)),
+];
 
 /// Keys of `[client.NAME]` that are not about its code.
 pub(super) const CLIENT: &[Key] = &[
-    key("copies", r#"["A", "B"]"#),
-    key("on", r#""host""#),
-    key("pace", r#""any""#),
+    key("copies", r#"["A", "B"]"#)
+        .about("The number of copies, or their names.")
+        .takes(copies),
+    key("on", r#""host""#)
+        .about("The node that its copies share.")
+        .takes(words),
+    key("pace", r#""any""#)
+        .about("`any`: it may be slow without counting as a fault.")
+        .takes(|| one_of(["any"])),
 ];
 
 /// The keys that supply code. A table has one of them.
 pub(super) const CODE: &[Key] = &[
-    key("code", "'''…'''"),
-    key("file", r#""my.lock""#),
-    key("use", r#""library/store""#),
+    key("code", "'''…'''")
+        .about("The code, between `'''` and `'''`.")
+        .takes(words),
+    key("file", r#""my.lock""#)
+        .about("A code file, relative to this file.")
+        .takes(words),
+    key("use", r#""library/store""#)
+        .about("A library component.")
+        .takes(|| one_of(COMPONENTS.map(|component| component.name))),
 ];
 
-pub(super) const NODE: &[Key] = &[key("code", "'''…'''"), key("file", r#""my.lock""#)];
+/// A node has `code` or `file`, and cannot use a component.
+pub(super) const NODE: &[Key] = &[CODE[0], CODE[1]];
 
 /// Keys of `[property.NAME]`.
 pub(super) const PROPERTY: &[Key] = &[
-    key("summary", r#""a one-line description""#),
-    key("always", r#""(count c in client: c holds) <= 1""#),
-    key("reachable", r#""A holds""#),
-    key("for-each", r#""c in client""#),
-    key("whenever", r#""lock.owner is nobody""#),
-    key("eventually", r#""some c in client: c holds""#),
-    key("within", "10"),
+    key("summary", r#""a one-line description""#)
+        .about("The sentence that reports show.")
+        .takes(words),
+    key("always", r#""(count c in client: c holds) <= 1""#)
+        .about("A condition that must be true in every state.")
+        .takes(words),
+    key("reachable", r#""A holds""#)
+        .about("A condition that must be true in some state.")
+        .takes(words),
+    key("for-each", r#""c in client""#)
+        .about("A variable that `whenever` and `eventually` share, and its range.")
+        .takes(words),
+    key("whenever", r#""lock.owner is nobody""#)
+        .about("The condition that requires a response.")
+        .takes(words),
+    key("eventually", r#""some c in client: c holds""#)
+        .about("The condition that must then become true.")
+        .takes(words),
+    key("within", "10")
+        .about("The deadline of the response, in ticks or with a unit.")
+        .takes(|| number_or_expression(&WITHIN)),
 ];
 
 /// The deadline of a response property, in ticks.
 pub(super) const WITHIN: RangeInclusive<u16> = 0..=30_000;
 
 pub(super) const PAUSES: &[Key] = &[
-    key("count", "1"),
-    key("length", "14"),
-    key("gap", r#""1m""#),
-    key("of", r#"["A"]"#),
+    key("count", "1")
+        .about("The maximum number of pauses.")
+        .takes(|| bound(&(0..=*range::PAUSE_COUNT.end()))),
+    key("length", "14")
+        .about("The maximum length of a pause, in ticks or with a unit.")
+        .takes(|| number_or_expression(&range::PAUSE_LENGTH)),
+    common::GAP,
+    key("of", r#"["A"]"#)
+        .about("Who may be paused: kinds of clients, clients, nodes, threads.")
+        .takes(|| json!({ "anyOf": [words(), array(words())] })),
 ];
 
 /// Keys of `[adversary.CLIENT.THREAD]`.
-pub(super) const PAUSES_ALONE: &[Key] = &[key("pauses", r#""any""#)];
+pub(super) const PAUSES_ALONE: &[Key<()>] = &[key("pauses", r#""any""#)];
 
 /// Keys of `[network.SERVICE.OPERATION]`.
-pub(super) const LOSSES: &[Key] = &[
+pub(super) const LOSSES: &[Key<()>] = &[
     key("loss", "1"),
     key("lost-answers", "1"),
     key("duplicates", "1"),
 ];
 
-pub(super) const PARTITION: &[Key] = &[
+pub(super) const PARTITION: &[Key<()>] = &[
     key("between", r#"["worker", "lock"]"#),
     key("times", "1"),
     key("length", "5"),
@@ -111,13 +196,38 @@ pub(super) const PARTITION: &[Key] = &[
 pub(super) const PARTITION_LENGTH: RangeInclusive<u16> = 1..=1000;
 
 pub(super) const CLOCK: &[Key] = &[
-    key("offset", "3"),
-    key("rate", r#"["7/8", "1", "9/8"]"#),
-    key("drift", r#""1%""#),
-    key("jump", "{ ahead = 3, back = 3, times = 1 }"),
+    key("offset", "3")
+        .about(
+            "The maximum skew in ticks; a list of possible offsets from real time; or \
+             `any`, where no code reads a clock.",
+        )
+        .takes(offsets),
+    key("rate", r#"["7/8", "1", "9/8"]"#)
+        .about(
+            "The possible clock rates, such as `0.99` or `9/8`. Each clock keeps its initial rate.",
+        )
+        .takes(rates),
+    key("drift", r#""1%""#)
+        .about(
+            "How much faster or slower than true time a clock can run, such as `1%` or `100ppm`.",
+        )
+        .takes(|| json!({ "type": ["string", "number"] })),
+    key("jump", "{ ahead = 3, back = 3, times = 1 }")
+        .about("How clocks jump. Each jump is a fault.")
+        .takes(|| table(JUMP, &["times"])),
 ];
 
-pub(super) const JUMP: &[Key] = &[key("ahead", "3"), key("back", "3"), key("times", "1")];
+pub(super) const JUMP: &[Key] = &[
+    key("ahead", "3")
+        .about("The largest forward jump, in ticks or with a unit.")
+        .takes(|| number_or_expression(&CLOCK_TICKS)),
+    key("back", "3")
+        .about("The largest backward jump, in ticks or with a unit.")
+        .takes(|| number_or_expression(&CLOCK_TICKS)),
+    key("times", "1")
+        .about("The maximum number of jumps.")
+        .takes(|| bound(&JUMPS)),
+];
 
 /// By how many ticks clocks may differ, or jump.
 pub(super) const CLOCK_TICKS: RangeInclusive<u16> = 0..=100;
@@ -147,4 +257,115 @@ pub(super) fn of_component(component: Option<&Component>) -> Vec<Key> {
         .into_iter()
         .flat_map(|component| component.parameters);
     wanted.map(|wanted| wanted.key).collect()
+}
+
+pub(super) fn schema() -> Value {
+    table(&model(), &["name", "service", "client"])
+}
+
+fn named(items: Value) -> Value {
+    json!({ "type": "object", "additionalProperties": items })
+}
+
+fn property() -> Value {
+    let mut schema = table(PROPERTY, &[]);
+    schema["oneOf"] = json!([
+        { "required": ["always"] },
+        { "required": ["reachable"] },
+        { "required": ["whenever", "eventually"] },
+    ]);
+    schema
+}
+
+fn parameter() -> Value {
+    json!({ "anyOf": [constant(), table(CHOICE, &["value"])] })
+}
+
+fn constant() -> Value {
+    let share = json!({ "type": "string", "pattern": r"^[0-9]+(\.[0-9]+)? *%?$" });
+    or_duration(json!({ "anyOf": [{ "type": ["number", "boolean"] }, share] }))
+}
+
+fn service_schema() -> Value {
+    let plain = table(&service(None), &[]);
+    let with = |component: &&Component| {
+        let required: Vec<&str> = component
+            .parameters
+            .iter()
+            .filter_map(required_key)
+            .collect();
+        let keys = service(Some(component));
+        let mut schema = table(&keys, &[&["use"], &required[..]].concat());
+        schema["properties"]["use"] = json!({ "const": component.name });
+        schema
+    };
+    let components = COMPONENTS.iter().map(with);
+    let without = json!({ "not": { "required": ["use"] } });
+    let plain = json!({ "allOf": [plain, without] });
+    json!({ "anyOf": std::iter::once(plain).chain(components).collect::<Vec<_>>() })
+}
+
+fn required_key(wanted: &ComponentParameter) -> Option<&'static str> {
+    wanted.default.is_none().then_some(wanted.key.name)
+}
+
+fn copies() -> Value {
+    let name = json!({ "type": "string", "pattern": client_name() });
+    let with_parameters = json!({
+        "type": "object",
+        "properties": { "name": name },
+        "required": ["name"],
+        "additionalProperties": { "type": ["number", "boolean", "string"] },
+    });
+    let max = u16::try_from(MAX_CLIENTS).unwrap_or(u16::MAX);
+    json!({ "anyOf": [
+        number_or_expression(&(1..=max)),
+        list(json!({ "anyOf": [name, with_parameters] }), MAX_CLIENTS),
+    ] })
+}
+
+pub(super) fn clock() -> Value {
+    let own = table(CLOCK, &[]);
+    json!({
+        "type": "object",
+        "properties": own["properties"],
+        "additionalProperties": own,
+    })
+}
+
+fn offsets() -> Value {
+    let listed =
+        json!({ "type": "array", "items": { "type": ["integer", "string"] }, "minItems": 1 });
+    json!({ "anyOf": [number_or_expression(&CLOCK_TICKS), listed] })
+}
+
+fn rates() -> Value {
+    let rate = json!({ "type": ["string", "number"] });
+    json!({ "anyOf": [rate, { "type": "array", "items": rate, "minItems": 1 }] })
+}
+
+fn adversary() -> Value {
+    json!({
+        "type": "object",
+        "properties": {
+            "pauses": pauses(),
+            "crash": described(
+                budget(&BUDGET),
+                "How often a server or a client may crash. It may recover at any time, or never.",
+            ),
+            "restart": described(
+                budget(&BUDGET),
+                "How often a server or a client may restart without downtime.",
+            ),
+        },
+        "additionalProperties": { "type": "object" },
+    })
+}
+
+fn pauses() -> Value {
+    let rule = table(PAUSES, &["count", "length"]);
+    json!({
+        "anyOf": [one_of(["any", "none"]), rule, { "type": "array", "items": rule }],
+        "description": "How often and how long clients may stop between two steps without noticing.",
+    })
 }

@@ -3,9 +3,12 @@
 use std::sync::Arc;
 
 use fencepost_language::document::SourceText;
-use fencepost_language::document::keys::{Key, key};
 
 use crate::fencing::Fencing;
+use crate::key::{Key, key, number_or_expression, words};
+
+/// The largest number that a parameter of the library takes.
+pub(super) const MAX_PARAMETER: u16 = 10_000;
 
 #[derive(Debug)]
 pub(super) struct Component {
@@ -26,19 +29,25 @@ pub(super) struct ComponentParameter {
 }
 
 const TTL: ComponentParameter = ComponentParameter {
-    key: key("ttl", "10"),
+    key: key("ttl", "10")
+        .about("The length of a lease.")
+        .takes(|| number_or_expression(&(0..=MAX_PARAMETER))),
     one_of: &[],
     default: None,
 };
 
 const EXPIRY: ComponentParameter = ComponentParameter {
-    key: key("expiry", r#""clock""#),
+    key: key("expiry", r#""clock""#)
+        .about("`clock` (default) or `never`.")
+        .takes(words),
     one_of: &["clock", "never"],
     default: Some("clock"),
 };
 
 const FENCING: ComponentParameter = ComponentParameter {
-    key: key("fencing", r#""on""#),
+    key: key("fencing", r#""on""#)
+        .about("The rule by which it refuses writes.")
+        .takes(words),
     one_of: &["off", "on", "reads", "strict"],
     default: None,
 };

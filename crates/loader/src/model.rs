@@ -9,7 +9,7 @@ use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
 use super::remarks::Warning;
-use super::short::{Arrival, Short};
+use super::short::shape::{Arrival, Short};
 
 /// A model that is ready to be checked.
 #[derive(Clone, Debug)]

@@ -87,7 +87,8 @@ impl ModelFile {
             origin: origin.to_string(),
             directory,
             parse_cache: ParseCache::default(),
-            format: FileFormat::of(&document).map_err(|error| vec![error])?,
+            format: FileFormat::of(&document, short::is_long(&document))
+                .map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
         if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {

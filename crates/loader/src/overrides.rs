@@ -14,7 +14,7 @@ use fencepost_language::document::node::{Entry, Node, Table, Value};
 use fencepost_language::document::overrides::format_is_fixed;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 
-use super::library::Component;
+use super::library::{Component, MAX_PARAMETER};
 use super::times::has_unit;
 use super::{faults, keys};
 
@@ -99,7 +99,7 @@ pub(super) fn settable(root: &Node) -> Vec<String> {
 /// The range of a numeric key. Fault keys need not be in the file.
 pub(super) fn range(root: &Node, key: &str) -> Option<RangeInclusive<u16>> {
     let is_number = || settable(root).iter().any(|known| known == key) && is_number(root, key);
-    faults::numbers(key).or_else(|| is_number().then_some(0..=keys::MAX_PARAMETER))
+    faults::numbers(key).or_else(|| is_number().then_some(0..=MAX_PARAMETER))
 }
 
 pub(super) fn numbers(root: &Node) -> Vec<(String, u16)> {

@@ -7,12 +7,18 @@ use fencepost_language::document::duration;
 use fencepost_language::document::fields::{Field, Fields};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{counted, quoted};
-use fencepost_language::document::{Errors, SpecError, keys};
+use fencepost_language::document::{Errors, SpecError};
 use fencepost_language::program::timing::{MAX_DURATIONS, Nanos, Timing};
 use fencepost_language::program::{Bound, Ticks};
 use fencepost_language::resolve::declaration::Parameter;
 
 use crate::evaluate;
+use crate::key::{Key, key, with_unit};
+
+/// Keys of `[time]`.
+pub(super) const KEYS: &[Key] = &[key("step", r#""10ms""#)
+    .about("The longest time that a ready thread takes for its next step.")
+    .takes(with_unit)];
 
 /// The meaning of the times that have been read from one document.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,7 +33,7 @@ impl Times {
     pub(crate) fn read(root: &Fields<'_>, errors: &mut Errors) -> Times {
         let mut times = Times::default();
         times.timing = root.optional("time").map(|time| {
-            let fields = errors.fields("time", "", time.node, keys::TIME);
+            let fields = errors.fields("time", "", time.node, KEYS);
             let step = fields.and_then(|it| {
                 errors.take(
                     it.required("step")

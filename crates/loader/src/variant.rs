@@ -5,57 +5,18 @@ use std::collections::BTreeMap;
 use fencepost_language::document::fields::Field;
 use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::wording::quoted;
-use fencepost_language::document::{Errors, SpecError, client, keys};
+use fencepost_language::document::{Errors, SpecError, client};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::expectation::{self, Bounds, Expectation, Expected};
 use super::model::Model;
-use super::{FileFormat, form, short};
+use super::variant_kind::VariantKind;
+use super::{FileFormat, form, keys, short};
 
 /// Variants override the model, and the command line overrides variants.
 const LAYER: usize = 1;
 
 const MAX_NAME_LEN: usize = 60;
-
-/// How a variant relates to the system that the model describes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
-pub enum VariantKind {
-    /// The system as released, with no option beyond what turns the lock on.
-    AsShipped,
-    /// The system as released, with other options or added application code.
-    Configurable,
-    /// An earlier release.
-    Historical,
-    /// A repair or a defect that no release has.
-    Hypothetical,
-}
-
-impl VariantKind {
-    pub(super) const ALL: [VariantKind; 4] = [
-        VariantKind::AsShipped,
-        VariantKind::Configurable,
-        VariantKind::Historical,
-        VariantKind::Hypothetical,
-    ];
-
-    /// The value of the `kind` key.
-    #[must_use]
-    pub fn word(self) -> &'static str {
-        match self {
-            VariantKind::AsShipped => "as-shipped",
-            VariantKind::Configurable => "configurable",
-            VariantKind::Historical => "historical",
-            VariantKind::Hypothetical => "hypothetical",
-        }
-    }
-
-    /// Whether a user of the current release can run it.
-    #[must_use]
-    pub fn is_available(self) -> bool {
-        matches!(self, VariantKind::AsShipped | VariantKind::Configurable)
-    }
-}
 
 /// A named variant of a model.
 #[derive(Clone, Debug)]

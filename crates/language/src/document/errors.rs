@@ -18,12 +18,12 @@ impl Errors {
     }
 
     /// The fields of a table. Unknown keys are recorded without masking other errors.
-    pub fn fields<'a>(
+    pub fn fields<'a, S>(
         &mut self,
         path: impl Into<String>,
         file: &'static str,
         node: &'a Node,
-        allowed: &[Key],
+        allowed: &[Key<S>],
     ) -> Option<Fields<'a>> {
         let (fields, errors) = Fields::of_table(path, file, node, allowed);
         self.extend(errors);

@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use super::SpecError;
 use super::characters::with_plain_spaces;
-use super::keys::{Key, names};
+use super::keys::{Key, key, names};
 use super::node::{Entry, Node, Table, Value};
 use super::text::Location;
 use super::wording::{did_you_mean, listed, nearest, quoted};
@@ -36,11 +36,11 @@ pub struct Field<'a> {
 
 impl<'a> Fields<'a> {
     /// The fields of a table, and one error per unknown key. `path` is empty for the root.
-    pub(super) fn of_table(
+    pub(super) fn of_table<S>(
         path: impl Into<String>,
         file: &'static str,
         node: &'a Node,
-        allowed: &[Key],
+        allowed: &[Key<S>],
     ) -> (Option<Fields<'a>>, Vec<SpecError>) {
         let path = path.into();
         let Some(table) = node.table() else {
@@ -53,7 +53,7 @@ impl<'a> Fields<'a> {
             file,
             place: first.map_or(&node.place, |entry| &entry.key_place).clone(),
             table,
-            allowed: allowed.to_vec(),
+            allowed: allowed.iter().map(|it| key(it.name, it.example)).collect(),
             misspelled: Vec::new(),
         };
         let unknown = table.entries.iter().filter(|entry| !fields.allows(entry));

@@ -1,86 +1,47 @@
-//! The keys and numeric ranges of the short form, shared by the file reader, overrides and the
-//! schema.
+//! Declarations of keys, and the numeric ranges that models, schedules and sweeps share.
 
-/// A key with an example value for error messages.
+/// A key of a table. `S` is `()` unless the key is part of a schema.
 #[derive(Clone, Copy, Debug)]
-pub struct Key {
+pub struct Key<S = ()> {
     /// The key as it is written.
     pub name: &'static str,
-    /// A right-hand side that is allowed.
+    /// A right-hand side that is allowed, for error messages.
     pub example: &'static str,
+    /// What editors show about it.
+    pub description: &'static str,
+    /// Builds the schema of its values.
+    pub schema: S,
 }
 
 /// A key with its example.
 pub const fn key(name: &'static str, example: &'static str) -> Key {
-    Key { name, example }
+    Key {
+        name,
+        example,
+        description: "",
+        schema: (),
+    }
 }
 
-/// The file format. Unlike the other top-level keys, it cannot be overridden.
-pub const FORMAT: &[Key] = &[key("format", "4")];
+impl Key {
+    /// Adds the description.
+    pub const fn about(self, description: &'static str) -> Key {
+        Key {
+            description,
+            ..self
+        }
+    }
 
-/// Keys outside of any table, in the order in which files have them.
-pub const MODEL: &[Key] = &[
-    key("name", r#""my-lock""#),
-    key("summary", r#""a one-line description""#),
-    key("source", r#""where this comes from""#),
-    key("require", r#"["stale-overwrite", "lost-update"]"#),
-    key("seeded-fault", r#""quorum-of-one""#),
-];
-
-/// Tables of a model file; `[client]` and `[variant]` in double brackets.
-pub const TABLES: &[Key] = &[
-    key("lock", "[lock]"),
-    key("client", "[[client]]"),
-    key("resource", "[resource]"),
-    key("adversary", "[adversary]"),
-    key("time", "[time]"),
-    key("clock", "[clock]"),
-    key("variant", "[[variant]]"),
-];
-
-/// Keys of `[lock]`.
-pub const LOCK: &[Key] = &[
-    key("servers", "5"),
-    key("ttl", "10"),
-    key("token", r#""counter""#),
-    key("expiry", r#""clock""#),
-    key("reach", r#""all""#),
-];
-
-/// Keys of a `[[client]]`.
-pub const CLIENT: &[Key] = &[
-    key("name", r#""A""#),
-    key("program", r#"["acquire", "read", "write", "release"]"#),
-    key("arrives", r#""any""#),
-    key("rounds", r#""any""#),
-    key("attempts", r#""any""#),
-    key("pausable", "true"),
-];
-
-/// Keys of `[time]`.
-pub const TIME: &[Key] = &[key("step", r#""10ms""#)];
-
-/// Keys of `[resource]`.
-pub const RESOURCE: &[Key] = &[key("fencing", r#""on""#)];
-
-/// Keys of `[adversary]`.
-pub const ADVERSARY: &[Key] = &[key("pauses", r#""any""#)];
-
-/// Keys of the table that `pauses` can be.
-pub const PAUSES: &[Key] = &[
-    key("count", "1"),
-    key("length", "14"),
-    key("gap", r#""1m""#),
-];
-
-/// Keys of a `[[variant]]`.
-pub const VARIANT: &[Key] = &[
-    key("name", r#""fenced""#),
-    key("summary", r#""what is different, in one line""#),
-    key("kind", r#""configurable""#),
-    key("set", r#"{ "resource.fencing" = "on" }"#),
-    key("expect", r#"{ stale-overwrite = "proved" }"#),
-];
+    /// Adds the schema of its values.
+    pub const fn takes<T>(self, schema: fn() -> T) -> Key<fn() -> T> {
+        Key {
+            name: self.name,
+            example: self.example,
+            description: self.description,
+            schema,
+        }
+    }
+}
 
 /// The inclusive ranges of numeric keys. Durations are in ticks.
 pub mod range {
@@ -103,6 +64,6 @@ pub mod range {
 }
 
 /// The names of these keys.
-pub fn names(keys: &[Key]) -> impl Iterator<Item = &'static str> {
+pub fn names<S>(keys: &[Key<S>]) -> impl Iterator<Item = &'static str> {
     keys.iter().map(|key| key.name)
 }

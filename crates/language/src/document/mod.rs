@@ -1,7 +1,7 @@
 //! TOML documents with source locations, used to read model files and schedules.
 //!
-//! [`toml`] parses [`text`] into a tree of [`node`]s, [`overrides`] edits the tree, and [`fields`]
-//! reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
+//! [`toml`] parses [`text`] into a tree of [`node`]s, [`overrides`] parses changes to it, and
+//! [`fields`] reads it. Invalid input becomes a located [`SpecError`]. Unknown keys are always errors.
 
 pub mod amount;
 pub mod characters;

@@ -10,6 +10,7 @@ use fencepost_language::document::wording::{did_you_mean, listed};
 use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::{Reader, name};
+use crate::library::MAX_PARAMETER;
 use crate::{keys, times};
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
@@ -202,7 +203,7 @@ fn component_argument(
         return evaluated_duration(reader, field);
     }
     if words.is_empty() {
-        let number = reader.number(field, 0..=keys::MAX_PARAMETER)?;
+        let number = reader.number(field, 0..=MAX_PARAMETER)?;
         return Some(Constant::Number(i64::from(number)));
     }
     let given = field.node.text().unwrap_or_default();

@@ -37,11 +37,11 @@ pub(super) struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    pub(super) fn fields<'n>(
+    pub(super) fn fields<'n, S>(
         &mut self,
         path: &str,
         node: &'n Node,
-        allowed: &[Key],
+        allowed: &[Key<S>],
     ) -> Option<Fields<'n>> {
         self.errors.fields(path, "the model file", node, allowed)
     }

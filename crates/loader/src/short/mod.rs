@@ -6,18 +6,18 @@
 mod bounds;
 mod client;
 mod file;
-pub(super) mod read;
+pub(super) mod keys;
+pub(super) mod overrides;
+mod read;
 mod seeded_fault;
 mod service;
-mod shape;
+pub(super) mod shape;
 mod steps;
 mod summary;
 
 pub(super) use file::expanded;
 pub(super) use read::read;
-pub(super) use seeded_fault::SeededFault;
 pub use shape::Arrival;
-pub(super) use shape::Step;
 pub(super) use shape::{Expiry, Short};
 pub(super) use summary::line;
 

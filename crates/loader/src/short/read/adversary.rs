@@ -2,9 +2,10 @@
 
 use fencepost_language::document::Errors;
 use fencepost_language::document::fields::Field;
-use fencepost_language::document::keys::{self, range};
+use fencepost_language::document::keys::range;
 use fencepost_language::document::node::{Node, Value};
 
+use crate::short::keys;
 use crate::short::shape::Pauses;
 use crate::times::Times;
 

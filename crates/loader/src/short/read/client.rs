@@ -2,10 +2,11 @@
 
 use fencepost_language::document::client::{MAX_CLIENTS, client_name, tables};
 use fencepost_language::document::fields::{Field, Fields};
-use fencepost_language::document::keys::{self, range};
+use fencepost_language::document::keys::range;
 use fencepost_language::document::{Errors, SpecError};
 
 use super::program;
+use crate::short::keys;
 use crate::short::shape::{Arrival, ClientSetup};
 use crate::times::Times;
 

@@ -3,16 +3,16 @@
 mod adversary;
 mod client;
 mod combinations;
-pub(crate) mod lock;
-pub(crate) mod program;
+mod lock;
+mod program;
 mod resource;
 
-use fencepost_language::document::keys::{self, Key};
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SpecError};
 
 use super::seeded_fault::SeededFault;
 use super::shape::Short;
+use crate::short::keys;
 use crate::times::Times;
 
 /// Conflicts between values are checked only once each value is valid.
@@ -29,7 +29,7 @@ pub(crate) fn read(root: &Node) -> Result<Short, Vec<SpecError>> {
 }
 
 fn file(root: &Node, errors: &mut Errors) -> Option<Short> {
-    let allowed: Vec<Key> = [keys::FORMAT, keys::MODEL, keys::TABLES].concat();
+    let allowed = keys::model();
     let fields = errors.fields("", "the model file", root, &allowed)?;
     let is_model = allowed.iter().any(|key| fields.entry(key.name).is_some());
     if !is_model && !errors.is_empty() {

@@ -5,9 +5,8 @@ use fencepost_language::document::node::Node;
 use fencepost_language::document::wording::{did_you_mean, listed, quoted};
 use fencepost_language::document::{Errors, SpecError};
 
+use crate::short::keys::MAX_STEPS;
 use crate::short::shape::Step;
-
-pub(crate) const MAX_STEPS: usize = 32;
 
 pub(super) fn read(field: &Field<'_>, errors: &mut Errors) -> Option<Vec<Step>> {
     let nodes = errors.take(field.list("steps"))?;

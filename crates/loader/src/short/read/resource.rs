@@ -1,9 +1,10 @@
 //! Reads the short form's `[resource]`: the fencing rule.
 
+use fencepost_language::document::Errors;
 use fencepost_language::document::node::Node;
-use fencepost_language::document::{Errors, keys};
 
 use crate::fencing::Fencing;
+use crate::short::keys;
 
 pub(super) fn read(node: &Node, errors: &mut Errors) -> Option<Fencing> {
     let fields = errors.fields("resource", "", node, keys::RESOURCE)?;

@@ -3,11 +3,9 @@
 //! Keys, words and ranges come from the loader's own tables. Only the loader checks code and
 //! constraints between values.
 
-mod long;
-mod parts;
-mod short;
-
 use serde_json::{Value, json};
+
+use crate::{keys, short};
 
 /// The schema as JSON, with a trailing newline.
 ///
@@ -33,7 +31,17 @@ fn schema() -> Value {
                 "properties": { "client": { "type": "object" }, "lock": false, "resource": false },
             },
         ] },
-        "then": long::model(),
-        "else": short::model(),
+        "then": keys::schema(),
+        "else": short::keys::schema(),
     })
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_key_is_described() {
+        let text = super::text().unwrap();
+        assert!(text.contains(r#""description": "The name of the model.""#));
+        assert!(!text.contains(r#""description": """#), "{text}");
+    }
 }

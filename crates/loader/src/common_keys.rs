@@ -1,0 +1,84 @@
+//! The keys that both forms have. Each form completes those whose values differ.
+
+use fencepost_semantics::property::{Property, PropertyId};
+use serde_json::{Map, Value, json};
+
+use crate::expectation::{ExpectedVerdict, UNKNOWN, fits};
+use crate::key::{Key, described, kebab_case, key, one_of, table, words};
+use crate::times;
+use crate::variant_kind::VariantKind;
+
+/// The key that `--clients` sets. `clients` means the same, unless a parameter has that name.
+pub const CLIENT_COUNT: &str = "client.count";
+
+pub(super) const NAME: Key = key("name", r#""my-lock""#)
+    .about("The name of the model.")
+    .takes(kebab_case);
+
+pub(super) const SUMMARY: Key = key("summary", r#""a one-line description""#)
+    .about("What it models, in one line.")
+    .takes(words);
+
+pub(super) const SOURCE: Key = key("source", r#""where this comes from""#)
+    .about("Where the system is described.")
+    .takes(words);
+
+pub(super) const REQUIRE: Key = key("require", r#"["stale-overwrite", "lost-update"]"#)
+    .about(
+        "The properties whose violation fails a check. All others are notes. Needs `format = 4`.",
+    )
+    .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 }));
+
+pub(super) const TIME: Key = key("time", "[time]")
+    .about("Makes the model timed: times are durations with units instead of ticks.")
+    .takes(|| table(times::KEYS, &["step"]));
+
+pub(super) const GAP: Key = key("gap", r#""1m""#)
+    .about("In a timed model, the shortest time from the end of a pause to the next one of the same thread.")
+    .takes(words);
+
+/// Unlike the other top-level keys, it cannot be overridden.
+pub(super) const FORMAT: Key<()> = key("format", "4")
+    .about("The file format. Properties added in later formats only produce warnings.");
+
+pub(super) const VARIANTS: Key<()> =
+    key("variant", "[[variant]]").about("Named sets of overrides with expected verdicts.");
+
+pub(super) const VARIANT_NAME: Key<()> =
+    key("name", r#""fenced""#).about("The name of the variant.");
+
+pub(super) const VARIANT_SUMMARY: Key = key("summary", r#""what is different, in one line""#)
+    .about("What is different, in one line.")
+    .takes(words);
+
+pub(super) const KIND: Key = key("kind", r#""configurable""#)
+    .about("How the variant relates to the real system. Needs `format = 4`.")
+    .takes(|| one_of(VariantKind::ALL.map(VariantKind::word)));
+
+pub(super) const SET: Key<()> = key("set", r#"{ "resource.fencing" = "on" }"#);
+
+pub(super) const EXPECT: Key<()> = key("expect", r#"{ stale-overwrite = "proved" }"#)
+    .about("The expected verdict of each property.");
+
+/// Only the long form can declare properties.
+pub(super) fn expectations(is_long: bool) -> Value {
+    let predefined = |id: PropertyId| {
+        let is_note = id.built_in().is_some_and(Property::is_note);
+        let verdicts = ExpectedVerdict::ALL
+            .into_iter()
+            .filter(|verdict| fits(*verdict, is_note));
+        let schema = one_of(verdicts.map(ExpectedVerdict::word).chain([UNKNOWN]));
+        let schema = match id.built_in() {
+            Some(property) => described(schema, &format!("Proved: {}.", property.promise())),
+            None => schema,
+        };
+        (id.name().to_string(), schema)
+    };
+    let properties: Map<_, _> = PropertyId::predefined().map(predefined).collect();
+    let words = ExpectedVerdict::ALL.into_iter().map(ExpectedVerdict::word);
+    let declared = match is_long {
+        true => one_of(words.chain(["unreachable", "unreachable within bounds", UNKNOWN])),
+        false => json!(false),
+    };
+    json!({ "type": "object", "properties": properties, "additionalProperties": declared })
+}

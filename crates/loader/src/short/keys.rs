@@ -1,0 +1,214 @@
+//! The keys of the short form, shared by the reader, overrides and the schema.
+
+use fencepost_language::document::client::MAX_CLIENTS;
+use fencepost_language::document::keys::range;
+use serde_json::{Map, Value, json};
+
+use super::seeded_fault::SeededFault;
+use super::shape::{Expiry, Reach, Step};
+use crate::common_keys as common;
+use crate::fencing::Fencing;
+use crate::file_format::FileFormat;
+use crate::key::{
+    Key, array, boolean, bound, client_name, described, kebab_case, key, list, number, one_of,
+    or_duration, properties, table,
+};
+use crate::keys::clock;
+use crate::times;
+
+/// The token is the highest counter among the granting servers. It is the only rule, but is
+/// required so that it is never a silent default.
+pub(super) const TOKENS: [(&str, ()); 1] = [("counter", ())];
+
+pub(super) const EXPIRIES: [(&str, Expiry); 2] =
+    [("clock", Expiry::Clock), ("never", Expiry::Never)];
+
+pub(super) const REACHES: [(&str, Reach); 2] = [("all", Reach::All), ("any", Reach::Any)];
+
+pub(super) const MAX_STEPS: usize = 32;
+
+const FORMAT: &[Key] = &[common::FORMAT.takes(|| number(&FileFormat::range(false)))];
+
+/// Keys outside of any table, in the order in which files have them.
+pub(super) const MODEL: &[Key] = &[
+    common::NAME,
+    common::SUMMARY,
+    common::SOURCE,
+    common::REQUIRE,
+    key("seeded-fault", r#""quorum-of-one""#)
+        .about("A deliberate defect, to confirm that the properties detect it.")
+        .takes(|| one_of(SeededFault::ALL.map(|fault| fault.name))),
+];
+
+/// Tables of a model file; `[client]` and `[variant]` in double brackets.
+const TABLES: &[Key] = &[
+    key("lock", "[lock]")
+        .about("The lock service.")
+        .takes(|| table(LOCK, &["servers", "ttl", "token"])),
+    key("client", "[[client]]")
+        .about("The clients and their steps.")
+        .takes(|| list(table(CLIENT, &["name", "program"]), MAX_CLIENTS)),
+    key("resource", "[resource]")
+        .about("The protected resource and its fencing rule.")
+        .takes(|| table(RESOURCE, &["fencing"])),
+    key("adversary", "[adversary]")
+        .about("The allowed faults.")
+        .takes(|| table(ADVERSARY, &["pauses"])),
+    common::TIME,
+    key("clock", "[clock]")
+        .about("Clock drift and jumps.")
+        .takes(clock),
+    common::VARIANTS.takes(|| array(table(VARIANT, &["name"]))),
+];
+
+/// Keys of `[lock]`.
+pub(super) const LOCK: &[Key] = &[
+    key("servers", "5")
+        .about("How many lock servers there are; a majority has to grant.")
+        .takes(|| number(&range::SERVERS)),
+    key("ttl", "10")
+        .about("The length of a lease, with a unit or in ticks; a running client needs one tick for each step.")
+        .takes(|| or_duration(number(&range::TTL))),
+    key("token", r#""counter""#)
+        .about("Each server counts its grants; the highest count of the majority is the token.")
+        .takes(|| one_of(TOKENS.map(|(word, ())| word))),
+    key("expiry", r#""clock""#)
+        .about("How a lease ends when nobody releases it: by the server's clock (default), or never.")
+        .takes(|| one_of(EXPIRIES.map(|(word, _)| word))),
+    key("reach", r#""all""#)
+        .about("Which servers an attempt reaches: all (default), or any non-empty subset; that needs at \
+             most 6 servers and clients with bounded rounds and attempts.")
+        .takes(|| one_of(REACHES.map(|(word, _)| word))),
+];
+
+/// Keys of a `[[client]]`.
+pub(super) const CLIENT: &[Key] = &[
+    key("name", r#""A""#)
+        .about("The name of the client: it heads a lane in drawings.")
+        .takes(|| json!({ "type": "string", "pattern": client_name() })),
+    key("program", r#"["acquire", "read", "write", "release"]"#)
+        .about("The steps of one round of its work; the adversary may pause it before each.")
+        .takes(program_schema),
+    key("arrives", r#""any""#)
+        .about(
+            "When it first requests the lock: at any time (`any`, the default), or at this tick.",
+        )
+        .takes(|| or_duration(bound(&range::ARRIVES))),
+    key("rounds", r#""any""#)
+        .about("How often it runs its program; `any` is the default.")
+        .takes(|| bound(&range::ROUNDS)),
+    key("attempts", r#""any""#)
+        .about("How often it asks for the lock in one round; `any` is the default.")
+        .takes(|| bound(&range::ATTEMPTS)),
+    key("pausable", "true")
+        .about("Whether the adversary may pause it (default: true).")
+        .takes(boolean),
+];
+
+/// Keys of `[resource]`.
+pub(super) const RESOURCE: &[Key] = &[
+    key("fencing", r#""on""#)
+        .about("What the resource does with a write. off: accept it. on (or writes): refuse a token below \
+             the highest seen. reads: reads carry the token too. strict: refuse an equal token as well. \
+             cas: compare versions. owner: check the lock in the same step. ask: ask the lock service, \
+             then write.")
+        .takes(|| one_of(Fencing::words().into_iter().map(|(word, _)| word))),
+];
+
+/// Keys of `[adversary]`.
+pub(super) const ADVERSARY: &[Key] = &[key("pauses", r#""any""#)
+    .about("How often and how long a client may stop between two steps without noticing.")
+    .takes(pauses)];
+
+/// Keys of the table that `pauses` can be.
+pub(super) const PAUSES: &[Key] = &[
+    key("count", "1")
+        .about("The maximum number of pauses.")
+        .takes(|| bound(&range::PAUSE_COUNT)),
+    key("length", "14")
+        .about("The maximum length of a pause, in ticks or with a unit.")
+        .takes(|| or_duration(bound(&range::PAUSE_LENGTH))),
+    common::GAP,
+];
+
+/// Keys of a `[[variant]]`.
+const VARIANT: &[Key] = &[
+    common::VARIANT_NAME.takes(kebab_case),
+    common::VARIANT_SUMMARY,
+    common::KIND,
+    common::SET
+        .about("The overrides, each with its whole dotted key.")
+        .takes(settings),
+    common::EXPECT.takes(|| common::expectations(false)),
+];
+
+pub(super) fn model() -> Vec<Key> {
+    [FORMAT, MODEL, TABLES].concat()
+}
+
+pub(crate) fn schema() -> Value {
+    let required = ["name", "lock", "client", "resource", "adversary"];
+    table(&model(), &required)
+}
+
+fn pauses() -> Value {
+    json!({ "anyOf": [one_of(["any", "none"]), table(PAUSES, &["count", "length"])] })
+}
+
+/// It begins with `acquire` and has no other.
+fn program_schema() -> Value {
+    let first = Step::Acquire.name();
+    let others = Step::ALL.into_iter().map(Step::name);
+    json!({
+        "type": "array",
+        "items": [{ "const": first }],
+        "additionalItems": one_of(others.filter(|name| *name != first)),
+        "minItems": 1,
+        "maxItems": MAX_STEPS,
+    })
+}
+
+fn settings() -> Value {
+    let tables = [
+        ("", MODEL),
+        ("time.", times::KEYS),
+        ("lock.", LOCK),
+        ("resource.", RESOURCE),
+        ("adversary.", ADVERSARY),
+        ("adversary.pauses.", PAUSES),
+    ];
+    let mut fixed = Map::new();
+    for (prefix, keys) in tables {
+        fixed.extend(properties(keys, |key| format!("{prefix}{key}")));
+    }
+    let count = json!({ "anyOf": [{ "type": "integer", "minimum": 1, "maximum": MAX_CLIENTS }, { "const": "any" }] });
+    let count = described(count, "The number of identical clients.");
+    fixed.extend(["clients", common::CLIENT_COUNT].map(|key| (key.to_string(), count.clone())));
+    let name = client_name();
+    let name = name.trim_matches(['^', '$']);
+    let mut patterns = properties(CLIENT, |key| format!(r"^client\.(\*|{name})\.{key}$"));
+    patterns.insert(r"^(drift$|clock\.)".into(), json!(true));
+    // Without quotes, a dotted key is a nested table.
+    let mut adversary = table(ADVERSARY, &[]);
+    let pauses = &mut adversary["properties"]["pauses"];
+    *pauses = json!({ "anyOf": [pauses, table(PAUSES, &[])] });
+    let clients = json!({
+        "type": "object",
+        "additionalProperties": table(CLIENT, &[]),
+    });
+    let nested = [
+        ("time", table(times::KEYS, &[])),
+        ("lock", table(LOCK, &[])),
+        ("resource", table(RESOURCE, &[])),
+        ("adversary", adversary),
+        ("clock", clock()),
+        ("client", clients),
+    ];
+    fixed.extend(nested.map(|(key, schema)| (key.to_string(), schema)));
+    json!({
+        "type": "object",
+        "properties": fixed,
+        "patternProperties": patterns,
+        "additionalProperties": false,
+    })
+}

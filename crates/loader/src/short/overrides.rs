@@ -1,0 +1,202 @@
+//! Applies variant settings and `--set` overrides to short-form documents.
+
+use fencepost_language::document::SpecError;
+use fencepost_language::document::keys::names;
+use fencepost_language::document::node::{Entry, Node, Table, Value};
+use fencepost_language::document::overrides::format_is_fixed;
+use fencepost_language::document::wording::{did_you_mean, listed, quoted};
+
+use super::keys;
+
+/// Applies an override with a dotted key. The value is validated when the tree is read.
+///
+/// # Errors
+/// If the key is unknown.
+pub(crate) fn apply(root: &mut Node, entry: &Entry, layer: usize) -> Result<(), SpecError> {
+    let entry = entry.clone().in_layer(layer);
+    let parts: Vec<_> = entry.key.split('.').collect();
+    match parts[..] {
+        [key] if names(keys::MODEL).any(|name| name == key) => put(root, key, &entry),
+        [table @ ("lock" | "resource" | "adversary"), key] if keys_of(table).contains(&key) => {
+            let table = root.table_mut().and_then(|root| root.get_mut(table));
+            table.map_or(Ok(()), |table| put(table, key, &entry))
+        }
+        ["time", "step"] => {
+            let mut time = entry.clone();
+            time.node.value = Value::Table(Table::default());
+            put(&mut time.node, "step", &entry)?;
+            put(root, "time", &time)
+        }
+        ["adversary", "pauses", key] if names(keys::PAUSES).any(|name| name == key) => {
+            put_pauses(root, key, &entry)
+        }
+        ["client", name, key] if names(keys::CLIENT).any(|name| name == key) => {
+            put_client(root, name, key, &entry)
+        }
+        _ => Err(unknown(root, &parts, &entry)),
+    }
+}
+
+fn keys_of(table: &str) -> Vec<&'static str> {
+    let keys = match table {
+        "lock" => keys::LOCK,
+        "resource" => keys::RESOURCE,
+        "adversary" => keys::ADVERSARY,
+        "client" => keys::CLIENT,
+        _ => &[],
+    };
+    names(keys).collect()
+}
+
+fn put(table: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError> {
+    if let Some(table) = table.table_mut() {
+        table.put(Entry {
+            key: key.to_string(),
+            ..entry.clone()
+        });
+    }
+    Ok(())
+}
+
+fn put_pauses(root: &mut Node, key: &str, entry: &Entry) -> Result<(), SpecError> {
+    let adversary = root.table_mut().and_then(|root| root.get_mut("adversary"));
+    let pauses = adversary
+        .and_then(Node::table_mut)
+        .and_then(|adversary| adversary.get_mut("pauses"));
+    let Some(pauses) = pauses else {
+        return Ok(());
+    };
+    if pauses.table().is_some() {
+        return put(pauses, key, entry);
+    }
+    let title = format!(
+        "`adversary.pauses` is {} here and has no {}",
+        pauses.described(),
+        quoted(key)
+    );
+    let both = if entry.key_place.is_argument() {
+        "set both at once: --set 'adversary.pauses={count=1,length=14}'"
+    } else {
+        r#"set both at once: "adversary.pauses" = { count = 1, length = 14 }"#
+    };
+    Err(SpecError::at(&entry.key_place, title, "only a table of pauses has it").help([both]))
+}
+
+fn put_client(root: &mut Node, name: &str, key: &str, entry: &Entry) -> Result<(), SpecError> {
+    let known = client_names(root);
+    if name != "*" && !known.iter().any(|known| known == name) {
+        let title = format!("there is no client {}", quoted(name));
+        let label = format!("the clients are {}", listed(&known, "and"));
+        let help = did_you_mean(name, &known);
+        return Err(SpecError::at(&entry.key_place, title, label)
+            .help(help)
+            .help(["`client.*` selects all clients"]));
+    }
+    let clients = root.table_mut().and_then(|root| root.get_mut("client"));
+    let clients = clients.and_then(Node::list_mut).into_iter().flatten();
+    for client in clients {
+        if name == "*" || client_name(client) == Some(name) {
+            put(client, key, entry)?;
+        }
+    }
+    Ok(())
+}
+
+fn client_names(root: &Node) -> Vec<String> {
+    let clients = root.entry("client").and_then(|entry| entry.node.list());
+    let names = clients.unwrap_or_default().iter().filter_map(client_name);
+    names.map(ToString::to_string).collect()
+}
+
+fn client_name(client: &Node) -> Option<&str> {
+    client.entry("name")?.node.text()
+}
+
+fn unknown(root: &Node, parts: &[&str], entry: &Entry) -> SpecError {
+    let place = &entry.key_place;
+    match parts {
+        ["client"] | ["client", _] => SpecError::at(
+            place,
+            "clients can be changed, not replaced",
+            "not the key of one value",
+        )
+        .note(format!("a client has {}", listed(keys_of("client"), "and")))
+        .help(["name a client and a key, such as `client.A.rounds`, or `client.*.rounds` for all"]),
+        ["format"] => format_is_fixed(place),
+        ["variant", ..] => SpecError::at(
+            place,
+            "a variant cannot be changed",
+            "not the key of a value of the model",
+        )
+        .note(format!("the keys are {}", listed(settable(), "and"))),
+        [table @ ("lock" | "resource" | "adversary")] => {
+            let keys = keys_of(table);
+            let given = entry.node.table().and_then(|table| table.entries.first());
+            let key = given.map_or_else(|| keys[0].to_string(), |entry| entry.key.clone());
+            SpecError::at(
+                place,
+                format!("`{table}` is a whole table"),
+                "not the key of one value",
+            )
+            .note(format!("`{table}` has {}", listed(&keys, "and")))
+            .help([format!("name one value: `{table}.{key}`")])
+        }
+        [table, ..] if !keys_of(table).is_empty() && parts.len() > 1 => {
+            let keys = keys_of(table);
+            no_such_key(
+                root,
+                entry,
+                &format!("`{table}` has {}", listed(keys, "and")),
+            )
+        }
+        _ => no_such_key(
+            root,
+            entry,
+            &format!("the keys are {}", listed(settable(), "and")),
+        ),
+    }
+}
+
+fn no_such_key(root: &Node, entry: &Entry, note: &str) -> SpecError {
+    let title = format!("no model has the key {}", quoted(&entry.key));
+    SpecError::at(&entry.key_place, title, "unknown key")
+        .note(note)
+        .help(did_you_mean(&entry.key, settable_by_name(root)).or_else(|| full_key(&entry.key)))
+}
+
+/// Suggests the dotted key when the table name was omitted.
+fn full_key(key: &str) -> Option<String> {
+    let is_last_part = |full: &String| full.rsplit('.').next() == Some(key);
+    let full = settable().into_iter().find(is_last_part)?;
+    Some(format!("did you mean {}?", quoted(&full)))
+}
+
+/// Every key that can be set, with one entry for all clients.
+fn settable() -> Vec<String> {
+    settable_for(&["NAME".to_string()])
+}
+
+/// Every key that can be set, written out for each client.
+fn settable_by_name(root: &Node) -> Vec<String> {
+    let mut clients = client_names(root);
+    clients.push("*".into());
+    settable_for(&clients)
+}
+
+fn settable_for(clients: &[String]) -> Vec<String> {
+    let top = names(keys::MODEL).map(ToString::to_string);
+    let tables = ["lock", "resource", "adversary"].into_iter();
+    let in_tables = tables.flat_map(|table| {
+        let keys = keys_of(table).into_iter();
+        keys.map(move |key| format!("{table}.{key}"))
+    });
+    let pauses = names(keys::PAUSES).map(|key| format!("adversary.pauses.{key}"));
+    let of_clients = clients
+        .iter()
+        .flat_map(|client| names(keys::CLIENT).map(move |key| format!("client.{client}.{key}")));
+    top.chain(in_tables)
+        .chain(pauses)
+        .chain(["clock.drift".to_string()])
+        .chain(of_clients)
+        .collect()
+}
