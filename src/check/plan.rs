@@ -126,4 +126,13 @@ impl CheckPlan {
             ..self.clone()
         })
     }
+
+    /// "redlock, variant forgetful-restart, ttl=4".
+    pub(crate) fn configuration_name(&self) -> String {
+        let variant = self.variant.as_ref();
+        let variant = variant.map(|name| format!("variant {name}"));
+        let set = self.overrides.iter().map(Override::argument);
+        let parts = std::iter::once(self.name.clone()).chain(variant).chain(set);
+        parts.collect::<Vec<_>>().join(", ")
+    }
 }

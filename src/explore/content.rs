@@ -22,7 +22,6 @@ use super::position::{Action, Observed, Position};
 use super::source::{self, CodeBlock};
 use crate::check::{CheckResult, PropertyResult};
 use crate::report::explanation::explain;
-use crate::report::html::configuration_name;
 
 /// The timeline page's script depends on the serialised field names.
 #[derive(Debug, Serialize)]
@@ -159,7 +158,7 @@ impl Content {
             .findings
             .sort_by_key(|entry| check.rows().position(|it| it.name() == entry.property));
         Some(Content {
-            name: configuration_name(check),
+            name: check.plan.configuration_name(),
             code: source::blocks(model),
             sources: Arc::clone(&model.sources),
             ..content

@@ -8,7 +8,7 @@ use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
 
 use super::moves::marks;
-use super::parts::{cell, configuration_name, table};
+use super::parts::{cell, table};
 use crate::check::Status;
 use crate::report::formats::text as report_text;
 use crate::report::{Invocation, Replayed, advice, finding};
@@ -41,7 +41,7 @@ fn heading(case: &Replayed<'_>) -> String {
     format!(
         "<h2>{}</h2>\n<p class=\"hint\">{}</p>\n",
         markup(&capital(&finding::title(case.row, &case.trace))),
-        markup(&configuration_name(case.check)),
+        markup(&case.check.plan.configuration_name()),
     )
 }
 

@@ -9,5 +9,4 @@ mod released;
 mod verdicts;
 
 pub use page::render;
-pub(crate) use parts::configuration_name;
 pub use released::page;

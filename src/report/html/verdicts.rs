@@ -2,7 +2,7 @@
 
 use fencepost_trace::escape::markup;
 
-use super::parts::{cell, configuration_name, table};
+use super::parts::{cell, table};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::report::assumptions::Assumptions;
 use crate::report::file_names::Stems;
@@ -18,7 +18,7 @@ pub(super) fn section(check: &CheckResult, ids: &Stems) -> String {
     format!(
         "<section class=\"world\"><h2>{}</h2>\n<p><strong>Result: {}</strong></p>\n<p>{}</p>\n<p class=\"hint\">{}</p>\n{}\
          <p class=\"hint\">{}. Assumptions: {}.</p>{}{}{}</section>\n",
-        markup(&configuration_name(check)),
+        markup(&check.plan.configuration_name()),
         markup(&text::result(check)),
         markup(&check.plan.summary),
         markup(&check.plan.model.line()),
