@@ -23,7 +23,8 @@ pub(super) fn line(text: &str) -> String {
     text.replace(['\n', '\r'], " ")
 }
 
-/// Wraps long lines at spaces, so that a page can be read as plain text.
+/// Wraps long lines at spaces, so that a page can be read as plain text. Unlike in a terminal, a break inside a word
+/// would change the Markdown.
 pub(super) fn wrapped(text: &str, first: &str, later: &str) -> String {
     let options = textwrap::Options::new(120)
         .initial_indent(first)
