@@ -116,6 +116,7 @@ impl ModelBuilder {
                 format: self.format,
                 expected: PropertySet::EMPTY,
                 expected_unknown: PropertySet::EMPTY,
+                must_not_leak: false,
             }),
             Err(()) => Err(errors.sorted()),
         }

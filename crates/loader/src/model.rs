@@ -37,6 +37,8 @@ pub struct Model {
     pub expected: PropertySet,
     /// Likewise, those that it expects to be unknown.
     pub expected_unknown: PropertySet,
+    /// Whether a job for its built-in properties passes only if `leaked-lock` holds too.
+    pub must_not_leak: bool,
 }
 
 /// Where the requirements of a model come from.
