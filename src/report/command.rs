@@ -92,7 +92,10 @@ fn override_arguments(set: &Override) -> [String; 2] {
         _ => return ["--set".to_string(), argument],
     };
     let value = argument.split_once('=').map_or("", |it| it.1);
-    [flag.to_string(), value.trim().trim_matches('"').to_string()]
+    [
+        flag.to_string(),
+        value.trim().trim_matches(['"', '\'']).to_string(),
+    ]
 }
 
 /// Shell-quotes an argument. Control characters are replaced: a broken command is safer than a disguised one.
