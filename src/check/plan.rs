@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
-use fencepost_loader::{Expected, ExpectedVerdict, Model, Settings};
+use fencepost_loader::{Expected, ExpectedVerdict, Model, Settings, SpecError};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
@@ -122,5 +122,28 @@ impl CheckPlan {
             Criterion::Expectations(expected) => expected.get(&id).copied(),
             Criterion::Deciding(_) => None,
         }
+    }
+
+    /// The same check with this many clients.
+    pub(super) fn with_clients(
+        &self,
+        family: &ClientFamily,
+        count: usize,
+    ) -> Result<CheckPlan, SpecError> {
+        Ok(CheckPlan {
+            model: family.model(count)?,
+            overrides: family.overrides(count),
+            any_clients: None,
+            ..self.clone()
+        })
+    }
+
+    /// "redlock, variant forgetful-restart, ttl=4".
+    pub(crate) fn configuration_name(&self) -> String {
+        let variant = self.variant.as_ref();
+        let variant = variant.map(|name| format!("variant {name}"));
+        let set = self.overrides.iter().map(Override::argument);
+        let parts = std::iter::once(self.name.clone()).chain(variant).chain(set);
+        parts.collect::<Vec<_>>().join(", ")
     }
 }

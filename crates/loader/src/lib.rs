@@ -7,9 +7,12 @@
 //! lock, a resource and client steps. It is expanded to long-form text from the `library`, and that
 //! text is loaded.
 
+mod builder;
 mod client_count;
 mod code;
 mod code_files;
+mod common_keys;
+mod directory;
 pub mod draft;
 mod escapes;
 mod evaluate;
@@ -19,6 +22,7 @@ mod fencing;
 mod file_format;
 mod form;
 pub mod formatted;
+mod key;
 mod keys;
 mod library;
 mod long;
@@ -40,10 +44,11 @@ mod tests;
 mod times;
 mod tunable;
 mod variant;
+mod variant_kind;
 
-pub use client_count::CLIENT_COUNT;
 pub use code::Source;
 pub use code_files::code_files;
+pub use common_keys::CLIENT_COUNT;
 pub use fencing::Fencing;
 pub use file_format::FileFormat;
 pub use model::Model;
@@ -53,7 +58,8 @@ pub use remarks::Warning;
 pub use settings::{Change, Settings};
 pub use short::Arrival;
 pub use tunable::Tunable;
-pub use variant::{Variant, VariantKind};
+pub use variant::Variant;
+pub use variant_kind::VariantKind;
 
 pub use expectation::{Expectation, Expected, ExpectedVerdict};
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};

@@ -14,11 +14,12 @@ use fencepost_language::document::{
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::STEP_KEY;
 
+use super::builder::ModelBuilder;
 use super::code::ParseCache;
-use super::draft::Directory;
+use super::directory::Directory;
 use super::file_format::FileFormat;
 use super::formatted::Formatted;
-use super::model::{Model, ModelBuilder};
+use super::model::Model;
 use super::origin::is_built_in;
 use super::settings::Settings;
 use super::variant::{self, Variant};
@@ -86,7 +87,8 @@ impl ModelFile {
             origin: origin.to_string(),
             directory,
             parse_cache: ParseCache::default(),
-            format: FileFormat::of(&document).map_err(|error| vec![error])?,
+            format: FileFormat::of(&document, short::is_long(&document))
+                .map_err(|error| vec![error])?,
         });
         let mut errors = Errors::default();
         if let Err(failures) = with_any_step(&document, |root| builder.as_written(root)) {

@@ -14,7 +14,7 @@ use fencepost_language::resolve::declaration::{ModelDecl, Parameter};
 
 use super::broken::Broken;
 use crate::code::{ParseCache, Source};
-use crate::draft::Directory;
+use crate::directory::Directory;
 use crate::fencing::Fencing;
 use crate::times::{self, Times};
 use crate::{evaluate, keys};
@@ -37,11 +37,11 @@ pub(super) struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    pub(super) fn fields<'n>(
+    pub(super) fn fields<'n, S>(
         &mut self,
         path: &str,
         node: &'n Node,
-        allowed: &[Key],
+        allowed: &[Key<S>],
     ) -> Option<Fields<'n>> {
         self.errors.fields(path, "the model file", node, allowed)
     }
