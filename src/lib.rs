@@ -96,5 +96,5 @@ pub use resolve::{LoadError, model_paths, resolve, resolve_each};
 
 /// Runs the manual's Rust samples as doctests.
 #[cfg(doctest)]
-#[doc = include_str!("../docs/rust-api.md")]
+#[doc = include_str!("../docs/reference/rust-api.md")]
 struct Manual;

@@ -1,4 +1,4 @@
-"""Tests each library of libraries.toml, and rewrites the tables of docs/libraries.md.
+"""Tests each library of libraries.toml, and rewrites the tables of docs/results/libraries.md.
 
 The libraries and the reports go to target/libraries. A report that exists is reused, unless its library is named.
 """
@@ -18,7 +18,7 @@ from pathlib import Path
 SOURCE = Path(__file__).resolve().parent
 ROOT = SOURCE.parent.parent
 STAGE = ROOT / "target" / "libraries"
-PAGE = ROOT / "docs" / "libraries.md"
+PAGE = ROOT / "docs" / "results" / "libraries.md"
 MARKER = "<!-- examples/libraries/generate.py writes the rest of this page. -->\n"
 REGISTRIES = {".py": "PyPI", ".mjs": "npm", ".go": "Go", ".java": "Maven"}
 
@@ -127,7 +127,7 @@ def overview_row(library: Library) -> list[str]:
     report = json.loads(library.report.read_text())
     own = [f"`{it.name}`" for it in findings(library) if it.cause != "lease"]
     return [
-        f"[{library.name}](../examples/libraries/{library.worker})",
+        f"[{library.name}](../../examples/libraries/{library.worker})",
         f"{library.registry} {library.version()}",
         str(report["schedules"]["run"]),
         ", ".join(own) or "None found",

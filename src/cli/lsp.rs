@@ -13,9 +13,9 @@ use fencepost_search::{Fast, Limits};
 use super::{CliError, CliResult};
 
 const MANUAL: &[&str] = &[
-    include_str!("../../docs/language.md"),
-    include_str!("../../docs/properties.md"),
-    include_str!("../../docs/user-properties.md"),
+    include_str!("../../docs/reference/language.md"),
+    include_str!("../../docs/reference/properties.md"),
+    include_str!("../../docs/guides/user-properties.md"),
 ];
 
 /// The limits of a check that an editor starts.

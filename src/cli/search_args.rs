@@ -50,7 +50,7 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "DURATION", value_parser = time_limit)]
     timeout: Option<Duration>,
 
-    /// Search on a cluster: a file with one host:port per line, identical for all processes (see docs/cluster.md)
+    /// Search on a cluster: a file with one host:port per line, identical for all processes (see docs/guides/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process")]
     hosts: Option<PathBuf>,
 

@@ -1,4 +1,4 @@
-//! The JSON report of `margin`, specified in `docs/margin.md`.
+//! The JSON report of `margin`, specified in `docs/reference/margin.md`.
 
 use fencepost_loader::Override;
 use serde_json::{Value, json};

@@ -13,7 +13,7 @@ use serde::Serialize;
 use super::semantic_rules;
 use crate::check::{CheckResult, PropertyResult};
 
-/// What a verdict assumes. `docs/json.md` describes the fields.
+/// What a verdict assumes. `docs/reference/json.md` describes the fields.
 #[derive(Serialize)]
 pub(super) struct Assumptions {
     clients: usize,

@@ -1,4 +1,4 @@
-//! CSV output of a sweep, one row per cell. `docs/sweep.md` describes the columns.
+//! CSV output of a sweep, one row per cell. `docs/reference/sweep.md` describes the columns.
 
 use super::{Axis, Grid, series};
 

@@ -1,6 +1,6 @@
 """Prints Rust code that compiles only while a release's public API is intact.
 
-Usage: generate.py DIRECTORY_OF_RUSTDOC_JSON [EARLIER_OUTPUT...]. See docs/testing.md.
+Usage: generate.py DIRECTORY_OF_RUSTDOC_JSON [EARLIER_OUTPUT...]. See docs/internals/testing.md.
 """
 
 import json

@@ -27,7 +27,7 @@ fn the_manual_shows_the_report_of_its_example() {
     let mut command = command(&["audit", "paused-holder.jsonl"]);
     let output = command.current_dir("docs/examples").output().unwrap();
     assert_eq!(output.status.code(), Some(1));
-    let manual = std::fs::read_to_string("docs/audit.md").unwrap();
+    let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
     assert!(manual.contains(&example()));
     assert!(manual.contains(&stdout(&output)), "{}", stdout(&output));
 }
@@ -150,7 +150,7 @@ acquire,ok,B,1772618405000000000,1772618405004000000,30000";
 
 #[test]
 fn the_manual_maps_a_log_with_its_own_names() {
-    let manual = std::fs::read_to_string("docs/audit.md").unwrap();
+    let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
     let block = |start| {
         manual
             .split_once(start)

@@ -9,7 +9,7 @@ use crate::process::{fencepost, stdout};
 
 const PAUSE: &str = "adversary.pauses.length";
 
-/// The faults that lose an update. Each has its reason in `docs/real-systems.md`.
+/// The faults that lose an update. Each has its reason in `docs/results/real-systems.md`.
 const HARMFUL: [(&str, &str); 11] = [
     ("consul", "partition restart crash"),
     ("dynamodb-lock-client", "crash lost-answer"),

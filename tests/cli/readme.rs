@@ -6,7 +6,7 @@ use fencepost_semantics::property::Property;
 use crate::process::{command, stdout};
 
 const README: &str = include_str!("../../README.md");
-const SHORT_FORM: &str = include_str!("../../docs/short-form.md");
+const SHORT_FORM: &str = include_str!("../../docs/reference/short-form.md");
 
 #[test]
 fn the_counterexample_is_quoted_exactly() {

@@ -6,7 +6,7 @@ use crate::process::{check_text, fencepost, stdout};
 
 #[test]
 fn the_manual_quotes_the_table_exactly() {
-    let (_, quoted) = include_str!("../../docs/checking.md")
+    let (_, quoted) = include_str!("../../docs/reference/checking.md")
         .split_once("```text\n")
         .unwrap();
     let printed = stdout(&fencepost(&["check", "no-expiry"]));

@@ -12,27 +12,50 @@ use crate::process::{command, outcome, with_file, words};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-/// The paths and contents of the files with this extension, sorted by path.
-fn files(directory: &str, extension: &str) -> Vec<(PathBuf, String)> {
-    let mut files: Vec<_> = fs::read_dir(Path::new(ROOT).join(directory))
-        .unwrap()
-        .map(|entry| entry.unwrap().path())
+/// The entries of a directory, sorted by path.
+fn entries(directory: impl AsRef<Path>) -> Vec<PathBuf> {
+    let entries = fs::read_dir(Path::new(ROOT).join(directory)).unwrap();
+    let mut paths: Vec<_> = entries.map(|entry| entry.unwrap().path()).collect();
+    paths.sort();
+    paths
+}
+
+/// The files in a directory and all its subdirectories.
+fn descendants(directory: &Path) -> Vec<PathBuf> {
+    let mut paths = Vec::new();
+    for path in entries(directory) {
+        if path.is_dir() {
+            paths.extend(descendants(&path));
+        } else {
+            paths.push(path);
+        }
+    }
+    paths
+}
+
+/// The paths and contents of the files with this extension.
+fn files(paths: Vec<PathBuf>, extension: &str) -> Vec<(PathBuf, String)> {
+    let files: Vec<_> = paths
+        .into_iter()
         .filter(|path| path.extension().is_some_and(|it| it == extension))
         .map(|path| (path.clone(), fs::read_to_string(path).unwrap()))
         .collect();
-    assert!(!files.is_empty(), "no .{extension} file in {directory}");
-    files.sort();
+    assert!(!files.is_empty(), "no .{extension} file");
     files
 }
 
+fn manual() -> Vec<(PathBuf, String)> {
+    files(descendants(Path::new("docs")), "md")
+}
+
 fn pages() -> Vec<(PathBuf, String)> {
-    [files("", "md"), files("docs", "md")].concat()
+    [files(entries(""), "md"), manual()].concat()
 }
 
 /// The manual's code blocks with this info string.
 fn blocks(info: &str) -> Vec<String> {
     let mut blocks = Vec::new();
-    for (_, page) in files("docs", "md") {
+    for (_, page) in manual() {
         for rest in page.split(&format!("```{info}\n")).skip(1) {
             blocks.push(rest.split_once("```").unwrap().0.to_owned());
         }
@@ -42,7 +65,9 @@ fn blocks(info: &str) -> Vec<String> {
 }
 
 fn models() -> Vec<String> {
-    let examples = files("docs/examples", "toml").into_iter().map(|it| it.1);
+    let examples = files(entries("docs/examples"), "toml")
+        .into_iter()
+        .map(|it| it.1);
     blocks("toml").into_iter().chain(examples).collect()
 }
 
@@ -157,7 +182,7 @@ fn failover_takes_one_lease() {
 /// Each command on the page ends in a comment: `passes`, or `violates` and the only violated property.
 #[test]
 fn recipes_pass_and_fail_as_stated() {
-    let page = fs::read_to_string(Path::new(ROOT).join("docs/recipes.md")).unwrap();
+    let page = fs::read_to_string(Path::new(ROOT).join("docs/guides/recipes.md")).unwrap();
     let commands = page.lines().filter_map(|it| it.strip_prefix("fencepost "));
     let mut codes = Vec::new();
     for (arguments, claim) in commands.map(|it| it.split_once("# ").unwrap()) {

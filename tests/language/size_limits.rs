@@ -5,7 +5,7 @@ use fencepost_semantics::property::Property;
 
 use crate::common;
 
-const DOCUMENTED: &str = include_str!("../../docs/limits.md");
+const DOCUMENTED: &str = include_str!("../../docs/reference/limits.md");
 
 /// A lock with extra declarations, statements before its grant, and client steps.
 fn model(declarations: &str, statements: &str, steps: &str) -> String {

@@ -1,7 +1,7 @@
 //! Checks a recorded history of a lock: a log for `fencepost audit`, or one run of `fencepost test`.
 //!
 //! A history stands for every execution in which each successful call takes effect at one instant of its interval. A
-//! property is *violated* if all of them violate it. `docs/audit.md` gives the format and the rules.
+//! property is *violated* if all of them violate it. `docs/reference/audit.md` gives the format and the rules.
 //!
 //! # Recording exact runs
 //!

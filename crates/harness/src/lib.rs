@@ -1,7 +1,7 @@
 //! `fencepost test`: runs unmodified lock clients against real servers, under schedules of faults and in virtual time.
 //!
-//! `docs/test.md` is the manual. `simulation` runs and judges the schedules, `report` decides and words the result,
-//! and [`server`] starts the servers.
+//! `docs/reference/test.md` is the manual. `simulation` runs and judges the schedules, `report` decides and words the
+//! result, and [`server`] starts the servers.
 
 #![cfg_attr(
     not(virtual_time),

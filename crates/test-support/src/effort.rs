@@ -1,4 +1,4 @@
-//! Test sizes for the quick and the exhaustive run; see `docs/testing.md`.
+//! Test sizes for the quick and the exhaustive run; see `docs/internals/testing.md`.
 
 use proptest::test_runner::{Config, RngSeed};
 

@@ -15,8 +15,8 @@ const INTRODUCTION: &str = "## Choosing a lock\n\n\
     entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
     rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry names \
     a variant, and the system's page has the command that checks it, with two clients unless it says \
-    [any number](../docs/clients.md) \
-    ([three clients and longer work](../docs/real-systems.md#three-clients-and-longer-work)). The causes are those \
+    [any number](../docs/guides/clients.md) \
+    ([three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work)). The causes are those \
     that the models include, and each file's header lists what it leaves out.\n";
 
 #[derive(Deserialize)]
@@ -135,7 +135,7 @@ pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
                 "**Margin.** `defaults{set}` loses an update from a pause of {pause}, \
                  by a schedule that is possible when\n\n\
                  ```text\n{sum}\n```\n\n\
-                 For [your settings](../docs/margin.md#the-inequality), \
+                 For [your settings](../docs/reference/margin.md#the-inequality), \
                  add `--set` and `--tolerate` to \
                  `fencepost margin {} pause --variant defaults{set} --property lost-update`.\n\n",
                 model.name

@@ -97,7 +97,7 @@ fn expected(variant: &Variant) -> String {
     parts.join("; ")
 }
 
-/// The models for a program. The shape is described in `docs/json.md`.
+/// The models for a program. The shape is described in `docs/reference/json.md`.
 ///
 /// # Errors
 /// If the JSON library refuses a value, which none of ours gives it reason to.

@@ -8,7 +8,7 @@ const CONFIRMED: &str = include_str!("../../../models/confirmed.csv");
 pub(super) fn paragraphs(model: &str) -> String {
     let paragraph = |row: &str| match row.split(',').collect::<Vec<_>>()[..] {
         [name, variant, property, repair, server] if name == model => Some(format!(
-            "[**Reproduced**](../docs/replay.md) on {server}: `{property}` in `{variant}`. \
+            "[**Reproduced**](../docs/reference/replay.md) on {server}: `{property}` in `{variant}`. \
              With `{repair}`, the same schedule is refused.\n\n"
         )),
         _ => None,
@@ -34,5 +34,5 @@ fn confirmation(model: &str, row: &str) -> Option<String> {
         "" => String::new(),
         _ => format!(" Used as in `{repair}`, it withstands the same fault."),
     };
-    (name == model).then(|| format!("[**Confirmed**](../docs/libraries.md#the-catalogue-on-real-code) on {library}: `{property}` in `{variant}`.{repaired}\n\n"))
+    (name == model).then(|| format!("[**Confirmed**](../docs/results/libraries.md#the-catalogue-on-real-code) on {library}: `{property}` in `{variant}`.{repaired}\n\n"))
 }

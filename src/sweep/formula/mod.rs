@@ -1,7 +1,7 @@
 //! The expression language of `--formula`, which predicts the cells that violate a property.
 //!
 //! It has integers, axis names, `+ - * /`, `min`, `max`, comparisons, `and`, `or`, `not` and
-//! parentheses, so evaluation always terminates. See `docs/sweep.md`.
+//! parentheses, so evaluation always terminates. See `docs/reference/sweep.md`.
 
 mod error;
 mod evaluate;

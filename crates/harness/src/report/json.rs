@@ -1,4 +1,4 @@
-//! The report for programs. `docs/test.md` describes it.
+//! The report for programs. `docs/reference/test.md` describes it.
 
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! The abstract syntax tree of the modelling language, with source spans.
 //!
-//! Names, types and bounds are not checked until [`mod@crate::resolve`]. `docs/language.md` gives
+//! Names, types and bounds are not checked until [`mod@crate::resolve`]. `docs/reference/language.md` gives
 //! the meaning of each construct.
 
 use std::ops::Range;

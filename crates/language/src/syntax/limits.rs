@@ -1,4 +1,4 @@
-//! Size limits of programs, documented in `docs/limits.md`.
+//! Size limits of programs, documented in `docs/reference/limits.md`.
 //!
 //! They bound the recursion depth of later passes, and keep counts within the 8- and 16-bit indexes of
 //! a resolved program.
@@ -28,7 +28,7 @@ impl Limit {
     pub(crate) fn error(self, span: &Span) -> Diagnostic {
         let title = format!("more than {} {}", grouped(self.max), self.what);
         Diagnostic::new(span.clone(), title, "limit exceeded here")
-            .note("the limits are listed in docs/limits.md")
+            .note("the limits are listed in docs/reference/limits.md")
             .help([self.help.to_string()])
     }
 }

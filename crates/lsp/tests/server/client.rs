@@ -12,9 +12,9 @@ pub(crate) const URI: &str = "file:///nowhere/sample.toml";
 
 const HOST: Host = Host {
     manual: &[
-        include_str!("../../../../docs/language.md"),
-        include_str!("../../../../docs/properties.md"),
-        include_str!("../../../../docs/user-properties.md"),
+        include_str!("../../../../docs/reference/language.md"),
+        include_str!("../../../../docs/reference/properties.md"),
+        include_str!("../../../../docs/guides/user-properties.md"),
     ],
     check: |_, _, properties| {
         Ok(properties

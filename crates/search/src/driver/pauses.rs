@@ -2,7 +2,7 @@
 //!
 //! A client that can be paused in every tick reaches the same states as one that runs [at any
 //! pace](Program::at_any_pace), and the second need not remember who is paused. Its paths do not count faults, so
-//! counterexamples come from the program itself. docs/soundness.md has the argument.
+//! counterexamples come from the program itself. docs/internals/soundness.md has the argument.
 
 use std::sync::Arc;
 

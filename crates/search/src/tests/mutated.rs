@@ -14,7 +14,7 @@ use crate::{Cause, Fast, Limits};
 fn texts() -> Vec<String> {
     let docs = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
     let read = |path| std::fs::read_to_string(path).expect("a readable file");
-    let page = read(docs.join("tutorial.md")) + &read(docs.join("language.md"));
+    let page = read(docs.join("start/tutorial.md")) + &read(docs.join("reference/language.md"));
     let samples = page.split("```toml").skip(1);
     let samples = samples.filter_map(|after| after.split_once('\n')?.1.split("```").next());
     let mut texts: Vec<String> = samples.map(str::to_owned).collect();

@@ -1,7 +1,8 @@
 //! Proofs for any number of identical clients, by view abstraction (Abdulla, Haziza and Holík).
 //!
 //! A *view* is the global state and two clients; the others are *hidden*. [`prove`] computes a set of views that has
-//! every projection of every reachable state, for every number of clients. docs/soundness.md has the argument.
+//! every projection of every reachable state, for every number of clients. docs/internals/soundness.md has the
+//! argument.
 //!
 //! | Module | Job |
 //! |---|---|

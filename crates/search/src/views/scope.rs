@@ -1,4 +1,4 @@
-//! The list of accepted constructs. docs/soundness.md has the argument for each.
+//! The list of accepted constructs. docs/internals/soundness.md has the argument for each.
 //!
 //! Together they ensure that a step depends only on the global state and on its actor, and that its effect on another
 //! client depends only on those and on that client. A construct that is not listed here is rejected.

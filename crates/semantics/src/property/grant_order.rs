@@ -1,7 +1,7 @@
 //! Ghost state: the grant that each client, thread, handler and message is under, for one lock.
 //!
-//! A grant is stored as its rank among those still in use: 1 is the oldest, and 0 is none. docs/properties.md states
-//! the rules by which a thread takes a grant.
+//! A grant is stored as its rank among those still in use: 1 is the oldest, and 0 is none. docs/reference/properties.md
+//! states the rules by which a thread takes a grant.
 
 mod footprint;
 mod ranks;

@@ -1,4 +1,4 @@
-//! JSON export: every step with its observations and the state after it. `docs/json.md` and
+//! JSON export: every step with its observations and the state after it. `docs/reference/json.md` and
 //! `docs/trace.schema.json` define the format.
 
 mod typed;

@@ -1,4 +1,4 @@
-//! The liveness properties of docs/properties.md as conditions on the events and facts of a cycle.
+//! The liveness properties of docs/reference/properties.md as conditions on the events and facts of a cycle.
 
 use std::collections::BTreeSet;
 
