@@ -125,7 +125,7 @@ def table(headings: list[str], rows: list[list[str]]) -> str:
 
 def overview_row(library: Library) -> list[str]:
     report = json.loads(library.report.read_text())
-    own = [f"`{it.name}`" for it in findings(library) if it.cause != "lease"]
+    own = dict.fromkeys(f"`{it.name}`" for it in findings(library) if it.cause != "lease")
     return [
         f"[{library.name}](../../examples/libraries/{library.worker})",
         f"{library.registry} {library.version()}",
@@ -136,25 +136,23 @@ def overview_row(library: Library) -> list[str]:
 
 def section(library: Library) -> str:
     """The findings of one library. Each of its own must have a cause in libraries.toml, and each cause a finding."""
-    found = sorted(findings(library), key=lambda it: it.cause == "lease")
+    found = findings(library)
     own = {it.name for it in found if it.cause != "lease"}
     if own != set(library.causes):
         sys.exit(f"{library.name}: the report has {sorted(own)}, but libraries.toml explains {sorted(library.causes)}")
     rows = [
-        [
-            f"`{it.name}`",
-            f"`{it.schedule}`",
-            ", ".join(it.faults),
-            library.causes[it.name] if it.cause != "lease" else "Every lease",
-        ]
+        [f"`{it.name}`", f"`{it.schedule}`", ", ".join(it.faults), library.causes[it.name]]
         for it in found
+        if it.cause != "lease"
     ]
+    of_every_lease = ", ".join(f"`{it.name}`" for it in found if it.cause == "lease")
     report = json.loads(library.report.read_text())
     options = f" Options: `{' '.join(library.options)}`." if library.options else ""
     warnings = "".join(f"\n{it}\n" for it in report["warnings"])
     return (
-        f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n\n"
-        + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows)
+        f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n"
+        + ("\n" + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows) if rows else "")
+        + (f"\nFindings of every lease: {of_every_lease}.\n" if of_every_lease else "")
         + warnings
     )
 
