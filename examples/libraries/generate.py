@@ -1,4 +1,4 @@
-"""Tests each library of libraries.toml, and rewrites the tables of docs/libraries.md.
+"""Tests each library of libraries.toml, and rewrites the tables of docs/results/libraries.md.
 
 The libraries and the reports go to target/libraries. A report that exists is reused, unless its library is named.
 """
@@ -18,7 +18,7 @@ from pathlib import Path
 SOURCE = Path(__file__).resolve().parent
 ROOT = SOURCE.parent.parent
 STAGE = ROOT / "target" / "libraries"
-PAGE = ROOT / "docs" / "libraries.md"
+PAGE = ROOT / "docs" / "results" / "libraries.md"
 MARKER = "<!-- examples/libraries/generate.py writes the rest of this page. -->\n"
 REGISTRIES = {".py": "PyPI", ".mjs": "npm", ".go": "Go", ".java": "Maven"}
 
@@ -125,9 +125,9 @@ def table(headings: list[str], rows: list[list[str]]) -> str:
 
 def overview_row(library: Library) -> list[str]:
     report = json.loads(library.report.read_text())
-    own = [f"`{it.name}`" for it in findings(library) if it.cause != "lease"]
+    own = dict.fromkeys(f"`{it.name}`" for it in findings(library) if it.cause != "lease")
     return [
-        f"[{library.name}](../examples/libraries/{library.worker})",
+        f"[{library.name}](../../examples/libraries/{library.worker})",
         f"{library.registry} {library.version()}",
         str(report["schedules"]["run"]),
         ", ".join(own) or "None found",
@@ -136,25 +136,23 @@ def overview_row(library: Library) -> list[str]:
 
 def section(library: Library) -> str:
     """The findings of one library. Each of its own must have a cause in libraries.toml, and each cause a finding."""
-    found = sorted(findings(library), key=lambda it: it.cause == "lease")
+    found = findings(library)
     own = {it.name for it in found if it.cause != "lease"}
     if own != set(library.causes):
         sys.exit(f"{library.name}: the report has {sorted(own)}, but libraries.toml explains {sorted(library.causes)}")
     rows = [
-        [
-            f"`{it.name}`",
-            f"`{it.schedule}`",
-            ", ".join(it.faults),
-            library.causes[it.name] if it.cause != "lease" else "Every lease",
-        ]
+        [f"`{it.name}`", f"`{it.schedule}`", ", ".join(it.faults), library.causes[it.name]]
         for it in found
+        if it.cause != "lease"
     ]
+    of_every_lease = ", ".join(f"`{it.name}`" for it in found if it.cause == "lease")
     report = json.loads(library.report.read_text())
     options = f" Options: `{' '.join(library.options)}`." if library.options else ""
     warnings = "".join(f"\n{it}\n" for it in report["warnings"])
     return (
-        f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n\n"
-        + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows)
+        f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n"
+        + ("\n" + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows) if rows else "")
+        + (f"\nFindings of every lease: {of_every_lease}.\n" if of_every_lease else "")
         + warnings
     )
 
