@@ -1,8 +1,8 @@
 //! Protocols live in model files: the checker's code must not special-case any of them. And released adapters stay at
-//! the edge.
+//! the edge, and tests where they are run.
 
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use proc_macro2::{Delimiter, Group, TokenStream, TokenTree};
 
@@ -116,5 +116,26 @@ fn no_crate_names_a_catalogue_system() {
     ];
     for directory in ["src", "crates"] {
         assert_never_mentions(Path::new(directory), &containing(&systems));
+    }
+}
+
+/// These targets have `test = false`, which saves compiling them twice.
+#[test]
+fn no_unit_test_is_in_a_target_that_runs_none() {
+    let sources = [
+        "src/main.rs",
+        "src/cli",
+        "crates/audit/src",
+        "crates/lsp/src",
+        "crates/promela/src",
+    ];
+    let mut paths = Vec::from(sources.map(PathBuf::from));
+    while let Some(path) = paths.pop() {
+        if path.is_dir() {
+            paths.extend(fs::read_dir(path).unwrap().map(|it| it.unwrap().path()));
+        } else if path.extension().is_some_and(|it| it == "rs") {
+            let has_test = fs::read_to_string(&path).unwrap().contains("#[test]");
+            assert!(!has_test, "move the tests of {path:?} to `tests/`");
+        }
     }
 }

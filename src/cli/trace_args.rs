@@ -274,34 +274,3 @@ fn unknown_format(file: &str) -> CliError {
 fn internal_error(error: impl std::fmt::Display) -> CliError {
     CliError::Internal(format!("error: {error}"))
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_suffix_precedes_the_extension() {
-        let with_suffix =
-            |format, file: &str| with_suffix(Format::Trace(format), Path::new(file), "lost-update");
-        assert_eq!(
-            with_suffix(TraceFormat::Svg, "a/b.svg"),
-            Path::new("a/b-lost-update.svg")
-        );
-        assert_eq!(
-            with_suffix(TraceFormat::Itf, "b.itf.json"),
-            Path::new("b-lost-update.itf.json")
-        );
-        assert_eq!(
-            with_suffix(TraceFormat::Svg, "b.x"),
-            Path::new("b-lost-update.x")
-        );
-        assert_eq!(
-            with_suffix(TraceFormat::Svg, "b"),
-            Path::new("b-lost-update")
-        );
-        assert_eq!(
-            with_suffix(TraceFormat::Svg, ".b"),
-            Path::new(".b-lost-update")
-        );
-    }
-}

@@ -4,7 +4,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 use serde_json::{Value, json};
 
-use crate::catalogue_claims::{file, holds, rows, settings, text};
+use super::catalogue_claims::{file, holds, rows, settings, text};
 use crate::process::{fencepost, stdout};
 
 const PAUSE: &str = "adversary.pauses.length";

@@ -63,7 +63,7 @@ fn explore_text(model: &str, options: &[&str]) -> Server {
 
 #[test]
 fn both_pages_show_user_properties() {
-    let mut server = explore_text(crate::user_properties::POOL, &[]);
+    let mut server = explore_text(super::user_properties::POOL, &[]);
     let link = server.printed_link("exclusive");
     let (addr, path) = (server.addr, path_of(&link));
     let action = last_step(addr, path, "action");
@@ -93,13 +93,13 @@ fn both_pages_show_user_properties() {
         assert!(discovery(&status, name).is_some(), "{name}");
     }
 
-    let mut server = explore_text(crate::user_properties::POOL, &["--property", "full"]);
+    let mut server = explore_text(super::user_properties::POOL, &["--property", "full"]);
     let link = server.printed_link("full");
     assert!(
         last_step(server.addr, path_of(&link), "outcome").contains("the last event reaches full")
     );
 
-    let server = explore_text(crate::user_properties::POOL, &["--set", "size=1"]);
+    let server = explore_text(super::user_properties::POOL, &["--set", "size=1"]);
     let status = run_to_completion(server.addr);
     for name in ["assertions", "exclusive", "full"] {
         assert_eq!(discovery(&status, name), None);

@@ -4,10 +4,10 @@ use std::process::Output;
 
 use serde_json::{Value, json};
 
+use super::stateright::{get, last_step, path_of};
+use super::user_properties::assert_valid;
 use crate::process::{check_text, fencepost, run, shows, stdout};
 use crate::server::{browse, request};
-use crate::stateright::{get, last_step, path_of};
-use crate::user_properties::assert_valid;
 
 /// One client acquires at 0 and writes 60 times, and the other acquires at 3 s.
 const BUSY: &str = "tests/timed/busy.toml --property belief-overlap";

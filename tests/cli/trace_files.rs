@@ -96,6 +96,24 @@ fn several_traces_get_a_file_each_but_share_an_html_page() {
 }
 
 #[test]
+fn the_suffix_precedes_the_extension() {
+    for (format, file, expected) in [
+        ("svg", "a/b.svg", "a/b-lost-update.svg"),
+        ("itf", "b.itf.json", "b-lost-update.itf.json"),
+        ("svg", "b.x", "b-lost-update.x"),
+        ("svg", "b", "b-lost-update"),
+        ("svg", ".b", ".b-lost-update"),
+    ] {
+        let here = empty();
+        fs::create_dir(here.path().join("a")).unwrap();
+        let model = ["--fencing=off", "--set=lock.servers=1", "--set=lock.ttl=4"];
+        let trace = ["--trace-format", format, "--trace-out", file];
+        let output = check(here.path(), &[&model[..], &trace].concat());
+        assert!(here.path().join(expected).is_file(), "{file}: {output:?}");
+    }
+}
+
+#[test]
 fn without_a_counterexample_a_note_is_printed_and_no_file_written() {
     let here = empty();
     let proved = ["--fencing", "reads", "--property", "lost-update"];

@@ -1,13 +1,6 @@
 //! Shared test fixtures: the study-guide model and small random models.
 
-#![allow(
-    dead_code,
-    unreachable_pub,
-    reason = "every test file uses its own part of this"
-)]
-
-#[allow(unused_imports, reason = "not every test binary scales its tests")]
-pub use fencepost_test_support::effort;
+pub(crate) use fencepost_test_support::effort;
 
 use std::sync::Arc;
 
@@ -20,12 +13,12 @@ use fencepost_semantics::property::{Property, PropertySet};
 use proptest::prelude::*;
 
 /// Two clients that loop for ever, five servers, leases of ten ticks, any pause (study guide, 4).
-pub fn study_guide(fencing: Fencing) -> Model {
+pub(crate) fn study_guide(fencing: Fencing) -> Model {
     study_guide_with(&[&format!("resource.fencing={}", fencing.name())])
 }
 
 /// The study guide's model with these settings.
-pub fn study_guide_with(settings: &[&str]) -> Model {
+pub(crate) fn study_guide_with(settings: &[&str]) -> Model {
     let file = catalogue::get("study-guide").expect("it is in the catalogue");
     let set = settings
         .iter()
@@ -35,17 +28,17 @@ pub fn study_guide_with(settings: &[&str]) -> Model {
 }
 
 /// The model of a text.
-pub fn model(text: &str) -> Model {
+pub(crate) fn model(text: &str) -> Model {
     let file = ModelFile::parse("test.toml", text);
     let file = file.unwrap_or_else(|errors| panic!("{}\n{text}", errors[0]));
     file.model(None, &[]).expect("a valid model")
 }
 
 /// Client names.
-pub const NAMES: [&str; 4] = ["A", "B", "C", "D"];
+pub(crate) const NAMES: [&str; 4] = ["A", "B", "C", "D"];
 
 /// The text of a short-form model.
-pub fn short_form(lock: &str, clients: &str, fencing: Fencing, pauses: &str) -> String {
+pub(crate) fn short_form(lock: &str, clients: &str, fencing: Fencing, pauses: &str) -> String {
     format!(
         "name = \"test\"\nsummary = \"A model of a test\"\nsource = \"A test\"\n[lock]\n{lock}\n\
          token = \"counter\"\n{clients}[resource]\nfencing = \"{}\"\n[adversary]\npauses = {pauses}\n",
@@ -54,12 +47,12 @@ pub fn short_form(lock: &str, clients: &str, fencing: Fencing, pauses: &str) -> 
 }
 
 /// `count` clients that acquire, read, write and release, each with the extra keys `more`.
-pub fn workers(count: usize, more: &str) -> String {
+pub(crate) fn workers(count: usize, more: &str) -> String {
     (0..count).map(|at| worker(at, more)).collect()
 }
 
 /// One such client, named by its index.
-pub fn worker(at: usize, more: &str) -> String {
+pub(crate) fn worker(at: usize, more: &str) -> String {
     client_text(NAMES[at], r#""read", "write", "release""#, more)
 }
 
@@ -68,7 +61,7 @@ fn client_text(name: &str, program: &str, more: &str) -> String {
 }
 
 /// Every tick variant of a [`effort::sample`] of the catalogue, with its name.
-pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
+pub(crate) fn models_of_the_catalogue() -> Vec<(String, Model)> {
     let mut models = Vec::new();
     for (name, _) in effort::sample(catalogue::entries()) {
         let file = catalogue::get(name).expect("it is in the catalogue");
@@ -88,14 +81,14 @@ pub fn models_of_the_catalogue() -> Vec<(String, Model)> {
 }
 
 /// Every property that applies to this model.
-pub fn asked_of(model: &Model) -> PropertySet {
+pub(crate) fn asked_of(model: &Model) -> PropertySet {
     let all = Property::ALL.into_iter();
     all.filter(|property| model.not_asked(*property).is_none())
         .collect()
 }
 
 /// The applicable safety properties.
-pub fn violable(model: &Model) -> PropertySet {
+pub(crate) fn violable(model: &Model) -> PropertySet {
     asked_of(model)
         .iter()
         .filter(|property| !property.is_about_loops())
@@ -103,7 +96,7 @@ pub fn violable(model: &Model) -> PropertySet {
 }
 
 /// The search task for these properties.
-pub fn task(model: &Model, asked: PropertySet) -> Task {
+pub(crate) fn task(model: &Model, asked: PropertySet) -> Task {
     Task {
         program: Arc::clone(&model.program),
         asked,
@@ -111,7 +104,7 @@ pub fn task(model: &Model, asked: PropertySet) -> Task {
 }
 
 /// Limits a search to this many states.
-pub fn max_states(states: usize) -> Limits {
+pub(crate) fn max_states(states: usize) -> Limits {
     Limits {
         states: Some(states),
         ..Limits::default()
@@ -119,18 +112,18 @@ pub fn max_states(states: usize) -> Limits {
 }
 
 /// The interpreter with the monitors of every applicable safety property.
-pub fn checked(model: &Model) -> Product {
+pub(crate) fn checked(model: &Model) -> Product {
     Product::new(&model.program, violable(model))
 }
 
 /// Explores the whole state space for every applicable property.
-pub fn explore(model: &Model) -> Outcome {
+pub(crate) fn explore(model: &Model) -> Outcome {
     fencepost::search::explore(&Reference, model, asked_of(model), &Limits::default())
         .expect("no runtime error")
 }
 
 /// The properties that a search found violated.
-pub fn violated(outcome: &Outcome) -> PropertySet {
+pub(crate) fn violated(outcome: &Outcome) -> PropertySet {
     outcome.violations.keys().copied().collect()
 }
 
@@ -225,12 +218,12 @@ fn any_setup() -> impl Strategy<Value = Setup> {
 }
 
 /// Small models of every kind: all rules, programs with every step.
-pub fn any_model() -> impl Strategy<Value = Model> {
+pub(crate) fn any_model() -> impl Strategy<Value = Model> {
     any_setup().prop_filter_map("these do not go together", |setup| setup.model())
 }
 
 /// Random models in which every client has a bounded number of rounds.
-pub fn any_bounded_model() -> impl Strategy<Value = Model> {
+pub(crate) fn any_bounded_model() -> impl Strategy<Value = Model> {
     any_setup().prop_filter_map("these do not go together", |mut setup| {
         for client in &mut setup.clients {
             client.rounds.get_or_insert(1);
@@ -240,7 +233,7 @@ pub fn any_bounded_model() -> impl Strategy<Value = Model> {
 }
 
 /// Models in which some clients have equal setups, and attempts may reach any servers.
-pub fn any_symmetric_model() -> impl Strategy<Value = Model> {
+pub(crate) fn any_symmetric_model() -> impl Strategy<Value = Model> {
     let partial = prop::bool::weighted(0.4);
     let others = prop::collection::vec(prop::bool::weighted(0.7), 1..=2);
     (any_setup(), partial, 2..=3_u8, others).prop_filter_map(

@@ -1,7 +1,5 @@
 //! Runs the `fencepost` binary to completion and captures its output and exit code.
 
-#![allow(dead_code, reason = "every test file uses its own part of this")]
-
 use std::path::Path;
 use std::process::{Child, Command, Output};
 use std::sync::mpsc;

@@ -1,11 +1,5 @@
 //! Finished checks as test fixtures: built-in models, names that attempt injection, and long counterexamples.
 
-#![allow(
-    dead_code,
-    unreachable_pub,
-    reason = "every test file uses its own part of this"
-)]
-
 use fencepost::catalogue;
 use fencepost::check::{Row, Run, Status, plan};
 use fencepost::report::Invocation;
@@ -16,7 +10,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::Property;
 
 /// How the program is called in these tests.
-pub fn invocation() -> Invocation {
+pub(crate) fn invocation() -> Invocation {
     Invocation {
         program: "fencepost".to_string(),
         explorer: ([127, 0, 0, 1], 3000).into(),
@@ -24,12 +18,12 @@ pub fn invocation() -> Invocation {
 }
 
 /// Checks one catalogue model with these settings.
-pub fn checked(model: &str, settings: &[&str]) -> Run {
+pub(crate) fn checked(model: &str, settings: &[&str]) -> Run {
     asked(model, settings, &[])
 }
 
 /// Like `checked`, for these properties only.
-pub fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
+pub(crate) fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
     let file = catalogue::get(model).expect("a model of the catalogue");
     let overrides = settings.iter().map(|set| Override::parse(set));
     let overrides: Vec<_> = overrides.collect::<Result<_, _>>().expect("settings");
@@ -39,11 +33,11 @@ pub fn asked(model: &str, settings: &[&str], properties: &[Property]) -> Run {
 }
 
 /// Text that tries to break out of HTML, XML, Mermaid, templates and terminals.
-pub const HOSTILE: &str = "</script><script>hacked=1</script><img src=x onerror=hacked=1>\
+pub(crate) const HOSTILE: &str = "</script><script>hacked=1</script><img src=x onerror=hacked=1>\
                            \"' onmouseover=hacked=1 x=' ]]> --> \u{1b}[2J\u{7}\r\n\u{202e}; end\n%%{init: {}}%% $$x$$ #lt; {{script}}";
 
 /// The study guide's model with [`HOSTILE`] in every name.
-pub fn hostile() -> Run {
+pub(crate) fn hostile() -> Run {
     let mut run = checked("study-guide", &["resource.fencing=on"]);
     run.job.name = HOSTILE.to_string();
     run.job.summary = HOSTILE.to_string();
@@ -58,7 +52,7 @@ pub fn hostile() -> Run {
 }
 
 /// A run whose only finding is an arbitrary path of `steps` steps.
-pub fn long_run(settings: &[&str], steps: usize) -> Run {
+pub(crate) fn long_run(settings: &[&str], steps: usize) -> Run {
     let mut run = checked("study-guide", settings);
     let asked = run.job.asked.iter().copied().collect();
     let found = varied_path(&Product::new(&run.job.model.program, asked), steps);

@@ -1,7 +1,5 @@
 //! Models for the tests that save a file while a command watches it.
 
-#![allow(dead_code, reason = "every test file uses its own part of this")]
-
 use std::path::Path;
 
 use fencepost_loader::Fencing;

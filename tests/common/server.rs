@@ -1,7 +1,5 @@
 //! Starts `fencepost explore` as a child process for tests.
 
-#![allow(dead_code, reason = "every test file uses its own part of this")]
-
 use std::io::{BufRead, BufReader, Lines, Read, Write};
 use std::net::{SocketAddr, TcpStream};
 use std::process::{Child, ChildStdout, Command, Stdio};

@@ -1,7 +1,5 @@
 //! Model files as editors, word processors and web pages produce them, and overrides of every kind of value.
 
-#![allow(clippy::unwrap_used, reason = "a test may panic")]
-
 use fencepost_loader::formatted::Formatted;
 use fencepost_loader::{Model, ModelFile, Override, Settings, SpecError};
 

@@ -130,26 +130,3 @@ impl Edit {
         [&text[..self.span.start], &self.text, &text[self.span.end..]].concat()
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn columns_count_utf16_units_and_every_line_break_ends_a_line() {
-        let text = "é🔒a\r\nb\rc\nd";
-        let lines = Lines::new(text);
-        for (word, line, character) in [('a', 0, 3), ('b', 1, 0), ('c', 2, 0), ('d', 3, 0)] {
-            let (offset, position) = (text.find(word).unwrap(), lsp::Position { line, character });
-            assert_eq!(lines.position(offset), position);
-            assert_eq!(lines.offset(position), offset);
-        }
-    }
-
-    #[test]
-    fn a_position_outside_the_text_means_the_nearest_one_inside() {
-        let lines = Lines::new("🔒\r\nb");
-        let offset = |line, character| lines.offset(lsp::Position { line, character });
-        assert_eq!([offset(0, 1), offset(0, 9), offset(7, 0)], [0, 4, 7]);
-    }
-}

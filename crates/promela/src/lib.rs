@@ -9,6 +9,7 @@ mod calls;
 mod d_step;
 mod expression;
 mod header;
+mod identifiers;
 mod model;
 mod monitors;
 mod normalise;

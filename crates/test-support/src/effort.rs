@@ -1,6 +1,6 @@
 //! Test sizes for the quick and the exhaustive run; see `docs/testing.md`.
 
-use proptest::test_runner::{Config, RngSeed};
+use proptest::test_runner::{Config, FileFailurePersistence, RngSeed};
 
 /// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise.
 pub fn scale<T>(quick: T, exhaustive: T) -> T {
@@ -12,9 +12,12 @@ pub fn scale<T>(quick: T, exhaustive: T) -> T {
 }
 
 /// A proptest configuration with a fixed seed. `PROPTEST_CASES` and `PROPTEST_RNG_SEED` override it.
+///
+/// Failing cases of `NAME.rs` are saved in `NAME.regressions`, and run first from then on.
 pub fn cases(quick: u32, exhaustive: u32) -> Config {
     Config {
         rng_seed: RngSeed::Fixed(1),
+        failure_persistence: Some(Box::new(FileFailurePersistence::WithSource("regressions"))),
         ..Config::with_cases(scale(quick, exhaustive))
     }
 }

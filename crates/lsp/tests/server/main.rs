@@ -10,7 +10,10 @@ mod fixes;
 mod half_typed;
 mod highlighting;
 mod navigation;
+mod positions;
 mod protocol;
+#[cfg(unix)]
+mod uris;
 
 /// A valid model with characters of two, three and four bytes.
 const MODEL: &str = r#"format  = 4

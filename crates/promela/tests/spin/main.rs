@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, reason = "test helpers")]
 
 mod harness;
+mod names;
 
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};

@@ -1,16 +1,5 @@
 //! The `fencepost` command, run as a process.
 
-#![allow(clippy::unwrap_used, reason = "a test may panic")]
-
-#[path = "../common/mod.rs"]
-mod common;
-#[path = "../common/process.rs"]
-mod process;
-#[path = "../common/saves.rs"]
-mod saves;
-#[path = "../common/server.rs"]
-mod server;
-
 mod annotations;
 mod any_clients;
 mod audit;

@@ -28,7 +28,6 @@ macro_rules! implements {
     };
 }
 
-#[cfg(test)]
 #[warn(unused, clippy::all)]
 mod facade;
 #[rustfmt::skip]

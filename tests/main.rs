@@ -1,0 +1,20 @@
+//! The integration tests. They are one binary, so that their helpers are compiled and the product is linked once.
+
+#![allow(clippy::unwrap_used, reason = "a test may panic")]
+
+mod common;
+#[path = "common/process.rs"]
+mod process;
+#[path = "common/runs.rs"]
+mod runs;
+#[path = "common/saves.rs"]
+mod saves;
+#[path = "common/server.rs"]
+mod server;
+
+mod api;
+mod cli;
+mod engines;
+mod language;
+mod output;
+mod structure;

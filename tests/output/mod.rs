@@ -1,0 +1,6 @@
+//! Traces and reports in every format, including how a browser renders them.
+
+mod browser;
+mod formats;
+mod reports;
+mod trace;
