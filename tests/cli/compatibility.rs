@@ -365,6 +365,7 @@ fn alternative_spellings_mean_the_same() {
 }
 
 #[test]
+#[cfg(feature = "all-tests")]
 fn json_matches_the_released_schemas() {
     let trace = [
         "--variant=unfenced",

@@ -2,9 +2,11 @@
 
 use std::process::Output;
 
+#[cfg(feature = "all-tests")]
 use serde_json::{Value, json};
 
 use super::stateright::{get, last_step, path_of};
+#[cfg(feature = "all-tests")]
 use super::user_properties::assert_valid;
 use crate::process::{check_text, fencepost, run, shows, stdout};
 use crate::server::{browse, request};
@@ -81,6 +83,7 @@ fn every_readable_format_folds_a_busy_loop() {
 
 #[test]
 #[ignore = "exhaustive"]
+#[cfg(feature = "all-tests")]
 fn machine_readable_formats_have_every_step_in_nanoseconds() {
     let text = |format| stdout(&run(&format!("check {BUSY} {format}")));
     let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();

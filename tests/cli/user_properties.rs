@@ -8,6 +8,7 @@ use fencepost::search::Fast;
 use fencepost::{Checker, ErrorKind, Property, Verdict};
 use fencepost_loader::{ModelFile, template};
 use fencepost_search::Limits;
+#[cfg(feature = "all-tests")]
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -69,6 +70,7 @@ fn assert_output(output: &Output, code: i32, parts: &[&str]) {
     }
 }
 
+#[cfg(feature = "all-tests")]
 #[track_caller]
 pub(crate) fn assert_valid(schema: &str, text: &str) {
     jsonschema::validate(
@@ -189,6 +191,7 @@ fn expectations_are_enforced() {
 }
 
 #[test]
+#[cfg(feature = "all-tests")]
 fn every_format_names_the_property_even_for_an_empty_path() {
     let home = directory(&format!("{POOL}report.always = \"pool.used > 0\""));
     let output = run_in(

@@ -4,5 +4,6 @@ mod fmt;
 mod manual;
 mod model_files;
 mod newcomers;
+#[cfg(feature = "all-tests")]
 mod schema;
 mod size_limits;

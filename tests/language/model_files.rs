@@ -568,3 +568,11 @@ lost-updat = \"proved\"
     let report = joined(errors.clone().into_iter());
     assert_eq!(lines, [1, 3, 9, 15, 18, 22], "{report}");
 }
+
+#[test]
+fn the_stored_schema_is_up_to_date() {
+    assert!(
+        fencepost_loader::schema::text().unwrap() == include_str!("../../docs/model.schema.json"),
+        "docs/model.schema.json has drifted: cargo run -- schema > docs/model.schema.json"
+    );
+}

@@ -1,20 +1,12 @@
 //! The JSON Schema of model files agrees with the parser wherever a schema can express the rule.
 
 use fencepost::catalogue;
-use fencepost_loader::{ModelFile, schema};
+use fencepost_loader::ModelFile;
 use jsonschema::Validator;
 use serde_json::Value;
 use toml::de::{DeTable, DeValue};
 
 const STORED: &str = include_str!("../../docs/model.schema.json");
-
-#[test]
-fn the_stored_schema_is_up_to_date() {
-    assert!(
-        schema::text().unwrap() == STORED,
-        "docs/model.schema.json has drifted: cargo run -- schema > docs/model.schema.json"
-    );
-}
 
 fn validator() -> Validator {
     jsonschema::validator_for(&serde_json::from_str(STORED).unwrap()).unwrap()

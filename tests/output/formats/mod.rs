@@ -1,6 +1,7 @@
 //! Trace formats, checked with third-party parsers, hostile names and long traces. Formats that need a browser
 //! are tested in `tests/output/browser`.
 
+#[cfg(feature = "all-tests")]
 mod itf_reader;
 mod itf_types;
 mod names;

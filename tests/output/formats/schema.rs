@@ -1,6 +1,6 @@
 //! Validates JSON traces and reports against their schemas with a third-party validator.
 //!
-//! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test output formats -- --ignored`.
+//! Set-up: `apt-get install python3-jsonschema`, then `cargo test --test integration formats:: -- --ignored`.
 
 use std::io::Write;
 use std::path::Path;
