@@ -1,5 +1,7 @@
 //! When one event is known to precede another.
 
+use std::collections::BTreeMap;
+
 use super::Options;
 use crate::error::Error;
 use crate::history::{History, Id, Name, Record};
@@ -56,6 +58,8 @@ pub(super) struct Timeline<'a> {
     pub(super) skew: Nanos,
     /// Each event's rank by `seq`, from 1, if that orders all events.
     positions: Option<Vec<u32>>,
+    /// Each event's client and host. The rules read these out of order, and whole records would not stay in the cache.
+    origins: Vec<(Name, Option<Name>)>,
     has_one_host: bool,
 }
 
@@ -95,6 +99,7 @@ impl<'a> Timeline<'a> {
             history,
             skew: options.skew.unwrap_or(0),
             positions: positions(records),
+            origins: records.iter().map(|it| (it.client, it.host)).collect(),
             has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
         })
     }
@@ -119,7 +124,11 @@ impl<'a> Timeline<'a> {
     }
 
     pub(super) fn client(&self, id: Id) -> &'a str {
-        self.history.text(self.record(id).client)
+        self.history.text(self.client_name(id))
+    }
+
+    pub(super) fn client_name(&self, id: Id) -> Name {
+        self.origins[id as usize].0
     }
 
     pub(super) fn start(&self, id: Id) -> Point {
@@ -136,8 +145,8 @@ impl<'a> Timeline<'a> {
     }
 
     pub(super) fn clock(&self, id: Id) -> Clock {
-        let record = self.record(id);
-        (record.host).map_or(Clock::Client(record.client), Clock::Host)
+        let (client, host) = self.origins[id as usize];
+        host.map_or(Clock::Client(client), Clock::Host)
     }
 
     /// The most by which the clocks of two events differ.
@@ -164,10 +173,12 @@ impl<'a> Timeline<'a> {
     ) {
         rule(subjects, self.skew, Verdict::Violated);
         if self.skew > 0 {
-            let mut grouped = subjects.to_vec();
-            grouped.sort_by_cached_key(&clock);
-            for group in grouped.chunk_by(|a, b| clock(a) == clock(b)) {
-                rule(group, 0, Verdict::Violated);
+            let mut groups = BTreeMap::<C, Vec<T>>::new();
+            for subject in subjects {
+                groups.entry(clock(subject)).or_default().push(*subject);
+            }
+            for group in groups.into_values() {
+                rule(&group, 0, Verdict::Violated);
             }
             rule(subjects, 0, Verdict::Possible);
         }

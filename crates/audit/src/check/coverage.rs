@@ -2,6 +2,7 @@
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
+use super::cursor::Cursor;
 use super::lock::Lease;
 use super::prefix::PrefixMax;
 use super::versions::Write;
@@ -40,6 +41,7 @@ impl Covers {
         let releases: Vec<Id> = (events.iter().copied())
             .filter(|id| timeline.record(*id).op == Op::Release && counts(id))
             .collect();
+        let cursor = Cursor::default();
         let cover = |call: Id, lease: Option<&Lease>| {
             let end = timeline.end(call);
             let ttl = lease.and_then(|it| it.ttl).or(timeline.record(call).ttl());
@@ -47,7 +49,8 @@ impl Covers {
             let expiry = lease.map_or(expiry, |it| it.replaced_by.min(expiry));
             let given_up = lease.map_or(Some(end), |it| Some(timeline.start(it.given_up?)));
             let release = given_up.and_then(|from| {
-                let next = releases.partition_point(|it| timeline.start(*it) < from.max(end));
+                let next =
+                    cursor.partition_point(&releases, |it| timeline.start(*it) < from.max(end));
                 let release = releases.get(next).copied();
                 release.filter(|it| timeline.end(*it) < expiry)
             });

@@ -27,7 +27,7 @@ pub(super) fn tokens(lock: &Lock, found: &mut Collector<'_>) -> bool {
         found.add(Property::TokenOrder, verdict, new.2, evidence);
     };
 
-    issued.sort_unstable_by_key(|it| (it.1, it.0.seq, it.0.latest, it.2));
+    issued.sort_by_key(|it| (it.1, it.0.seq, it.0.latest, it.2));
     for pair in issued.windows(2).filter(|it| it[0].1 == it[1].1) {
         report(Verdict::Violated, pair[0], pair[1]);
     }

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence, Unmatched};
+use super::cursor::Cursor;
 use super::versions::{Versions, Write};
 use super::{Options, coverage, near_misses, renewals};
 use crate::error::Error;
@@ -81,7 +82,7 @@ impl Lock {
             has_holds: options.explicit_holds || has(Op::Hold),
             ..Lock::default()
         };
-        let client = |id: &Id| timeline.record(*id).client;
+        let client = |id: &Id| timeline.client_name(*id);
         for events in events.chunk_by(|a, b| client(a) == client(b)) {
             let (grants, leases, writes) =
                 (lock.grants.len(), lock.leases.len(), lock.writes.len());
@@ -138,9 +139,10 @@ impl Lock {
         let of_leases =
             leases.map(|it| (timeline.record(it.event).token(), it.grant - first_grant));
         let by_token: BTreeMap<Option<u64>, usize> = of_grants.chain(of_leases).collect();
+        let cursor = Cursor::default();
         for write in events.iter().filter_map(|id| versions.write(*id)) {
             let start = timeline.start(write.event);
-            let last = grants.partition_point(|it| it.latest <= start);
+            let last = cursor.partition_point(grants, |it| it.latest <= start);
             let token = timeline.record(write.event).token();
             let fits = |index: &usize| {
                 let own = grants[*index].token;

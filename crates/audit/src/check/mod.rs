@@ -1,8 +1,11 @@
 //! The checker. Every rule sorts its subjects and keeps a running maximum, so an audit takes O(n log n).
+//!
+//! The subjects come as one sorted run for each client. The large sorts are stable ones, which merge such runs.
 
 mod clocks;
 mod collector;
 mod coverage;
+mod cursor;
 mod grant_order;
 mod lock;
 mod near_misses;
@@ -58,7 +61,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     versions.lost_updates(&mut found);
     let (mut grants, mut has_legal_order) = (0, true);
     for events in by_lock(timeline).chunk_by(|a, b| a.0 == b.0) {
-        let events: Vec<Id> = events.iter().map(|it| it.1).collect();
+        let events: Vec<Id> = events.iter().map(|it| it.2).collect();
         let lock = Lock::of(timeline, options, &versions, &events, &mut found)?;
         grants += lock.grants.len();
         overlap::grants(&lock, &mut found);
@@ -81,24 +84,21 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     })
 }
 
-/// All events with their locks, sorted by lock, client and time. If only one lock is named, all events belong to it.
-fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Id)> {
+/// All events with their locks and clients, sorted by those and by time. If only one lock is named, all events belong to it.
+fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Name, Id)> {
     let records = &timeline.history.records;
     let mut named = records.iter().filter_map(|it| it.lock);
     let only = named.next().filter(|first| named.all(|it| it == *first));
     let mut keys: Vec<_> = (0..)
         .zip(records)
-        .map(|(id, it)| {
-            (
-                it.lock.or(only),
-                it.client,
-                timeline.start(id),
-                it.end,
-                it.op,
-                id,
-            )
-        })
+        .map(|(id, it)| (it.lock.or(only), it.client, id))
         .collect();
-    keys.sort_unstable();
-    keys.into_iter().map(|it| (it.0, it.5)).collect()
+    keys.sort_by_key(|it| (it.0, it.1));
+    for of_client in keys.chunk_by_mut(|a, b| (a.0, a.1) == (b.0, b.1)) {
+        of_client.sort_by_key(|&(.., id)| {
+            let record = timeline.record(id);
+            (timeline.start(id), record.end, record.op)
+        });
+    }
+    keys
 }

@@ -47,7 +47,8 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
             until,
         })
     };
-    let spans = lock.leases.iter().filter_map(span).collect();
+    let mut spans = Vec::with_capacity(lock.leases.len());
+    spans.extend(lock.leases.iter().filter_map(span));
     find(spans, Property::GrantOverlap, "have a lease", found);
 }
 
@@ -63,12 +64,14 @@ fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collec
     if !spans.is_empty() {
         found.ask(property);
     }
-    spans.sort_unstable_by_key(|it| (it.from, it.until, it.first));
+    spans.sort_by_key(|it| (it.from, it.until, it.first));
     let clock = |it: &Span| timeline.clock(it.first);
+    let mut prefixes = Vec::with_capacity(spans.len() + 1);
     timeline.compare(&spans, clock, |spans, skew, verdict| {
-        let mut prefixes = vec![Longest::default()];
+        prefixes.clear();
+        prefixes.push(Longest::default());
         for (index, new) in (0..).zip(spans) {
-            let (client, seen) = (timeline.record(new.first).client, index as usize);
+            let (client, seen) = (timeline.client_name(new.first), index as usize);
             let has_begun = |it: &Span| it.from.plus(skew) < new.until;
             let begun = match spans[..seen].last().is_none_or(has_begun) {
                 true => seen,
@@ -109,7 +112,8 @@ fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evid
 /// Three leases may not fit although each pair does, and to decide that for all orders is NP-hard.
 pub(super) fn has_legal_order(timeline: &Timeline<'_>, lock: &Lock) -> bool {
     let claim = |lease| Claim::of(timeline, lock, lease);
-    let mut claims: Vec<Claim> = lock.leases.iter().filter_map(claim).collect();
+    let mut claims = Vec::with_capacity(lock.leases.len());
+    claims.extend(lock.leases.iter().filter_map(claim));
     type Key = (Option<u64>, Point);
     let orders: [fn(&Claim) -> Key; 3] = [
         |it| (None, it.latest),
@@ -117,7 +121,7 @@ pub(super) fn has_legal_order(timeline: &Timeline<'_>, lock: &Lock) -> bool {
         |it| (None, it.end_if_begun(it.earliest)),
     ];
     orders.into_iter().any(|order| {
-        claims.sort_unstable_by_key(|it| (order(it), it.given_up, it.earliest));
+        claims.sort_by_key(|it| (order(it), it.given_up, it.earliest));
         let mut placed = Longest::default();
         claims.iter().all(|claim| {
             let free = placed.except(claim.client).map_or(Point::MIN, |it| it.0);

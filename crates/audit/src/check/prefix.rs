@@ -1,9 +1,12 @@
 //! Prefix maxima.
 
+use super::cursor::Cursor;
+
 /// Finds the item with the greatest value among those whose key is below a bound.
 pub(super) struct PrefixMax<K, V, T> {
     /// Sorted by key, with only the items that raise the maximum.
     steps: Vec<(K, V, T)>,
+    cursor: Cursor,
 }
 
 impl<K: Ord + Copy, V: Ord + Copy, T: Copy> PrefixMax<K, V, T> {
@@ -11,7 +14,10 @@ impl<K: Ord + Copy, V: Ord + Copy, T: Copy> PrefixMax<K, V, T> {
         let mut steps: Vec<_> = items.collect();
         steps.sort_by_key(|it| it.0);
         steps.dedup_by(|next, kept| next.1 <= kept.1);
-        PrefixMax { steps }
+        PrefixMax {
+            steps,
+            cursor: Cursor::default(),
+        }
     }
 
     pub(super) fn before(&self, bound: K) -> Option<(V, T)> {
@@ -23,7 +29,7 @@ impl<K: Ord + Copy, V: Ord + Copy, T: Copy> PrefixMax<K, V, T> {
     }
 
     fn last(&self, is_in: impl Fn(K) -> bool) -> Option<(V, T)> {
-        let steps = &self.steps[..self.steps.partition_point(|it| is_in(it.0))];
-        steps.last().map(|it| (it.1, it.2))
+        let end = self.cursor.partition_point(&self.steps, |it| is_in(it.0));
+        self.steps[..end].last().map(|it| (it.1, it.2))
     }
 }

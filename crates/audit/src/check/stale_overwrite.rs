@@ -5,6 +5,7 @@ use super::collector::{Collector, Evidence};
 use super::lock::{Grant, Lock};
 use super::prefix::PrefixMax;
 use super::versions::{Versions, Write};
+use crate::history::Name;
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::Nanos;
@@ -21,6 +22,7 @@ enum Rank {
 #[derive(Clone, Copy)]
 struct Ranked<'a> {
     write: Write,
+    data: Option<Name>,
     start: Point,
     /// Its position in the store's order, from `seq` or from `based-on`.
     seq: Option<u64>,
@@ -63,6 +65,7 @@ pub(super) fn find(
         };
         Some(Ranked {
             write,
+            data: record.data,
             start: timeline.start(write.event),
             seq: record.seq().filter(|_| write.is_accepted),
             grant,
@@ -70,10 +73,10 @@ pub(super) fn find(
             latest,
         })
     };
-    let mut writes: Vec<Ranked<'_>> = lock.writes.iter().filter_map(rank).collect();
-    let data = |it: &Ranked<'_>| timeline.record(it.write.event).data;
-    writes.sort_by_cached_key(|it| (data(it), it.start));
-    for writes in writes.chunk_by_mut(|a, b| data(a) == data(b)) {
+    let mut writes = Vec::with_capacity(lock.writes.len());
+    writes.extend(lock.writes.iter().filter_map(rank));
+    writes.sort_by_key(|it| (it.data, it.start));
+    for writes in writes.chunk_by_mut(|a, b| a.data == b.data) {
         found.ask(Property::StaleOverwrite);
         let numbered = writes
             .iter()

@@ -6,6 +6,7 @@ use foldhash::fast::FixedState;
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
+use super::cursor::Cursor;
 use crate::event::{Op, Outcome};
 use crate::history::{Id, Name, Record};
 use crate::property::Property;
@@ -29,6 +30,7 @@ pub(super) struct Versions<'a> {
     timeline: &'a Timeline<'a>,
     /// The writes that were not refused, sorted by the version that they write.
     writers: Vec<(Version, Id)>,
+    cursor: Cursor,
     /// For the version of each write with an unknown outcome, the first event that has seen it.
     seen: HashMap<Version, Option<Id>, FixedState>,
 }
@@ -44,7 +46,7 @@ impl<'a> Versions<'a> {
                 seen.extend(written.map(|it| (it, None::<Id>)));
             }
         }
-        writers.sort_unstable();
+        writers.sort();
         for (id, record) in records() {
             let name = match (record.op, record.result) {
                 (Op::Read, Outcome::Ok) => record.version,
@@ -60,13 +62,17 @@ impl<'a> Versions<'a> {
         Versions {
             timeline,
             writers,
+            cursor: Cursor::default(),
             seen,
         }
     }
 
     fn writers(&self, version: Version) -> &[(Version, Id)] {
-        let from = &self.writers[self.writers.partition_point(|it| it.0 < version)..];
-        &from[..from.partition_point(|it| it.0 == version)]
+        let start = self
+            .cursor
+            .partition_point(&self.writers, |it| it.0 < version);
+        let from = &self.writers[start..];
+        &from[..Cursor::default().partition_point(from, |it| it.0 == version)]
     }
 
     /// The event as a write, unless it is none or was refused.
@@ -93,25 +99,31 @@ impl<'a> Versions<'a> {
     /// The longest chain of accepted writes in which each is based on the one before, as indices from last to first.
     pub(super) fn longest_chain(&self, writes: &[Write]) -> Vec<usize> {
         let timeline = self.timeline;
-        let accepted = || writes.iter().enumerate().filter(|it| it.1.is_accepted);
-        let mut indices: Vec<_> = accepted().map(|(index, it)| (it.event, index)).collect();
+        let accepted = writes.iter().enumerate().filter(|it| it.1.is_accepted);
+        let mut indices: Vec<_> = accepted.map(|(index, it)| (it.event, index)).collect();
         indices.sort_unstable();
+        let cursor = Cursor::default();
         let basis = |write: &Write| {
             let record = timeline.record(write.event);
             let &[(_, writer)] = self.writers(version(record, record.based_on)?) else {
                 return None;
             };
-            let found = indices.binary_search_by_key(&writer, |it| it.0).ok()?;
+            let found = cursor.partition_point(&indices, |it| it.0 < writer);
+            let &(_, index) = indices.get(found).filter(|it| it.0 == writer)?;
             // A later write can only have repeated the name of the version.
             let latest = write
                 .latest
                 .plus(timeline.skew_between(writer, write.event));
-            (timeline.start(writer) <= latest).then_some(indices[found].1)
+            (timeline.start(writer) <= latest).then_some(index)
         };
-        let mut links: Vec<_> = accepted().map(|(index, it)| (basis(it), index)).collect();
-        links.sort_unstable();
+        let mut links: Vec<_> = indices
+            .iter()
+            .map(|it| (basis(&writes[it.1]), it.1))
+            .collect();
+        links.sort();
+        let cursor = Cursor::default();
         let based_on = |basis: Option<usize>| {
-            let from = &links[links.partition_point(|it| it.0 < basis)..];
+            let from = &links[cursor.partition_point(&links, |it| it.0 < basis)..];
             from.iter()
                 .take_while(move |it| it.0 == basis)
                 .map(|it| it.1)
@@ -138,7 +150,7 @@ impl<'a> Versions<'a> {
         if !by_basis.is_empty() {
             found.ask(Property::LostUpdate);
         }
-        by_basis.sort_unstable();
+        by_basis.sort();
         let groups = by_basis.chunk_by(|a, b| a.0 == b.0);
         for group in groups.filter(|it| it.len() > 1) {
             let mut writes: Vec<Write> = group.iter().filter_map(|it| self.write(it.1)).collect();

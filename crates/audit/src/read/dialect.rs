@@ -131,13 +131,15 @@ impl Dialect {
 }
 
 fn op_named(word: &str) -> Option<Op> {
+    let word = word.trim();
     Op::ALL
         .into_iter()
-        .find(|it| it.name().eq_ignore_ascii_case(word.trim()))
+        .find(|it| it.name().eq_ignore_ascii_case(word))
 }
 
 fn result_named(word: &str) -> Option<Outcome> {
+    let word = word.trim();
     Outcome::ALL
         .into_iter()
-        .find(|it| it.name().eq_ignore_ascii_case(word.trim()))
+        .find(|it| it.name().eq_ignore_ascii_case(word))
 }

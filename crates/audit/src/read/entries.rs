@@ -33,7 +33,7 @@ pub(super) enum Scalar<'a> {
 
 impl<'a> Scalar<'a> {
     fn of_text(text: Cow<'a, str>) -> Scalar<'a> {
-        match text.trim().is_empty() {
+        match text.chars().all(char::is_whitespace) {
             true => Scalar::Absent,
             false => Scalar::Text(text),
         }
@@ -66,7 +66,10 @@ impl<'a> Scalar<'a> {
             b't' | b'f' => Some(Scalar::Boolean(text == "true")),
             b'{' => Some(Scalar::Object(text.into())),
             b'[' => Some(Scalar::Array),
-            _ => (text.parse().map(Scalar::Integer))
+            // Parsing 128 bits is much slower.
+            _ => (text.parse::<u64>().map(i128::from))
+                .or_else(|_| text.parse())
+                .map(Scalar::Integer)
                 .or_else(|_| text.parse().map(Scalar::Float))
                 .ok(),
         };

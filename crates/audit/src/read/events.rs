@@ -38,7 +38,7 @@ impl OtherLines {
 impl Events {
     pub(super) fn add(
         &mut self,
-        fields: Fields<'_>,
+        fields: &Fields<'_>,
         line: u32,
         dialect: &Dialect,
     ) -> Result<(), BadLine> {

@@ -32,7 +32,7 @@ pub(super) struct Fields<'a> {
 }
 
 /// A field with its name, for error messages.
-struct Field<'a, 'n>(&'n str, Scalar<'a>);
+struct Field<'a, 'n>(&'n str, &'a Scalar<'a>);
 
 impl<'a> Fields<'a> {
     /// The fields are those of the outermost object that has `op`, and any that are mapped by their path.
@@ -48,14 +48,19 @@ impl<'a> Fields<'a> {
             (is_op(path) || is_op(key)).then(|| prefix.to_owned())
         });
         let mut fields = Fields::default();
+        let is_plain = is_flat && dialect.renamed().next().is_none();
         for (path, value) in entries.0 {
+            if is_plain && let Some(field) = index_of(&path) {
+                fields.set(field, value);
+                continue;
+            }
             let key = prefix
                 .as_ref()
                 .map_or(Some(&*path), |it| path.strip_prefix(it));
             let mut is_used = false;
             let by_path = dialect.mapped_fields(&path).filter(|_| prefix.is_some());
             for field in by_path.chain(key.into_iter().flat_map(|it| dialect.fields(it))) {
-                fields.set(field, &value);
+                fields.set(field, value.clone());
                 is_used = true;
             }
             if !(is_used || is_flattened && matches!(value, Scalar::Object(_))) {
@@ -65,9 +70,9 @@ impl<'a> Fields<'a> {
         fields
     }
 
-    fn set(&mut self, field: usize, value: &Scalar<'a>) {
+    fn set(&mut self, field: usize, value: Scalar<'a>) {
         if !self.values[field].is_present() {
-            self.values[field] = value.clone();
+            self.values[field] = value;
         } else if value.is_present() {
             self.repeated = Some(field);
         }
@@ -91,12 +96,11 @@ impl<'a> Fields<'a> {
         }
     }
 
-    pub(super) fn event(mut self, unit: Unit, dialect: &Dialect) -> Result<Event<'a>, String> {
+    pub(super) fn event(&self, unit: Unit, dialect: &Dialect) -> Result<Event<'_>, String> {
         if let Some(field) = self.repeated {
             return Err(format!("duplicate field `{}`", dialect.name(field)));
         }
-        let field =
-            |index: usize| Field(dialect.name(index), std::mem::take(&mut self.values[index]));
+        let field = |index: usize| Field(dialect.name(index), &self.values[index]);
         let [
             op,
             result,
@@ -160,7 +164,7 @@ impl<'a> Fields<'a> {
 
 impl<'a> Field<'a, '_> {
     fn wrong(&self, why: &str) -> String {
-        let value = match &self.1 {
+        let value = match self.1 {
             Scalar::Absent => "null".to_owned(),
             Scalar::Integer(number) => number.to_string(),
             Scalar::Float(number) => format!("{number:?}"),
@@ -199,7 +203,7 @@ impl<'a> Field<'a, '_> {
     fn name(self) -> Result<Option<Cow<'a, str>>, String> {
         match self.1 {
             Scalar::Absent => Ok(None),
-            Scalar::Text(text) => Ok(Some(text)),
+            Scalar::Text(text) => Ok(Some(Cow::Borrowed(text))),
             Scalar::Integer(number) => Ok(Some(number.to_string().into())),
             Scalar::Float(number) if number.abs() <= EXACT => Ok(Some(number.to_string().into())),
             Scalar::Float(_) => Err(self.wrong("that may be rounded; write it as a string")),
@@ -208,7 +212,7 @@ impl<'a> Field<'a, '_> {
     }
 
     fn natural(self) -> Result<Option<u64>, String> {
-        let number = match &self.1 {
+        let number = match self.1 {
             Scalar::Absent => return Ok(None),
             Scalar::Integer(number) => u64::try_from(*number).ok(),
             Scalar::Float(number) if *number <= EXACT => number.to_string().parse().ok(),
@@ -224,7 +228,7 @@ impl<'a> Field<'a, '_> {
         unit: Unit,
         parse: impl Fn(Unit, &str) -> Result<Nanos, String>,
     ) -> Result<Option<Nanos>, String> {
-        let nanos = match &self.1 {
+        let nanos = match self.1 {
             Scalar::Absent => return Ok(None),
             Scalar::Integer(number) => unit.integer(*number),
             // The shortest decimal form is what the writer meant; scaling the double would round again.

@@ -128,12 +128,13 @@ impl Reader {
             {
                 let text = read_rest(&buffer, input, line)?;
                 return table::rows(&text, line, delimiter, |row, line| {
-                    events.add(Fields::of(row, dialect), line, dialect)
+                    events.add(&Fields::of(row, dialect), line, dialect)
                 });
             }
-            let fields =
-                fields_of_line(text, dialect).map_err(|it| syntax::json_error(line, &it))?;
-            events.add(fields, line, dialect)?;
+            match &fields_of_line(text, dialect) {
+                Ok(fields) => events.add(fields, line, dialect)?,
+                Err(error) => return Err(syntax::json_error(line, error)),
+            }
         }
         Err((u32::MAX, "the file has too many lines; split it".to_owned()))
     }
@@ -145,7 +146,7 @@ impl Reader {
                 values.each_operation(|it, line| import.add(&it, line))
             });
         }
-        values.each_json(|it, line| self.events.add(Fields::of(it, dialect), line, dialect))
+        values.each_json(|it, line| self.events.add(&Fields::of(it, dialect), line, dialect))
     }
 
     fn read_jepsen_log(&mut self, name: &str, text: &str, first: u32) -> Result<(), BadLine> {

@@ -7,6 +7,7 @@ mod jepsen;
 mod random;
 mod reading;
 mod rules;
+mod search;
 
 use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};
 
