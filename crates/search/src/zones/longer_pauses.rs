@@ -66,8 +66,6 @@ struct Search<'a> {
     /// Its locations in which a pause lasts.
     paused: Vec<LocationId>,
     delivers_first: bool,
-    /// The last trial that has reached a suspect while a pause was shortened.
-    shortest: Option<Trial>,
 }
 
 /// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
@@ -138,14 +136,14 @@ impl<'a> Search<'a> {
             base: Rc::new(base),
             // Pauses far beyond the edge can add very many locations, so a search like the scout's comes first.
             delivers_first: true,
-            shortest: None,
             automaton,
         })
     }
 
     /// Searches the locations that have a distance, or all of them. `None` if it reaches a fixed point without a suspect.
     fn run(&mut self, length: Nanos, within: Option<&Distances>) -> Option<Trial> {
-        self.set_length(length);
+        let automaton = &mut *self.automaton;
+        automaton.windows = Windows::new(automaton.program(), &automaton.states, Some(length));
         let contains = |at| within.is_none_or(|it| it.is_finite(at));
         let sources = self.paused.iter().copied().filter(|it| contains(*it));
         let mut reach = Reach::resumed(self.automaton, &self.base, sources);
@@ -197,33 +195,21 @@ impl<'a> Search<'a> {
             let target = next.max(target - target % resolution);
             stride = stride.saturating_mul(8);
             match self.run(target, Some(&within)) {
-                Some(trial) => (length, self.shortest) = (target, Some(trial)),
+                Some(_) => length = target,
                 None => safe = target,
             }
         }
     }
 
     fn refute(&mut self, length: Nanos) -> Option<Sketch> {
-        let known = self.shortest.take().filter(|it| it.length == length);
-        known.and_then(|it| self.sketch(&it)).or_else(|| {
-            let trial = self.run(length, None)?;
-            self.sketch(&trial)
-        })
-    }
-
-    fn set_length(&mut self, length: Nanos) {
-        let automaton = &mut *self.automaton;
-        automaton.windows = Windows::new(automaton.program(), &automaton.states, Some(length));
-    }
-
-    fn sketch(&mut self, trial: &Trial) -> Option<Sketch> {
-        self.set_length(trial.length);
+        // The trials of `shorten` end at their first suspect, which can need more faults than others.
+        let trial = self.run(length, None)?;
         let states = &self.automaton.states;
         let violated = |at: LocationId| states.remainder(at).violated;
         let property = violated(trial.suspects[0]).iter().next()?;
         let suspects = trial.suspects.iter().copied();
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));
-        let edges = self.base.taken().chain(trial.edges.iter().copied());
+        let edges = self.base.taken().chain(trial.edges);
         let distances = Distances::to(self.automaton, edges, &suspects);
         let (faults, levels) = (
             distances.fewest_faults()?,
