@@ -6,8 +6,6 @@ use std::str::FromStr;
 use chrono::format::{Parsed, StrftimeItems};
 use chrono::{DateTime, FixedOffset, NaiveDateTime};
 
-use crate::time::Nanos;
-
 /// In none of these can the day be taken for the month.
 const FORMATS: [&str; 5] = [
     "%Y-%m-%dT%H:%M:%S%.f",
@@ -44,8 +42,8 @@ impl fmt::Display for Zone {
     }
 }
 
-/// The time since 1970. Nothing, unless the text starts with a date and a time of day.
-pub(crate) fn parse(text: &str, default: Option<Zone>) -> Option<Result<Nanos, String>> {
+/// The nanoseconds since 1970. Nothing, unless the text starts with a date and a time of day.
+pub(crate) fn parse(text: &str, default: Option<Zone>) -> Option<Result<i64, String>> {
     let standard =
         DateTime::parse_from_rfc3339(text).or_else(|_| DateTime::parse_from_rfc2822(text));
     if let Ok(time) = standard {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::history::Place;
+use crate::place::Place;
 
 /// A defect of the input or the options.
 #[derive(Clone, Debug, PartialEq, Eq)]

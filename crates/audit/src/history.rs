@@ -1,7 +1,6 @@
 //! The events of an audit, stored compactly.
 
 use std::borrow::Cow;
-use std::fmt;
 use std::num::NonZeroU32;
 
 use foldhash::fast::FixedState;
@@ -9,6 +8,7 @@ use indexmap::IndexSet;
 
 use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
+use crate::place::Place;
 use crate::time::{self, Nanos, Unit};
 
 /// An interned string.
@@ -54,24 +54,6 @@ impl Record {
 
     pub(crate) fn seq(&self) -> Option<u64> {
         self.has_seq.then_some(self.seq)
-    }
-}
-
-/// Where an event was read.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
-    /// The file, or nothing for an event that was built in memory.
-    pub file: Option<String>,
-    /// The line, or the number of the event. Both count from 1.
-    pub line: u32,
-}
-
-impl fmt::Display for Place {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.file {
-            Some(file) => write!(f, "{file}:{}", self.line),
-            None => write!(f, "event {}", self.line),
-        }
     }
 }
 

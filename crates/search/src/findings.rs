@@ -11,6 +11,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
 use fencepost_semantics::vacuity;
 
+use crate::counterexample::Counterexample;
 use crate::limits::Limit;
 use crate::log::Log;
 use crate::zones::{LongestPause, Sketch};
@@ -50,16 +51,6 @@ pub struct Findings {
     pub statistics: Statistics,
     /// The searches of the driver.
     pub log: Log,
-}
-
-/// A path from the initial state that violates a property.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Counterexample {
-    /// The index of each transition among those of its state, as in Explorer URLs. Unless the path
-    /// is a lasso, the last one violates the property.
-    pub choices: Vec<usize>,
-    /// For a lasso, the position where the cycle starts.
-    pub loop_from: Option<usize>,
 }
 
 /// Why a search ended.

@@ -8,6 +8,7 @@
 //! - The zone engine searches timed programs.
 
 mod cancel;
+mod counterexample;
 pub mod driver;
 mod engine;
 mod failure;
@@ -32,12 +33,13 @@ mod verdict;
 pub mod views;
 mod zones;
 
+pub use counterexample::Counterexample;
 pub use driver::{Checked, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};
 pub use failure::{Cause, Failure};
 pub use fast::Fast;
 pub use fencepost_semantics::coverage::Coverage;
-pub use findings::{Bound, Counterexample, Findings, Statistics, Stop, Undecided};
+pub use findings::{Bound, Findings, Statistics, Stop, Undecided};
 pub use limits::{Limit, Limits, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;

@@ -14,9 +14,10 @@ use super::cancel::{self, Deadline};
 use super::lasso::{self, Edge};
 use super::memory::{self, MemoryGuard};
 use super::sequential::{self, Explored, Panicked};
+use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart, Until};
 use crate::failure::{Cause, Failure};
-use crate::findings::{Counterexample, Findings, Statistics, Stop};
+use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 
 /// Sequential search over the interpreter's states.

@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::findings::{Counterexample, Findings};
+use crate::counterexample::Counterexample;
+use crate::findings::Findings;
 use crate::limits::Limit;
 pub use fencepost_semantics::property::{Property, PropertySet};
 

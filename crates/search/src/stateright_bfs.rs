@@ -20,9 +20,10 @@ use stateright::{Checker, Model, Path};
 
 use super::cancel::{Deadline, MEMORY_STRIDE};
 use super::memory::{self, MemoryGuard};
+use crate::counterexample::Counterexample;
 use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
-use crate::findings::{Counterexample, Findings, Statistics, Stop};
+use crate::findings::{Findings, Statistics, Stop};
 use crate::limits::{Limit, Limits};
 use crate::reference::Reference;
 use crate::threads;

@@ -3,7 +3,8 @@
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 
-use crate::findings::{Counterexample, Findings, Undecided};
+use crate::counterexample::Counterexample;
+use crate::findings::{Findings, Undecided};
 
 /// The result for one property.
 #[derive(Clone, Debug, PartialEq, Eq)]

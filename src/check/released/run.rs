@@ -7,10 +7,9 @@ use fencepost_semantics::property::{Property, PropertyInfo};
 use fencepost_trace::Trace;
 
 use super::job::Job;
-use crate::check::annotations::Local;
 use crate::check::result::{CheckResult, PropertyResult};
 use crate::check::runtime_error::RuntimeError;
-use crate::check::search::Search;
+use crate::check::search::{Local, Search};
 use crate::check::status::{Conclusion, Status};
 use crate::search::{Engine, Outcome, Verdict, adapted, in_one_program};
 

@@ -3,7 +3,7 @@
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::cursor::Cursor;
-use super::lock::Lease;
+use super::lease::Lease;
 use super::prefix::PrefixMax;
 use super::versions::Write;
 use crate::event::{Op, Outcome};

@@ -2,7 +2,8 @@
 
 use super::clocks::Timeline;
 use super::collector::{Collector, Evidence};
-use super::lock::{Grant, Lease, Lock};
+use super::lease::Lease;
+use super::lock::{Grant, Lock};
 use super::prefix::PrefixMax;
 use crate::history::Id;
 use crate::property::Property;

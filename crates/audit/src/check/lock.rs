@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence, Unmatched};
 use super::cursor::Cursor;
+use super::lease::Lease;
 use super::versions::{Versions, Write};
 use super::{Options, coverage, near_misses, renewals};
 use crate::error::Error;
@@ -26,21 +27,6 @@ pub(super) struct Grant {
     pub(super) seq: Option<u64>,
     /// Its token, and the event that states it.
     pub(super) token: Option<(u64, Id)>,
-}
-
-/// A successful acquisition or renewal.
-#[derive(Clone, Copy)]
-pub(super) struct Lease {
-    pub(super) event: Id,
-    /// An index into [`Lock::grants`].
-    pub(super) grant: usize,
-    pub(super) ttl: Option<Nanos>,
-    /// How long it lasts at least, given the other renewals of its grant.
-    pub(super) least_ttl: Option<Nanos>,
-    /// A later renewal has replaced it, and has ended, by then.
-    pub(super) replaced_by: Point,
-    /// The client's next `release` or `lost`.
-    pub(super) given_up: Option<Id>,
 }
 
 /// A time in which a client has the lock, or acts as if it had.

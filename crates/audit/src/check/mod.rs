@@ -7,6 +7,7 @@ mod collector;
 mod coverage;
 mod cursor;
 mod grant_order;
+mod lease;
 mod lock;
 mod near_misses;
 mod overlap;

@@ -2,7 +2,7 @@
 
 use super::clocks::Point;
 use super::collector::Collector;
-use super::lock::Lease;
+use super::lease::Lease;
 use super::prefix::PrefixMax;
 use super::versions::Write;
 use crate::event::Outcome;

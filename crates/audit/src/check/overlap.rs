@@ -2,7 +2,8 @@
 
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
-use super::lock::{Lease, Lock, Span};
+use super::lease::Lease;
+use super::lock::{Lock, Span};
 use crate::history::Name;
 use crate::property::Property;
 use crate::time::{Nanos, show};

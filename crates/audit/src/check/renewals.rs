@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::clocks::{Point, Timeline};
-use super::lock::Lease;
+use super::lease::Lease;
 use crate::event::{Op, Outcome};
 use crate::history::Id;
 use crate::time::Nanos;

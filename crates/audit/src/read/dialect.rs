@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use super::fields::{NAMES, OP, index_of};
+use super::names::{NAMES, OP, index_of};
 use crate::date::Zone;
 use crate::event::{Op, Outcome};
 use crate::time::Unit;

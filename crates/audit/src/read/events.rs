@@ -2,8 +2,9 @@
 
 use super::BadLine;
 use super::dialect::Dialect;
-use super::fields::{END, Fields, NAMES, OP, START, TTL};
+use super::fields::Fields;
 use super::listed::Listed;
+use super::names::{END, NAMES, OP, START, TTL};
 use crate::event::Outcome;
 use crate::history::History;
 

@@ -9,19 +9,22 @@ mod fields;
 mod jepsen;
 mod listed;
 mod logfmt;
+mod names;
 mod syntax;
 mod table;
 
 use std::io::{self, BufRead, Read};
 
 use crate::error::Error;
-use crate::history::{History, Place};
+use crate::history::History;
+use crate::place::Place;
 use crate::time::Unit;
 
 pub use dialect::{Alias, Dialect};
 use events::{Events, OtherLines};
-use fields::{Fields, OP};
+use fields::Fields;
 use jepsen::Import;
+use names::OP;
 use syntax::Values;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';

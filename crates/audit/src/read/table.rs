@@ -5,7 +5,7 @@ use csv::{ReaderBuilder, StringRecord, Trim};
 use super::BadLine;
 use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
-use super::fields::{CLIENT, OP, START};
+use super::names::{CLIENT, OP, START};
 use super::syntax::line_after;
 
 /// The delimiter, if the line is a header: it names `op`, and `client` or `start`.

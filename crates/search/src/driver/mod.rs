@@ -7,6 +7,7 @@ mod in_flight;
 mod lassos;
 mod merged_notices;
 mod pauses;
+mod probe;
 mod proofs;
 mod split;
 #[cfg(test)]

@@ -10,8 +10,8 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::only_rules_can_stop_time;
 
 use super::Driver;
+use super::probe::{MANY_STATES, Probe};
 use super::proofs::Proofs;
-use super::split::{MANY_STATES, Probe};
 use crate::Stop;
 use crate::engine::{Abort, Pass};
 use crate::findings::Findings;

@@ -23,7 +23,7 @@ use super::recurrent::Recurrent;
 use super::space::Space;
 use super::tree::Scratch;
 use crate::Limit;
-use crate::findings::Counterexample;
+use crate::counterexample::Counterexample;
 use crate::result::Property;
 use crate::sequential::{Cost, cheapest_path};
 

@@ -15,7 +15,7 @@ use super::paged_table::PagedTable;
 use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use super::tree::Scratch;
-use crate::findings::Counterexample;
+use crate::counterexample::Counterexample;
 use crate::result::Property;
 use crate::sequential::Cost;
 use crate::{Cause, Failure, cancel, threads};

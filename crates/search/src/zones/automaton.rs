@@ -7,28 +7,24 @@ use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
 use std::collections::HashMap;
 use std::hash::{BuildHasher, Hash};
-use std::ops::{Deref, Range};
+use std::ops::Range;
 use std::rc::Rc;
 
 use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::CoverageRecorder;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
-use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation, Symmetry, Timer};
+use fencepost_semantics::interpreter::timed::{Interchangeable, Symmetry, Timer};
 use fencepost_semantics::interpreter::{
     Event, ExecutedCode, ModelError, ObservedStep, Product, ProductState, Workspace,
 };
 use foldhash::fast::FixedState;
-use smallvec::SmallVec;
 
 use super::acceleration::{LoopCache, LoopHistory};
 use super::dbm::Window;
-use super::repetition::Repetition;
+use super::edge::{Edge, EdgeId, Effect, LocationId, Repetition};
 use super::states::{States, Table};
 use super::wakeups;
 use super::windows::Windows;
-
-pub(super) type LocationId = usize;
-pub(super) type EdgeId = usize;
 
 pub(super) const INITIAL: LocationId = 0;
 
@@ -112,53 +108,6 @@ struct Findings {
     cutoffs: Cutoffs,
     executed: ExecutedCode,
     inexact_ranks: Option<ClassId>,
-}
-
-pub(super) struct Edge {
-    pub(super) from: LocationId,
-    pub(super) to: LocationId,
-    effect: Rc<Effect>,
-}
-
-/// What an edge does. Many edges share one.
-#[derive(PartialEq, Eq, Hash)]
-pub(super) struct Effect {
-    pub(super) event: Event,
-    pub(super) guard: Option<usize>,
-    /// The thread for which the event is a wake-up, if it is one.
-    pub(super) wakes: Option<ThreadId>,
-    /// The step or pause that is merged with that wake-up.
-    pub(super) then: Option<Event>,
-    /// A hash of the lines that it executes.
-    pub(super) code: u64,
-    pub(super) faults: u32,
-    pub(super) marks: u32,
-    /// The renaming that follows the event.
-    pub(super) permutation: Permutation,
-    /// For each timer of the target, its position in the source plus 1, or 0 if it starts.
-    pub(super) origins: SmallVec<[u16; 16]>,
-}
-
-impl Deref for Edge {
-    type Target = Effect;
-
-    fn deref(&self) -> &Effect {
-        &self.effect
-    }
-}
-
-impl Effect {
-    /// For each timer of the target, the timer of the source that it continues.
-    pub(super) fn origins(&self) -> impl Iterator<Item = Option<usize>> {
-        self.origins
-            .iter()
-            .map(|it| usize::from(*it).checked_sub(1))
-    }
-
-    /// The position of a timer of the source in the target; `None` if the edge ends it.
-    pub(super) fn carry(&self, timer: usize) -> Option<usize> {
-        self.origins().position(|it| it == Some(timer))
-    }
 }
 
 impl Automaton {

@@ -10,7 +10,8 @@ use fencepost_semantics::property::marks;
 use foldhash::fast::FixedState;
 use petgraph::graph::DiGraph;
 
-use super::automaton::{Automaton, EdgeId, LocationId};
+use super::automaton::Automaton;
+use super::edge::{EdgeId, LocationId};
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 

@@ -3,9 +3,10 @@
 use std::collections::{HashMap, VecDeque};
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, LocationId};
+use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
 use super::dbm::Zone;
+use super::edge::{EdgeId, LocationId};
 use super::guided::Arrival;
 use super::paths::Paths;
 use super::successor::Abstraction;

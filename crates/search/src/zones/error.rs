@@ -3,7 +3,8 @@
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::trap::Traps;
 
-use super::automaton::{Automaton, LocationId};
+use super::automaton::Automaton;
+use super::edge::LocationId;
 
 /// The most locations in the quick test for passing time.
 const LOOKAHEAD: usize = 8;

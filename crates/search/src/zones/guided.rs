@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
 use super::dbm::Zone;
+use super::edge::{EdgeId, LocationId};
 use super::paths::{Link, Paths};
 use super::successor::Abstraction;
 use crate::Progress;

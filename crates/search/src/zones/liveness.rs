@@ -5,8 +5,9 @@ use std::collections::HashMap;
 use fencepost_semantics::property::Property;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, LocationId};
+use super::automaton::Automaton;
 use super::components::{Acceptance, Component, Facts};
+use super::edge::LocationId;
 use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};

@@ -12,7 +12,8 @@ use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::property::PropertySet;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, LocationId};
+use super::automaton::Automaton;
+use super::edge::{EdgeId, LocationId};
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::Reach;

@@ -12,7 +12,8 @@ use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, LocationId};
+use super::automaton::Automaton;
+use super::edge::{EdgeId, LocationId};
 
 /// The most locations that the search for one loop visits.
 const MAX_VISITED: usize = 48;

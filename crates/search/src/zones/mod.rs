@@ -6,11 +6,15 @@
 
 mod acceleration;
 mod automaton;
+mod completion;
 mod components;
 mod cycles;
 mod dbm;
+mod edge;
 mod error;
 mod guided;
+mod hints;
+mod label;
 mod liveness;
 mod longer_pauses;
 mod loops;
@@ -42,6 +46,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::true_time;
 
+pub use self::hints::Hints;
 pub use self::longer_pauses::{LongestPause, PauseRange, pause_length};
 pub(crate) use self::round::FIRST_PROBE;
 use self::round::{Round, Strategy};
@@ -52,15 +57,6 @@ use crate::engine::{Abort, Engine, Pass, Restart};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Stop, Undecided};
 use crate::limits::Limits;
-
-/// What the checks of similar timed programs pass on to a search, or want from it.
-#[derive(Clone, Debug, Default)]
-pub struct Hints {
-    /// A counterexample that a large search tries first.
-    pub sketch: Option<Arc<Sketch>>,
-    /// The pauses to which a proof of safety is extended, as [`Findings::longest_pause`].
-    pub pauses: Option<PauseRange>,
-}
 
 /// The result of looking for a counterexample.
 enum Answer<T> {

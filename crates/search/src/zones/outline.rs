@@ -1,32 +1,18 @@
-//! Builds an execution from the outline of a path: its events without expiries, wake-ups and `when` rules.
-//!
-//! A search orders those arbitrarily where they do not matter, and an arbitrary order often needs rates that are not
-//! listed. Here they go wherever their timing fits.
-
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, HashMap};
+//! The outline of a path: its events without expiries, wake-ups and `when` rules.
 
 use fencepost_semantics::interpreter::Event;
 
-use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, Effect, INITIAL, LocationId};
-use super::dbm::Zone;
-use super::paths::Paths;
-use super::rates::Rates;
-use super::successor::Abstraction;
-use super::witness::{self, Witness};
-
-/// The zones that one search may use for each event of an outline.
-const ZONES_PER_EVENT: usize = 100;
+use super::automaton::Automaton;
+use super::edge::EdgeId;
 
 #[derive(Debug)]
-pub(super) struct Outline(Vec<Entry>);
+pub(super) struct Outline(pub(super) Vec<Entry>);
 
 #[derive(Clone, Debug)]
-struct Entry {
-    event: Event,
+pub(super) struct Entry {
+    pub(super) event: Event,
     /// The hash of the code that it must run. That tells a grant from a refusal, or a reply from a timeout.
-    code: Option<u64>,
+    pub(super) code: Option<u64>,
 }
 
 impl Outline {
@@ -38,143 +24,14 @@ impl Outline {
         });
         Outline(entries.collect())
     }
-
-    /// An execution that reaches a goal in an automaton without reductions. Running the same code leaves the search few
-    /// choices, but a test of a timer may need the other result.
-    pub(super) fn witness(
-        &self,
-        automaton: &mut Automaton,
-        loops: Loops,
-        is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
-    ) -> Option<Witness> {
-        self.at_some_rates(automaton, loops, is_goal).or_else(|| {
-            let mut events = Outline(self.0.clone());
-            events.0.iter_mut().for_each(|it| it.code = None);
-            events.at_some_rates(automaton, loops, is_goal)
-        })
-    }
-
-    fn at_some_rates(
-        &self,
-        automaton: &mut Automaton,
-        loops: Loops,
-        is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
-    ) -> Option<Witness> {
-        let path = self.complete(automaton, &Abstraction::new(loops), is_goal)?;
-        witness::finite(automaton, &path, loops, is_goal).or_else(|| {
-            let mut choices = witness::clock_choices(automaton, &path[..path.len().min(1)]);
-            choices.dedup_by(|a, b| a.1.rates == b.1.rates);
-            choices.into_iter().find_map(|(_, clocks)| {
-                let fixed = Abstraction::with_rates(loops, Rates::Fixed(clocks.rates));
-                let other = self.complete(automaton, &fixed, is_goal);
-                witness::finite(automaton, &other.filter(|it| *it != path)?, loops, is_goal)
-            })
-        })
-    }
-
-    /// A path to a goal, depth first. Acceleration lets a thread in a busy loop be anywhere in its round, so it may
-    /// begin another round as a last resort.
-    fn complete(
-        &self,
-        automaton: &mut Automaton,
-        abstraction: &Abstraction,
-        is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
-    ) -> Option<Vec<EdgeId>> {
-        let mut paths = Paths::default();
-        // By rounds begun, events taken and node.
-        let mut waiting = BTreeMap::from([(
-            (0, Reverse(0), paths.add(None)),
-            (INITIAL, abstraction.initial(automaton, 0)),
-        )]);
-        let mut stored: HashMap<(usize, LocationId), Vec<Zone>> = HashMap::new();
-        while paths.len() <= ZONES_PER_EVENT * (self.0.len() + 1) {
-            let ((rounds, Reverse(position), node), (at, zone)) = waiting.pop_first()?;
-            if is_goal(automaton, at) {
-                return Some(paths.to(node));
-            }
-            let next = moves(automaton, abstraction, at, &zone, self.0.get(position));
-            let mut all = Vec::new();
-            for (edge, zone) in next {
-                let position = position + usize::from(!is_movable(automaton, edge));
-                all.push((rounds, position, vec![edge], zone));
-            }
-            let begun = begin_rounds(automaton, abstraction, at, &zone).into_iter();
-            all.extend(begun.map(|(edges, zone)| (rounds + 1, position, edges, zone)));
-            for (rounds, position, edges, zone) in all {
-                let to = automaton.edges[*edges.last()?].to;
-                let known = stored.entry((position, to)).or_default();
-                let windows = abstraction.windows(automaton, to);
-                if !known.iter().any(|it| it.subsumes(&zone, &windows)) {
-                    known.push(zone.clone());
-                    let node = edges
-                        .iter()
-                        .fold(node, |it, edge| paths.add(Some((it, *edge))));
-                    waiting.insert((rounds, Reverse(position), node), (to, zone));
-                }
-            }
-        }
-        None
-    }
 }
 
 /// Whether an edge is only an expiry, a wake-up or a run of a `when` rule.
-fn is_movable(automaton: &Automaton, edge: EdgeId) -> bool {
+pub(super) fn is_movable(automaton: &Automaton, edge: EdgeId) -> bool {
     let edge = &automaton.edges[edge];
     (edge.wakes.is_some() || is_automatic(&edge.event)) && edge.then.is_none() && edge.faults == 0
 }
 
-fn is_automatic(event: &Event) -> bool {
+pub(super) fn is_automatic(event: &Event) -> bool {
     event.as_time().is_some() || matches!(event, Event::Serve { .. })
-}
-
-/// The enabled edges that are movable or have the `next` event, each with its successor.
-fn moves(
-    automaton: &mut Automaton,
-    abstraction: &Abstraction,
-    at: LocationId,
-    zone: &Zone,
-    next: Option<&Entry>,
-) -> Vec<(EdgeId, Zone)> {
-    crate::cancel::checkpoint();
-    let (mut moves, unchosen) = (Vec::new(), next.map(|it| it.event.without_choices()));
-    for number in 0..automaton.actions(at).len() {
-        let action = &automaton.actions(at)[number];
-        let may_move = action.guard.is_some() || is_automatic(&action.event);
-        if (may_move || Some(&action.event) == unchosen.as_ref())
-            && let Some(enabled) = abstraction.enable(automaton, at, action.guard, zone)
-        {
-            for edge in automaton.take(at, number) {
-                let Effect { event, code, .. } = &*automaton.edges[edge];
-                let is_next = next
-                    .is_some_and(|it| it.event == *event && it.code.is_none_or(|it| it == *code));
-                if is_next || is_movable(automaton, edge) {
-                    moves.push((edge, abstraction.follow(automaton, edge, &enabled)));
-                }
-            }
-        }
-    }
-    moves
-}
-
-/// For each ready thread in a busy loop, a round up to its last wake-up, and the zone after that.
-fn begin_rounds(
-    automaton: &mut Automaton,
-    abstraction: &Abstraction,
-    at: LocationId,
-    zone: &Zone,
-) -> Vec<(Vec<EdgeId>, Zone)> {
-    let begin = |timer: usize| {
-        let site = automaton.timers(at)[timer].site;
-        let is_busy = automaton.is_lifted(at, timer, abstraction.loops);
-        let thread = site.thread().filter(|_| is_busy)?;
-        let mut round = automaton.busy_loop(at, thread, abstraction.loops)?;
-        round.pop_if(|it| is_movable(automaton, *it))?;
-        let zone = round.iter().try_fold(zone.clone(), |zone, id| {
-            let edge = &automaton.edges[*id];
-            let enabled = abstraction.enable(automaton, edge.from, edge.guard, &zone)?;
-            Some(abstraction.follow(automaton, *id, &enabled))
-        })?;
-        (!round.is_empty()).then_some((round, zone))
-    };
-    (0..zone.clocks()).filter_map(begin).collect()
 }

@@ -1,6 +1,6 @@
 //! The tree of paths that a search has followed.
 
-use super::automaton::EdgeId;
+use super::edge::EdgeId;
 
 /// The paths of a search, as a tree. Nodes are numbered in order of insertion.
 #[derive(Default)]

@@ -8,8 +8,9 @@ use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
 use smallvec::SmallVec;
 
-use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
 use super::dbm::Zone;
+use super::edge::{Edge, EdgeId, LocationId};
 use super::successor::Abstraction;
 use crate::Progress;
 

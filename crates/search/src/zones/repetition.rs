@@ -7,13 +7,14 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::{Permutation, Site, TimeEvent};
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, Effect, LocationId};
+use super::automaton::Automaton;
 use super::dbm::{Window, Zone};
+use super::edge::{EdgeId, Effect, LocationId, Repetition};
+use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
 use super::successor::Abstraction;
 use super::times::{Clocks, Constraints};
-use super::unroll::Label;
 
 /// A wait that takes fewer edges lists them all.
 const MIN_EDGES: Nanos = 4_000;
@@ -23,24 +24,6 @@ pub(super) const SHOWN_ROUNDS: Nanos = 3;
 
 /// The search for a round gives up after this many zones.
 const MAX_ZONES: usize = 20_000;
-
-pub(super) struct Repetition {
-    /// A cycle in which each thread that has a step deadline runs its loop. They all begin and end with a new one.
-    pub(super) round: Vec<EdgeId>,
-    /// 0, then the time of each edge.
-    pub(super) times: Vec<Nanos>,
-    count: Nanos,
-}
-
-impl Repetition {
-    pub(super) fn period(&self) -> Nanos {
-        self.times[self.round.len()]
-    }
-
-    pub(super) fn length(&self) -> Nanos {
-        self.count * self.period()
-    }
-}
 
 /// The repetitions to insert into an accelerated path, each with its position. With `aligns`, they leave the threads
 /// time to get in step with each other.

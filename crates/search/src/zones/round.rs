@@ -13,8 +13,9 @@ use fencepost_semantics::property::{Property, PropertySet};
 use fencepost_semantics::trap;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, LocationId};
+use super::automaton::Automaton;
 use super::components::{Facts, Known};
+use super::edge::LocationId;
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::{Join, Reach};
@@ -25,9 +26,10 @@ use super::sketch::Sketch;
 use super::successor::Abstraction;
 use super::witness::Witness;
 use super::{Answer, liveness, rates, symmetry};
+use crate::counterexample::Counterexample;
 use crate::engine::{Pass, Until};
 use crate::failure::{Cause, Failure};
-use crate::findings::{Counterexample, Findings, Undecided};
+use crate::findings::{Findings, Undecided};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;

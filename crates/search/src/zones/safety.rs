@@ -7,7 +7,8 @@ use fencepost_semantics::property::Property;
 
 use super::Answer;
 use super::acceleration::Loops;
-use super::automaton::{Automaton, Edge, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
+use super::edge::{Edge, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
 use super::outline::Outline;
 use super::rates::{self, Rates};

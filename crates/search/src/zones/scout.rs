@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_semantics::property::Property;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, LocationId};
+use super::automaton::Automaton;
+use super::edge::LocationId;
 use super::guided::Distances;
 use super::reach::{Join, Reach};
 use super::safety;

@@ -7,7 +7,8 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{Property, PropertySet};
 
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
+use super::edge::{EdgeId, LocationId};
 use super::times::{Constraint, Constraints};
 use super::witness::{self, Origin, Witness};
 

@@ -8,8 +8,9 @@ use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
 use super::acceleration::Loops;
-use super::automaton::{Action, Automaton, Edge, EdgeId, INITIAL, LocationId};
+use super::automaton::{Action, Automaton, INITIAL};
 use super::dbm::{Window, Zone};
+use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
 
 /// The behaviour that a search adds to the model's.

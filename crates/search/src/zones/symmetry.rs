@@ -3,7 +3,8 @@
 use fencepost_language::program::{Instruction, Program};
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 
-use super::automaton::{Automaton, EdgeId, INITIAL};
+use super::automaton::{Automaton, INITIAL};
+use super::edge::EdgeId;
 
 /// The clients and servers that the explicit search would reduce. Its conditions do not depend on the kind of time.
 pub(super) fn interchangeable(program: &Program) -> Interchangeable {

@@ -5,7 +5,8 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, INITIAL};
+use super::automaton::{Automaton, INITIAL};
+use super::edge::EdgeId;
 
 /// The gaps tried for a strict inequality. Coarse ones give readable times.
 const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];

@@ -6,13 +6,15 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
-use fencepost_language::program::{Pc, ThreadId};
+use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
 use super::dbm::{Window, Zone};
+use super::edge::{EdgeId, LocationId};
+use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
 use super::repetition;
@@ -27,32 +29,6 @@ const MAX_BACKTRACKING: usize = 5_000;
 
 /// A new zone is only compared with this many recent ones of its location.
 const RECENT: usize = 8;
-
-/// Identifies an edge independently of what other threads are doing.
-#[derive(Clone, PartialEq)]
-pub(super) struct Label {
-    /// The event, or the timer that expires.
-    what: Result<Event, Site>,
-    /// The thread, and its program counter before and after.
-    thread: Option<(ThreadId, [Pc; 2])>,
-}
-
-impl Label {
-    pub(super) fn of(automaton: &Automaton, edge: EdgeId) -> Label {
-        let edge = &automaton.edges[edge];
-        let what = match (edge.event.as_time(), edge.guard) {
-            (Some(_), Some(timer)) => Err(automaton.timers(edge.from)[timer].site),
-            _ => Ok(edge.event.clone()),
-        };
-        let counters = |thread| {
-            [edge.from, edge.to].map(|it| automaton.states.thread(it, usize::from(thread)).pc)
-        };
-        let thread = automaton
-            .thread(edge.from, &edge.event, edge.guard)
-            .map(|it| (it, counters(it)));
-        Label { what, thread }
-    }
-}
 
 /// A path that was found with acceleration.
 pub(super) struct Accelerated<'a> {

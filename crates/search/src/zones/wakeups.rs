@@ -1,7 +1,7 @@
 //! Merges each wake-up of a thread with its next step or pause.
 //!
 //! That saves the location between the two, for each thread independently. `docs/internals/soundness.md` has the
-//! argument, and `outline` separates them again in counterexamples.
+//! argument, and `completion` separates them again in counterexamples.
 
 use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::cutoff::Cutoffs;

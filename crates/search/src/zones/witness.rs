@@ -7,9 +7,10 @@ use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
 use super::acceleration::Loops;
-use super::automaton::{Automaton, EdgeId, INITIAL, LocationId};
+use super::automaton::{Automaton, INITIAL};
+use super::edge::{EdgeId, LocationId, Repetition};
 use super::outline::Outline;
-use super::repetition::{Repetition, SHOWN_ROUNDS};
+use super::repetition::SHOWN_ROUNDS;
 use super::times::{Clocks, Constraints};
 use super::unroll::Accelerated;
 use crate::Counterexample;

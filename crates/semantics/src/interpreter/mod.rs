@@ -37,6 +37,7 @@ mod orphan;
 mod partition;
 mod product;
 mod readings;
+mod recording;
 mod run;
 mod server_messages;
 pub mod signal;

@@ -9,8 +9,8 @@ use serde_json::Value;
 
 use super::BadLine;
 use super::dialect::Dialect;
-use super::fields::NAMES;
 use super::listed::Listed;
+use super::names::NAMES;
 use crate::event::{Op, Outcome};
 use crate::history::History;
 use crate::time::{Nanos, Unit};

@@ -7,8 +7,9 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::ClockOwner;
 
-use super::settle::{clock_id, handle, timer_of};
+use super::settle::clock_id;
 use super::stamp::{Reading, Stamp};
+use super::timer::{handle, timer_of};
 use super::{Site, Timer};
 use crate::interpreter::run::Run;
 use crate::interpreter::{State, Value};

@@ -7,7 +7,7 @@
 use fencepost_language::program::{Call, Instruction, LossKind, Program};
 
 use super::Site;
-use super::settle::{handle, timer_of};
+use super::timer::{handle, timer_of};
 use crate::interpreter::{DeliveryStage, State};
 
 impl State {

@@ -4,7 +4,7 @@ use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::{Nanos, Timing};
 
-use super::settle::{handle, timer_of};
+use super::timer::{handle, timer_of};
 use super::{Site, Timer};
 use crate::interpreter::clocks::owners;
 

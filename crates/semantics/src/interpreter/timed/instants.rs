@@ -12,7 +12,8 @@ use fencepost_language::program::{CodeId, Expr, Program};
 use super::settle::clock_id;
 use super::skew::Skews;
 use super::stamp::{Reading, Stamp};
-use super::{Site, Timer, own_time};
+use super::timer::own_time;
+use super::{Site, Timer};
 use crate::interpreter::run::{Fallible, ModelError, Run};
 use crate::interpreter::{State, Value};
 

@@ -7,8 +7,8 @@ use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::{Nanos, Timing};
 use fencepost_language::program::{Expr, Program};
 
-use super::settle::timer_of;
-use super::{Site, Timer, own_time};
+use super::timer::{own_time, timer_of};
+use super::{Site, Timer};
 use crate::interpreter::{State, Value};
 
 impl State {

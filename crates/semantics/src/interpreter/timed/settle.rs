@@ -1,41 +1,20 @@
 //! Rebuilds a state's list of timers after an event: starts the new ones and drops the unused ones.
-//!
-//! A countdown holds 0, the index of a duration, an [`interval`], or the handle of a timer.
 
 use std::mem::{Discriminant, discriminant};
 
 use fencepost_language::program::clocks::ClockOwner;
-use fencepost_language::program::timing::{MAX_DURATIONS, Timing};
+use fencepost_language::program::timing::Timing;
 use fencepost_language::program::{Instruction, Program, Ticks};
 use smallvec::SmallVec;
 
 use super::countdowns::Countdown;
 use super::remainders::remainders;
+use super::timer::{RADIX, handle, timer_of};
 use super::{Site, Timer, pause_gaps};
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::run::{Fallible, Run};
 use crate::interpreter::signal::Signal;
 use crate::interpreter::{Observation, State};
-
-const RADIX: Ticks = MAX_DURATIONS + 1;
-const FIRST_HANDLE: Ticks = RADIX * (RADIX + 1);
-
-/// The countdown that starts a wait between two durations.
-pub(in crate::interpreter) fn interval(min: Ticks, max: Ticks) -> Ticks {
-    if min == max {
-        max
-    } else {
-        (min + 1) * RADIX + max
-    }
-}
-
-pub(super) fn handle(timer: usize) -> Ticks {
-    Ticks::try_from(usize::from(FIRST_HANDLE) + timer).expect("the size of a state is limited")
-}
-
-pub(super) fn timer_of(countdown: Ticks) -> Option<usize> {
-    countdown.checked_sub(FIRST_HANDLE).map(usize::from)
-}
 
 /// The modelled clock of an owner; `None` if it keeps true time.
 pub(super) fn clock_id(program: &Program, owner: ClockOwner) -> Option<u8> {

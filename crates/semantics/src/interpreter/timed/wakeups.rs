@@ -6,7 +6,7 @@
 use fencepost_language::program::{Instruction, Program, ThreadId};
 
 use super::Site;
-use super::settle::timer_of;
+use super::timer::timer_of;
 use crate::interpreter::{DeliveryStage, Event, State};
 
 impl State {

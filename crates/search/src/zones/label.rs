@@ -1,0 +1,34 @@
+//! [`Label`]: what the rounds of a busy loop have in common.
+
+use fencepost_language::program::{Pc, ThreadId};
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::interpreter::timed::Site;
+
+use super::automaton::Automaton;
+use super::edge::EdgeId;
+
+/// Identifies an edge independently of what other threads are doing.
+#[derive(Clone, PartialEq)]
+pub(super) struct Label {
+    /// The event, or the timer that expires.
+    what: Result<Event, Site>,
+    /// The thread, and its program counter before and after.
+    thread: Option<(ThreadId, [Pc; 2])>,
+}
+
+impl Label {
+    pub(super) fn of(automaton: &Automaton, edge: EdgeId) -> Label {
+        let edge = &automaton.edges[edge];
+        let what = match (edge.event.as_time(), edge.guard) {
+            (Some(_), Some(timer)) => Err(automaton.timers(edge.from)[timer].site),
+            _ => Ok(edge.event.clone()),
+        };
+        let counters = |thread| {
+            [edge.from, edge.to].map(|it| automaton.states.thread(it, usize::from(thread)).pc)
+        };
+        let thread = automaton
+            .thread(edge.from, &edge.event, edge.guard)
+            .map(|it| (it, counters(it)));
+        Label { what, thread }
+    }
+}

@@ -1,0 +1,70 @@
+//! Records the [journal](super::journal) of an event.
+
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Base, Expr};
+
+use super::journal::{Entry, Location, Scope};
+use super::run::{Executor, Frame, ModelError, Run};
+use super::signal::Agent;
+use super::{Event, Product, ProductState};
+
+impl Product {
+    /// The accesses of an event in order, including those of the condition that enables it.
+    ///
+    /// # Errors
+    /// On a run-time error in the model.
+    pub fn journal(&self, node: &ProductState, event: &Event) -> Result<Vec<Entry>, ModelError> {
+        let script = event.choices().cloned().unwrap_or_default();
+        let highest = self.highest(node);
+        let mut run = Run::new(&self.world, &node.state, script, &highest);
+        run.journal = Some(Vec::new());
+        run.perform(event)?;
+        Ok(run.journal.unwrap_or_default())
+    }
+}
+
+impl Run<'_> {
+    pub(super) fn record(&mut self, entry: impl FnOnce(&Self) -> Entry) {
+        if self.journal.is_some() {
+            let entry = entry(self);
+            self.journal.get_or_insert_default().push(entry);
+        }
+    }
+
+    /// Records the reads of a condition that was evaluated when the event became enabled.
+    pub(super) fn record_guard(&mut self, frame: &mut Frame, guard: &Expr) {
+        if self.journal.is_some() {
+            let chooser = std::mem::take(&mut self.chooser);
+            drop(self.is_true(frame, guard));
+            self.chooser = chooser;
+        }
+    }
+
+    pub(super) fn location(&self, frame: &Frame, base: Base, path: &[usize]) -> Location {
+        let client = self.client_of(frame.executor).unwrap_or(0);
+        let (service, server) = match frame.executor {
+            Executor::Server {
+                service, server, ..
+            } => (service, server),
+            Executor::Thread(_) => (0, 0),
+        };
+        let (scope, variable) = match base {
+            Base::Server(it) => (Scope::State(VariableOwner::Server(service, server)), it),
+            Base::Shared(it) => (Scope::State(VariableOwner::Service(service)), it),
+            Base::Client(it) => (Scope::State(VariableOwner::Client(client)), it),
+            Base::Node(it) => {
+                let node = self.program().clients[usize::from(client)].node;
+                (Scope::State(VariableOwner::Node(node)), it)
+            }
+            Base::Local(it) => match self.agent(frame) {
+                Some(Agent::Thread(thread)) => (Scope::Thread(thread), it),
+                _ => (Scope::Routine(frame.code), it),
+            },
+        };
+        Location {
+            scope,
+            variable,
+            path: path.to_vec(),
+        }
+    }
+}
