@@ -2,7 +2,6 @@
 //!
 //! `released/` holds unmodified files of the releases that introduced formats 1 to 4. Never edit them.
 
-use std::fs;
 use std::process::Output;
 
 use fencepost_loader::ModelFile;
@@ -375,7 +374,8 @@ fn json_matches_the_released_schemas() {
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
         for release in ["format-2", "format-3", "format-4"] {
-            let schema = fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
+            let schema =
+                std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
             let schema: Value = serde_json::from_slice(&schema).unwrap();
             jsonschema::validate(&schema, &output).unwrap();
         }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::stateright::{get, last_step, path_of};
 #[cfg(feature = "all-tests")]
 use super::user_properties::assert_valid;
-use crate::process::{check_text, fencepost, run, shows, stdout};
+use crate::process::{check_text, fencepost, run, shows};
 use crate::server::{browse, request};
 
 /// One client acquires at 0 and writes 60 times, and the other acquires at 3 s.
@@ -85,7 +85,7 @@ fn every_readable_format_folds_a_busy_loop() {
 #[ignore = "exhaustive"]
 #[cfg(feature = "all-tests")]
 fn machine_readable_formats_have_every_step_in_nanoseconds() {
-    let text = |format| stdout(&run(&format!("check {BUSY} {format}")));
+    let text = |format| crate::process::stdout(&run(&format!("check {BUSY} {format}")));
     let parse = |text: &str| serde_json::from_str::<Value>(text).unwrap();
     let (report, trace, ttl) = (
         text("--format json"),
