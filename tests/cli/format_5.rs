@@ -273,6 +273,15 @@ fn time_that_stops_only_with_three_clients_prevents_a_proof_for_any_number() {
 }
 
 #[test]
+fn a_rule_that_empties_a_queue_lets_time_pass_for_any_number() {
+    let model = model("cli/models/any-emptied-queue");
+    let options = ["--clients", "any", "--property", "grant-overlap"];
+    assert_check(&model, &options, 0, "grant-overlap proved");
+    let endless = model.replace("remove first of line from line", "joined = 3");
+    assert_check(&endless, &options, 3, "may repeat for ever");
+}
+
+#[test]
 fn the_run_of_a_job_fails_on_a_leak_that_fails_the_check() {
     let run = |text: &str| {
         let file = ModelFile::parse("model.toml", text).unwrap();

@@ -114,6 +114,7 @@ impl Closure {
                     candidate.steps.push(InstantStep {
                         edges: [(single, first), (view.singles[actor], after)],
                         is_certain: step.is_certain,
+                        queue: step.queue,
                     });
                 }
                 if let Some(group) = step.action {

@@ -1,5 +1,6 @@
 //! The steps of a view: the compiled model's successor function, on two clients and stand-ins for the hidden ones.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
 use fencepost_compiler::{Compiled, Options};
@@ -104,6 +105,8 @@ pub(super) struct Step {
     pub(super) is_instant: bool,
     /// Whether it is possible whatever the hidden clients are.
     pub(super) is_certain: bool,
+    /// The length of the open queue, compared with that before.
+    pub(super) queue: Ordering,
 }
 
 /// The model of two clients among any number.
@@ -203,6 +206,7 @@ impl Pair {
             violated: self.instance.violated(target),
             is_instant: false,
             is_certain: false,
+            queue: Ordering::Equal,
         }
     }
 
@@ -213,12 +217,14 @@ impl Pair {
         steps: &mut Vec<Step>,
     ) -> Result<(), Unsupported> {
         let Instance { model, codec } = &self.instance;
+        let length = |state: &[u16]| codec.queue.map(|it| it.members(state).len());
         let mut has_duplicates = false;
         let fired = model.fire(group.index, source, &mut |label, target| {
             has_duplicates |= codec.queue.is_some_and(|it| it.has_duplicates(target));
             steps.push(Step {
                 is_instant: label.faults == 0,
                 is_certain: !group.looks_into_queue,
+                queue: length(target).cmp(&length(source)),
                 ..self.step(group.has_actor.then_some(group.index), target)
             });
         });

@@ -3,6 +3,8 @@
 //! Every step in a trap is on a cycle. A cycle may take many clients, but each of them sees it as a cycle of its own
 //! singles. So a step that is on no such cycle, for its actor or for its observer, is in no trap, and neither is its view.
 
+use std::cmp::Ordering;
+
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::DiGraph;
 
@@ -22,6 +24,8 @@ pub(super) struct InstantStep {
     pub(super) edges: [(Id, Id); 2],
     /// Whether it is possible whatever the hidden clients are.
     pub(super) is_certain: bool,
+    /// The length of the open queue, compared with that before.
+    pub(super) queue: Ordering,
 }
 
 /// The candidates must be those of a complete closure.
@@ -29,9 +33,15 @@ pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported>
     while candidates.iter().any(|it| it.is_busy) {
         crate::cancel::checkpoint();
         let component = components(&candidates);
+        // A view does not count the hidden members, so emptying the queue would look like a cycle.
+        let refills = candidates
+            .iter()
+            .flat_map(|it| &it.steps)
+            .any(|it| it.queue.is_gt());
         let recurs = |step: &InstantStep| {
             let mut edges = step.edges.iter();
-            edges.all(|it| component[it.0 as usize] == component[it.1 as usize])
+            (refills || step.queue.is_eq())
+                && edges.all(|it| component[it.0 as usize] == component[it.1 as usize])
         };
         if candidates.iter().flat_map(|it| &it.steps).all(recurs) {
             return Err(Unsupported::new(
