@@ -120,6 +120,9 @@ fn remedies(margin: &Margin, remedies: &Remedies) -> Vec<Line> {
     let unchanged = outcome(&remedies.unchanged);
     let mut lines = vec![Line::Prose(match Verdict::reported(&remedies.unchanged) {
         Verdict::Safe => format!("The configuration already tolerates {target} ({unchanged})."),
+        _ if remedies.attempts.is_empty() => format!(
+            "No setting was tried for {target} ({unchanged}), because no inequality gives a value for a parameter."
+        ),
         _ if proved.is_empty() => {
             format!("No single setting was found that tolerates {target} ({unchanged}).")
         }
