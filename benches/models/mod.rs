@@ -2,6 +2,7 @@
 
 #![allow(unreachable_pub, reason = "each benchmark is a program of its own")]
 
+#[allow(dead_code, reason = "the tests use the rest")]
 #[path = "../../tests/common/mod.rs"]
 mod common;
 
