@@ -54,7 +54,7 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
             format!("the proof for any number does not cover {construct}{place}")
         }
         AbstractionFailure::Imprecise => {
-            "the abstraction for any number allows a violation, which may be spurious or need more clients".to_owned()
+            "the abstraction for any number reaches a violation or a bound, which may be spurious or need more clients".to_owned()
         }
         AbstractionFailure::Limit(limit) => format!("{limit} stopped the proof for any number"),
         AbstractionFailure::Partial(from) => format!("it is also proved for {from} and more"),
