@@ -38,7 +38,7 @@ fn a_copy_of_a_cell_shows_its_leak() {
     let text =
         include_str!("../../soundness/waiters-give-up.toml").replace("within 2", "within patience");
     let file = ModelFile::parse("model.toml", &format!("{text}[parameter]\npatience = 2")).unwrap();
-    let axes = vec![Axis::parse("patience=1..2").unwrap()];
+    let axes = vec![Axis::of_model("patience=1..2", &file).unwrap()];
     let plan = Plan::new(&file, None, &[], axes, &[], &Limits::default()).unwrap();
     let grid = computed(&plan, None);
     let copy = grid.cells()[1];
