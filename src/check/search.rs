@@ -66,7 +66,7 @@ impl Query {
     }
 
     /// Whether one of these properties is searched with the built-in ones.
-    pub(super) fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
+    pub(crate) fn is_in_first(model: &Model, properties: &[PropertyId], id: PropertyId) -> bool {
         id.built_in().is_some()
             || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
     }

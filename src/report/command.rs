@@ -5,7 +5,7 @@ use fencepost_loader::CLIENT_COUNT;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 
-use crate::check::CheckPlan;
+use crate::check::{CheckPlan, Query};
 
 /// The program name and Explorer address to use in suggested commands.
 #[derive(Clone, Debug)]
@@ -51,7 +51,8 @@ impl Invocation {
         plan: &CheckPlan,
         properties: &[PropertyId],
     ) -> String {
-        let is_default = !plan.asked_by_name && properties.iter().all(|it| it.built_in().is_some());
+        let is_in_first = |it: &PropertyId| Query::is_in_first(&plan.model, properties, *it);
+        let is_default = !plan.asked_by_name && properties.iter().all(is_in_first);
         self.command(subcommand, plan, if is_default { &[] } else { properties })
     }
 
