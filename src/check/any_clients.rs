@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use fencepost_search::views;
 use fencepost_search::{Limit, Undecided, Verdict};
-use fencepost_semantics::property::PropertyId;
+use fencepost_semantics::property::{PropertyId, PropertySet};
 use indexmap::{IndexMap, IndexSet};
 
 use super::clients::{AbstractionFailure, ClientFamily, ClientScope};
@@ -15,6 +15,7 @@ use super::place::place;
 use super::plan::CheckPlan;
 use super::result::{Answer, AnyClients, CheckResult, PropertyResult};
 use super::search::{Method, Query};
+use super::status::Status;
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;
@@ -25,15 +26,25 @@ const MOST_ZONES: usize = 300_000;
 
 /// What is known about a property that is proved for the configured number of clients, and violated for none so far.
 struct Open {
-    /// The numbers of clients that need an ordinary search are below this.
-    end: usize,
     /// Whether every proof so far is vacuous. More clients may reach what the property is about.
     is_vacuous: bool,
     /// `None` if the abstraction gave a proof.
     failure: Option<AbstractionFailure>,
+    /// Whether the failure is one that fails only format 5, and no search has met a model error.
+    passes_in_older_file: bool,
     proved: Vec<usize>,
+    /// Whether searches with more clients are pointless.
+    is_finished: bool,
     stopped: Option<(usize, String)>,
     bounds: IndexSet<String>,
+}
+
+impl Open {
+    /// Records a search without a verdict. What stops one with several clients also stops those with more.
+    fn stop(&mut self, count: usize, why: String) {
+        self.stopped = Some((count, why));
+        self.is_finished = count > 1;
+    }
 }
 
 /// Answers a query. The number is a limit on its states, for the case that the user has set no limit.
@@ -55,45 +66,32 @@ pub(super) fn extend<E>(
             row.plan = Arc::clone(same);
         }
     }
-    let in_scope = |id: PropertyId| {
-        id.built_in()
-            .is_some_and(|it| views::PROPERTIES.contains(&it))
-    };
-    for row in check.properties.values_mut() {
-        if plan.asked_by_name
-            && !plan.checks_expectations()
-            && !in_scope(row.id)
-            && row.verdict.is_proof()
-        {
-            row.verdict = Verdict::Unknown(Undecided::AnyClients);
-            row.status = row.plan.status(row.id, &row.verdict, None);
-            row.clients = Some(ClientScope::Undecided {
-                proved: vec![configured],
-                abstraction: AbstractionFailure::Unsupported("this property".to_owned(), None),
-                stopped: None,
-            });
-        }
-    }
-    let asked = check
+    let is_named = plan.asked_by_name && !plan.checks_expectations();
+    // The proof of a goal is a failure, which stands whatever more clients reach.
+    let proofs = check
         .rows()
-        .filter(|it| in_scope(it.id) && it.verdict.is_proof());
+        .filter(|it| it.verdict.is_proof() && !it.info().is_goal());
+    let asked = proofs.filter(|it| is_named || is_covered(it.id));
     let asked: Vec<_> = asked.map(|it| it.id).collect();
     if asked.is_empty() {
         return Ok(());
     }
     let mut all = AnyClients::default();
+    let covered = asked.iter().copied().filter(|it| is_covered(*it));
     let query = Query {
         method: Method::Views(Arc::clone(family)),
-        ..Query::new(plan.model.clone(), asked.clone())
+        ..Query::new(plan.model.clone(), covered.collect())
     };
-    let reused = family.reused_count(&plan.model);
-    let is_uniform = same.is_ok() && reused.is_none();
-    if is_uniform && let Ok(found) = search(&query, None)? {
+    if same.is_ok()
+        && !query.properties.is_empty()
+        && let Ok(found) = search(&query, None)?
+    {
         all.statistics = found.findings.statistics;
         all.limit = found.findings.limit();
         all.views = found.views.unwrap_or_default();
     }
-    let failure = match same {
+    let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
+    let failure = match &same {
         Ok(_) => reused.unwrap_or_else(|| abstraction_failure(&plan, &all)),
         Err(error) => {
             let place = error.origin().zip(error.line_and_column());
@@ -101,33 +99,45 @@ pub(super) fn extend<E>(
             AbstractionFailure::Unsupported("clients that are not identical".to_owned(), place)
         }
     };
-    let end = MOST_CLIENTS.max(configured) + 1;
     let open = asked.into_iter().map(|id| {
-        let is_proved = all.views.proved.contains(query.carrier(id));
-        let bounds = all.views.bounds.iter().map(ToString::to_string);
+        let is_in = |set: PropertySet| id.built_in().is_some_and(|it| set.contains(it));
         let open = Open {
-            end: match is_proved {
-                true => all.views.from,
-                false => end,
-            },
             is_vacuous: check.properties[&id].vacuity().is_some(),
-            failure: (!is_proved).then(|| failure.clone()),
+            failure: match is_covered(id) {
+                true if is_in(all.views.proved) && scaled.is_none() => None,
+                true => Some(failure.clone()),
+                false => Some(AbstractionFailure::Unsupported(
+                    "this property".to_owned(),
+                    None,
+                )),
+            },
+            passes_in_older_file: !is_covered(id) || is_in(all.views.proved_if_time_passes),
             proved: vec![configured],
+            is_finished: false,
             stopped: None,
-            bounds: bounds.collect(),
+            bounds: all.views.bounds.iter().map(ToString::to_string).collect(),
         };
         (id, open)
     });
     let mut open: IndexMap<_, _> = open.collect();
 
-    for count in (1..end).filter(|it| *it != configured && is_uniform) {
+    let family = scaled.as_ref().unwrap_or(family);
+    for count in (1..=MOST_CLIENTS.max(configured)).filter(|it| *it != configured && same.is_ok()) {
         search_with(count, check, family, &mut open, &mut all, search)?;
     }
-    for (id, open) in open {
+    let is_empty = check.empty_check().is_some();
+    for (id, mut open) in open {
+        open.passes_in_older_file &= !is_empty;
         conclude(&mut check.properties[&id], open, &mut all);
     }
     check.any_clients = Some(all);
     Ok(())
+}
+
+/// Whether the abstraction can prove the property.
+fn is_covered(id: PropertyId) -> bool {
+    id.built_in()
+        .is_some_and(|it| views::PROPERTIES.contains(&it))
 }
 
 fn abstraction_failure(plan: &CheckPlan, all: &AnyClients) -> AbstractionFailure {
@@ -153,46 +163,48 @@ fn search_with<E>(
     all: &mut AnyClients,
     search: &mut Searcher<'_, E>,
 ) -> Result<(), E> {
-    // A search that was too large for fewer clients is too large for more.
     let needs_it = |it: &Open| {
-        (count < it.end || it.is_vacuous) && it.stopped.as_ref().is_none_or(|it| it.0 == 1)
+        (count < all.views.from || it.failure.is_some() || it.is_vacuous) && !it.is_finished
     };
     let asked = open.iter().filter(|(_, it)| needs_it(it));
     let asked: Vec<_> = asked.map(|(id, _)| *id).collect();
     if asked.is_empty() {
         return Ok(());
     }
-    let mut stop = |id: &PropertyId, why: String| {
-        open[id].stopped.get_or_insert((count, why));
-    };
     let plan = match check.plan.with_clients(family, count) {
         Ok(plan) => Arc::new(plan),
         Err(error) => {
             let why = format!("the model is invalid ({})", error.title());
-            asked.iter().for_each(|id| stop(id, why.clone()));
+            for id in &asked {
+                open[id].stopped.get_or_insert((count, why.clone()));
+            }
             return Ok(());
         }
-    };
-    let query = Query {
-        method: Method::Local,
-        ..Query::new(plan.model.clone(), asked.clone())
     };
     let most = match plan.model.program.timing {
         Some(_) => MOST_ZONES,
         None => MOST_STATES,
     };
-    let found = match search(&query, Some(most))? {
-        Ok(found) => found,
-        Err(error) => {
-            let why = format!("the model has an error ({})", error.error.title());
-            asked.iter().for_each(|id| stop(id, why.clone()));
-            return Ok(());
+    let mut searches = Vec::new();
+    for mut query in Query::all(&plan.model, &asked) {
+        query.method = Method::Local;
+        match search(&query, Some(most))? {
+            Ok(found) => {
+                all.statistics = all.statistics.plus(found.findings.statistics);
+                let limit = found.findings.limit();
+                all.limit = all.limit.or(limit.filter(|it| *it != Limit::States(most)));
+                searches.push(found);
+            }
+            Err(error) => {
+                let why = format!("the model has an error ({})", error.error.title());
+                for id in &query.properties {
+                    open[id].stop(count, why.clone());
+                    open[id].passes_in_older_file = false;
+                }
+            }
         }
-    };
-    all.statistics = all.statistics.plus(found.findings.statistics);
-    let limit = found.findings.limit();
-    all.limit = all.limit.or(limit.filter(|it| *it != Limit::States(most)));
-    let result = CheckResult::new(&plan, vec![found]);
+    }
+    let result = CheckResult::new(&plan, searches);
     all.searches
         .extend(result.searches.into_iter().map(|it| (count, it)));
     for (id, row) in result.properties {
@@ -205,9 +217,7 @@ fn search_with<E>(
                     check.properties[&id].search = row.search;
                 }
             }
-            Verdict::Unknown(why) => {
-                open[&id].stopped.get_or_insert((count, why.to_string()));
-            }
+            Verdict::Unknown(why) => open[&id].stop(count, why.to_string()),
             Verdict::Violated(_) | Verdict::Reached(_) => {
                 open.shift_remove(&id);
                 let clients = Some(ClientScope::Exactly(count));
@@ -220,24 +230,31 @@ fn search_with<E>(
 
 /// A proof for any number needs the abstraction's, and an ordinary one for each smaller number.
 fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
-    if open.failure.is_none() && (1..open.end).all(|it| open.proved.contains(&it)) {
-        open.bounds.extend(row.search.bounds());
-        if !open.bounds.is_empty() {
-            row.verdict = Verdict::ProvedWithin(open.bounds.iter().cloned().collect());
-        }
-        all.bounds.extend(open.bounds);
-        row.clients = Some(ClientScope::Any);
-    } else {
-        row.verdict = Verdict::Unknown(all.limit.map_or(Undecided::AnyClients, Undecided::Limit));
-        open.proved.sort_unstable();
-        all.bounds.extend(open.bounds);
-        row.clients = Some(ClientScope::Undecided {
-            proved: open.proved,
-            abstraction: open
-                .failure
-                .unwrap_or(AbstractionFailure::Partial(open.end)),
-            stopped: open.stopped,
-        });
+    open.bounds.extend(row.search.bounds());
+    if !open.bounds.is_empty() {
+        row.verdict = Verdict::ProvedWithin(open.bounds.iter().cloned().collect());
     }
+    all.bounds.extend(open.bounds);
     row.status = row.plan.status(row.id, &row.verdict, None);
+    if open.failure.is_none() && (1..all.views.from).all(|it| open.proved.contains(&it)) {
+        row.clients = Some(ClientScope::Any);
+        return;
+    }
+    row.verdict = Verdict::Unknown(all.limit.map_or(Undecided::AnyClients, Undecided::Limit));
+    let status = row.plan.status(row.id, &row.verdict, None);
+    let is_warning = row.plan.model.format.predates_contenders()
+        && open.passes_in_older_file
+        && open.failure.is_some()
+        && all.limit != Some(Limit::Interrupted)
+        && (row.status, status) == (Status::Good, Status::Unknown);
+    row.status = if is_warning { Status::Note } else { status };
+    open.proved.sort_unstable();
+    row.clients = Some(ClientScope::Undecided {
+        proved: open.proved,
+        abstraction: open
+            .failure
+            .unwrap_or(AbstractionFailure::Partial(all.views.from)),
+        stopped: open.stopped,
+        is_warning,
+    });
 }

@@ -8,12 +8,14 @@ use fencepost_search::{Failure, Limit, Limits};
 use fencepost_semantics::property::PropertySet;
 
 /// The configurations that differ only in their number of clients.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct ClientFamily {
     file: ModelFile,
     variant: Option<String>,
     /// Without those that set a number of clients.
     overrides: Vec<Override>,
+    /// A parameter behind `copies` that changes with the number.
+    parameter: Option<String>,
 }
 
 /// The numbers of clients that a verdict is about, in a check that asks for any number.
@@ -28,8 +30,10 @@ pub(crate) enum ClientScope {
         /// The numbers for which it is proved, in order.
         proved: Vec<usize>,
         abstraction: AbstractionFailure,
-        /// The first number whose search gave no verdict, and the reason.
+        /// A number whose search gave no verdict, and the reason.
         stopped: Option<(usize, String)>,
+        /// Whether it passes only because the file is older than format 5.
+        is_warning: bool,
     },
 }
 
@@ -58,31 +62,49 @@ impl ClientFamily {
                 file: file.clone(),
                 variant: variant.map(String::from),
                 overrides: others.cloned().collect(),
+                parameter: None,
             })
         })
     }
 
-    /// Why more clients would be more than further copies of the same one.
-    pub(super) fn reused_count(&self, model: &Model) -> Option<AbstractionFailure> {
+    /// If the parameter behind `copies` has another use: the family in which it follows the number of clients, and why
+    /// the abstraction does not cover that.
+    pub(super) fn with_reused_count(
+        &self,
+        model: &Model,
+    ) -> Option<(ClientFamily, AbstractionFailure)> {
         let (name, place) =
             self.file
                 .reused_count(self.variant.as_deref(), &self.overrides, model)?;
-        Some(AbstractionFailure::Unsupported(
-            format!("another use of `{name}`, the parameter behind `copies`"),
-            Some(place),
+        let construct = format!("another use of `{name}`, the parameter behind `copies`");
+        let family = ClientFamily {
+            parameter: Some(name),
+            ..self.clone()
+        };
+        Some((
+            family,
+            AbstractionFailure::Unsupported(construct, Some(place)),
         ))
     }
 
-    /// The count comes last, as `--clients` does.
-    pub(super) fn overrides(&self, count: usize) -> Vec<Override> {
-        let count = Override::new(CLIENT_COUNT, &count.to_string());
-        [&self.overrides, std::slice::from_ref(&count)].concat()
+    /// The count comes last, as `--clients` does. `None` if no small value of the parameter gives that many clients.
+    pub(super) fn overrides(&self, count: usize) -> Option<Vec<Override>> {
+        let set = |key: &str, value: usize| [Override::new(key, &value.to_string())];
+        let mut others = self.overrides.clone();
+        if let Some(name) = &self.parameter {
+            // The two can differ, as in `copies = "standbys + 1"`.
+            let mut each = (0..=2 * count).map(|it| [&self.overrides[..], &set(name, it)].concat());
+            others = each.find(|it| {
+                self.model(it)
+                    .is_ok_and(|it| it.program.clients.len() == count)
+            })?;
+        }
+        others.extend(set(CLIENT_COUNT, count));
+        Some(others)
     }
 
-    pub(super) fn model(&self, count: usize) -> Result<Model, SpecError> {
-        let model = self
-            .file
-            .model(self.variant.as_deref(), &self.overrides(count));
+    pub(super) fn model(&self, overrides: &[Override]) -> Result<Model, SpecError> {
+        let model = self.file.model(self.variant.as_deref(), overrides);
         model.map_err(fencepost_loader::first)
     }
 
@@ -91,7 +113,7 @@ impl ClientFamily {
         asked: PropertySet,
         limits: &Limits,
     ) -> Result<ViewFindings, Failure> {
-        let program = |count| self.model(count).ok().map(|it| it.program);
+        let program = |count| Some(self.model(&self.overrides(count)?).ok()?.program);
         views::prove(&program, asked, limits)
     }
 }

@@ -130,9 +130,12 @@ impl CheckPlan {
         family: &ClientFamily,
         count: usize,
     ) -> Result<CheckPlan, SpecError> {
+        let overrides = family
+            .overrides(count)
+            .ok_or_else(|| SpecError::new("no value of the parameter was found for this number"))?;
         Ok(CheckPlan {
-            model: family.model(count)?,
-            overrides: family.overrides(count),
+            model: family.model(&overrides)?,
+            overrides,
             any_clients: None,
             ..self.clone()
         })

@@ -262,6 +262,18 @@ impl PropertyResult {
         self.plan.only_warns(self.id, &self.verdict) && !self.is_redundant
             || self.only_lacks_annotation()
             || self.expects_older_belief()
+            || self.only_lacks_proof_for_any()
+    }
+
+    /// Whether it is unknown for any number of clients, for a reason that does not fail an older file.
+    pub(crate) fn only_lacks_proof_for_any(&self) -> bool {
+        matches!(
+            self.clients,
+            Some(ClientScope::Undecided {
+                is_warning: true,
+                ..
+            })
+        )
     }
 
     /// Whether an older file expects no belief without end, and has one that ends in each round.

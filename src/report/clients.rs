@@ -38,6 +38,7 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
         proved,
         abstraction,
         stopped,
+        ..
     } = row.clients.as_ref()?
     else {
         return None;
@@ -60,7 +61,7 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
         AbstractionFailure::Partial(from) => format!("it is also proved for {from} and more"),
     };
     let stopped = stopped.as_ref();
-    let stopped = stopped.map(|(count, why)| format!("; with `--clients {count}`, {why}"));
+    let stopped = stopped.map(|(count, why)| format!("; with {}, {why}", counted(count, "client")));
     Some(printable(&format!(
         "proved for {proved}; {abstraction}{}",
         stopped.unwrap_or_default()

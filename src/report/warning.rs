@@ -31,7 +31,7 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
             row.name()
         ));
     }
-    if row.plan.expectation(row.id).is_some() {
+    if row.plan.expectation(row.id).is_some() && !row.only_lacks_proof_for_any() {
         return Some(format!(
             "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
             row.name(),

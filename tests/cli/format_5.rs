@@ -12,7 +12,9 @@ fn model(path: &str) -> String {
 }
 
 fn in_format_4(model: &str) -> String {
-    model.replace("format  = 5", "format = 4")
+    model
+        .replace("format  = 5", "format = 4")
+        .replace("format = 5", "format = 4")
 }
 
 /// Asserts the exit code and a phrase, and returns the output with its lines unwrapped.
@@ -122,27 +124,60 @@ fn a_property_of_the_model_can_be_called_leaked_lock() {
 }
 
 #[test]
-fn any_number_of_clients_is_unknown_where_it_is_not_covered() {
-    for (name, property, reason) in [
+fn a_lock_that_more_clients_break_fails_both_formats() {
+    for (name, property, code, phrase) in [
         (
             "count-parameter",
             "belief-overlap",
+            1,
+            "--set 'workers=4' --clients 4",
+        ),
+        ("stopped-time", "belief-overlap", 3, "no time can pass"),
+        ("property-not-covered", "stuck-lock", 1, "For 3 clients"),
+    ] {
+        let model = model(&format!("cli/models/any-{name}"));
+        for model in [in_format_4(&model), model] {
+            assert_check(
+                &model,
+                &["--clients", "any", "--property", property],
+                code,
+                phrase,
+            );
+        }
+    }
+}
+
+#[test]
+fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
+    let scaled =
+        model("cli/models/any-count-parameter").replace("caller for 4", "caller for workers + 2");
+    let unread = model("cli/models/any-count-parameter").replace("wait workers", "wait 2");
+    for (model, property, reason) in [
+        (
+            scaled,
+            "belief-overlap",
             "`workers`, the parameter behind `copies` (model.toml:",
         ),
-        ("stopped-time", "belief-overlap", "for ever within one tick"),
         (
-            "property-not-covered",
-            "stuck-lock",
-            "does not cover this property",
+            model("cli/models/any-searched-queue"),
+            "grant-overlap",
+            "for ever within one tick",
         ),
+        (unread, "stuck-lock", "does not cover this property"),
     ] {
-        assert_check(
-            &model(&format!("cli/models/any-{name}")),
-            &["--clients", "any", "--property", property],
-            3,
-            reason,
+        let options = ["--clients", "any", "--property", property];
+        assert_check(&model, &options, 3, reason);
+        let text = assert_check(&in_format_4(&model), &options, 0, reason);
+        assert!(
+            text.contains("is unknown, which does not fail a file of format 4"),
+            "{text}"
         );
+        assert!(text.contains("proved for up to 5 clients"), "{text}");
     }
+}
+
+#[test]
+fn a_comment_is_no_use_of_the_parameter_behind_copies() {
     let unread =
         model("cli/models/any-count-parameter").replace("wait workers", "wait 2 # workers");
     assert_check(

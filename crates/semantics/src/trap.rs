@@ -52,7 +52,7 @@ impl<S: Clone + Eq + Hash> Traps<S> {
         let mut stack = vec![0];
         let cleared: Vec<usize> = loop {
             let Some(from) = stack.pop() else {
-                match transient(&edges, states.len()) {
+                match transient(&edges) {
                     none if none.is_empty() => return Some(states),
                     some => break some,
                 }
@@ -81,15 +81,20 @@ impl<S: Clone + Eq + Hash> Traps<S> {
     }
 }
 
-/// The vertices of all strongly connected components that some edge leaves.
-fn transient(edges: &[(usize, usize)], vertices: usize) -> Vec<usize> {
-    let graph = DiGraph::<(), (), usize>::from_edges(edges.iter().copied());
-    let mut component = vec![0; vertices];
+/// The number of each vertex's strongly connected component, up to the last vertex that has an edge.
+pub fn components(edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
+    let graph = DiGraph::<(), (), usize>::from_edges(edges);
+    let mut numbers = vec![0; graph.node_count()];
     for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
-        for member in members {
-            component[member.index()] = number;
-        }
+        members.iter().for_each(|it| numbers[it.index()] = number);
     }
+    numbers
+}
+
+/// The vertices of all strongly connected components that some edge leaves.
+fn transient(edges: &[(usize, usize)]) -> Vec<usize> {
+    let component = components(edges.iter().copied());
+    let vertices = component.len();
     let mut is_left = vec![false; vertices];
     for (from, to) in edges {
         is_left[component[*from]] |= component[*from] != component[*to];

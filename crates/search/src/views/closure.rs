@@ -11,7 +11,7 @@ use super::effects::{Effects, Move};
 use super::join::Joiner;
 use super::pair::Pair;
 use super::store::{View, Views};
-use super::traps::{self, Candidate, InstantStep};
+use super::traps::{Candidate, InstantStep};
 use crate::cancel;
 use crate::limits::Progress;
 
@@ -29,7 +29,7 @@ pub(super) struct Closure {
     joined: usize,
     rounds: usize,
     /// The views in which time may stop.
-    candidates: Vec<Candidate>,
+    pub(super) candidates: Vec<Candidate>,
 }
 
 impl Closure {
@@ -63,11 +63,7 @@ impl Closure {
             }
             None => {
                 self.join_all()?;
-                let may_grow = self.expanded < self.views.all.len();
-                if !may_grow {
-                    traps::exclude(std::mem::take(&mut self.candidates))?;
-                }
-                Ok(may_grow)
+                Ok(self.expanded < self.views.all.len())
             }
         }
     }

@@ -69,6 +69,8 @@ pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
     /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
     pub proved: PropertySet,
+    /// Those that hold, unless some number of clients keeps time from passing. It includes [`ViewFindings::proved`].
+    pub proved_if_time_passes: PropertySet,
     /// The number of clients in a view. Fewer clients need an ordinary search.
     pub from: usize,
     /// Why the abstraction does not apply to the program.
@@ -236,8 +238,10 @@ fn search(
             let proved = asked
                 .iter()
                 .filter(|it| findings.verdict(*it, &[]).is_proof());
-            result.proved = proved.collect();
+            result.proved_if_time_passes = proved.collect();
             result.cutoffs.extend(findings.cutoffs);
+            traps::exclude(closure.candidates)?;
+            result.proved = result.proved_if_time_passes;
             let queue = given.scope.queue.iter();
             result.assumptions = queue
                 .map(|it| format!("`{}` has room for every client", it.name))

@@ -5,8 +5,7 @@
 
 use std::cmp::Ordering;
 
-use petgraph::algo::kosaraju_scc;
-use petgraph::graph::DiGraph;
+use fencepost_semantics::trap::components;
 
 use super::Unsupported;
 use super::store::Id;
@@ -32,18 +31,17 @@ pub(super) struct InstantStep {
 pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported> {
     while candidates.iter().any(|it| it.is_busy) {
         crate::cancel::checkpoint();
-        let component = components(&candidates);
+        let steps = || candidates.iter().flat_map(|it| &it.steps);
+        let edges = steps().flat_map(|it| it.edges);
+        let component = components(edges.map(|it| (it.0 as usize, it.1 as usize)));
         // A view does not count the hidden members, so emptying the queue would look like a cycle.
-        let refills = candidates
-            .iter()
-            .flat_map(|it| &it.steps)
-            .any(|it| it.queue.is_gt());
+        let refills = steps().any(|it| it.queue.is_gt());
         let recurs = |step: &InstantStep| {
             let mut edges = step.edges.iter();
             (refills || step.queue.is_eq())
                 && edges.all(|it| component[it.0 as usize] == component[it.1 as usize])
         };
-        if candidates.iter().flat_map(|it| &it.steps).all(recurs) {
+        if steps().all(recurs) {
             return Err(Unsupported::new(
                 "rules or handlers that may repeat for ever within one tick",
             ));
@@ -55,15 +53,4 @@ pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported>
         });
     }
     Ok(())
-}
-
-/// The number of each single's strongly connected component.
-fn components(candidates: &[Candidate]) -> Vec<usize> {
-    let steps = candidates.iter().flat_map(|it| &it.steps);
-    let graph = DiGraph::<(), ()>::from_edges(steps.flat_map(|it| it.edges));
-    let mut numbers = vec![0; graph.node_count()];
-    for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
-        members.iter().for_each(|it| numbers[it.index()] = number);
-    }
-    numbers
 }
