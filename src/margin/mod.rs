@@ -326,7 +326,11 @@ impl Margin<'_> {
             .as_configured
             .iter()
             .map(|it| format!("{} as configured", Verdict::reported(it).word()));
-        let phrases: Vec<_> = as_configured
+        let error = self.all_checks().any(|it| it.error.is_some());
+        let phrases: Vec<_> = error
+            .then(|| "stopped by a model error".to_owned())
+            .into_iter()
+            .chain(as_configured)
             .chain(self.intervals().into_iter().map(phrase))
             .chain(configured)
             .chain(

@@ -174,25 +174,34 @@ impl<'a> Plan<'a> {
     /// # Errors
     /// Otherwise.
     pub fn validate(&self, range: Range) -> Result<(), RequestError> {
-        if self.by_name.is_empty() && matches!(self.check_at(range.start), Ok(Some(_))) {
-            return Ok(());
-        }
         let mut near = range.around(range.start, range.from - 1, range.to + 1);
-        let start = near
-            .find(|it| self.check_at(*it).is_ok())
-            .unwrap_or(range.start);
-        // A property may apply only once the fault is allowed.
-        let applies = |value| {
-            let overrides = self.tunable.overrides(value);
-            Request::new(self.file, &overrides, self.by_name).plan(self.variant)?;
-            if self.check_at(value)?.is_none() {
-                let error = SpecError::new("the model has no required property to check");
-                return Err(error.help(["name one with --property"]).into());
-            }
-            Ok(())
+        let (start, check) = match near.find_map(|it| Some((it, self.check_at(it).ok()?))) {
+            Some(valid) => valid,
+            None => (range.start, self.check_at(range.start)?),
         };
-        self.check_at(start)?;
-        applies(start).or_else(|error: RequestError| applies(range.to).map_err(|_| error))
+        // A property may apply only once the fault is allowed.
+        self.validate_properties(start, check).or_else(|error| {
+            let last = self.check_at(range.to);
+            last.and_then(|it| self.validate_properties(range.to, it))
+                .map_err(|_| error)
+        })
+    }
+
+    /// The check of a value must have a property, and all the named ones.
+    fn validate_properties(
+        &self,
+        value: i64,
+        check: Option<CheckPlan>,
+    ) -> Result<(), RequestError> {
+        if !self.by_name.is_empty() {
+            Request::new(self.file, &self.tunable.overrides(value), self.by_name)
+                .plan(self.variant)?;
+        }
+        if check.is_none() {
+            let error = SpecError::new("the model has no required property to check");
+            return Err(error.help(["name one with --property"]).into());
+        }
+        Ok(())
     }
 
     /// The check of one value, if any property is left: one that nothing could violate at this value is left out.

@@ -325,3 +325,44 @@ fn a_duration_for_a_model_in_ticks_suggests_the_timed_variant() {
         assert!(code == 2 && text.contains("`--variant defaults`"), "{text}");
     }
 }
+
+#[test]
+fn a_duration_has_a_term_for_each_clock_that_measures_it() {
+    let model = MODEL.replace("wait work", "wait work + ttl / 2");
+    let (_, text) = run_on(
+        &model,
+        "margin MODEL pause --property belief-overlap --set clock.drift=1%",
+    );
+    assert!(
+        text.contains("pause + ttl / 1.98 + work / 0.99 + 2 steps >= ttl / 1.01"),
+        "{text}"
+    );
+}
+
+#[test]
+fn no_setting_is_tried_if_the_inequality_has_no_parameter() {
+    let model = MODEL
+        .replace(r#"parameter = { ttl = "3s", work = "1s" }"#, "")
+        .replace("if lock.acquire is not none", "lock.acquire\nif yes")
+        .replace(r#"ttl = "ttl""#, r#"ttl = "3s""#)
+        .replace("wait work", "wait any");
+    let (_, text) = run_on(
+        &model,
+        "margin MODEL pause --property belief-overlap --tolerate 8s",
+    );
+    assert!(
+        text.contains("No setting was tried for a pause of 8 s"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_summary_names_a_model_error() {
+    let (code, text) =
+        run("margin tests/cli/models/any-stopped-time.toml client.worker.copies --from 2 --to 3");
+    assert_eq!(code, 2, "{text}");
+    assert!(
+        text.contains("stopped by a model error; safe at 2"),
+        "{text}"
+    );
+}
