@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 
-use fencepost_language::program::{Domain, Program, ThreadId};
+use fencepost_language::program::{Program, ThreadId};
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::interpreter::signal::Activity;
@@ -76,12 +76,12 @@ impl Compiled {
         let first = system.monitor_slots.start;
         Ok(Compiled {
             findings: Findings::new(&system.program),
-            symmetric_clients: match system.monitors.names_clients()
- // Weak fairness names threads.
- || !relaxed.is_empty() && weak_fairness(&system, 0).next().is_some() || system.unpermuted.contains(&Domain::Client)
+            // Weak fairness names threads.
+            symmetric_clients: match !relaxed.is_empty()
+                && weak_fairness(&system, 0).next().is_some()
             {
                 true => Vec::new(),
-                false => symmetry::clients(&system.program),
+                false => symmetry::clients(&system.program, &system.monitors, &system.unpermuted),
             },
             symmetric_services: symmetry::services(&system.program, &system.unpermuted),
             derived: system.derived.iter().map(|it| it.slot).collect(),

@@ -23,20 +23,22 @@ pub fn interchangeable(program: &Program) -> Interchangeable {
     let Ok(Layout { unpermuted, .. }) = Layout::new(program, &monitors, 0) else {
         return Interchangeable::default();
     };
-    let names_clients = monitors.names_clients() || unpermuted.contains(&Domain::Client);
     Interchangeable {
-        clients: if names_clients {
-            Vec::new()
-        } else {
-            clients(program)
-        },
+        clients: clients(program, &monitors, &unpermuted),
         services: services(program, &unpermuted),
     }
 }
 
 /// The sets of two or more interchangeable clients. Each is alone on its node.
-pub(crate) fn clients(program: &Program) -> Vec<Vec<ClientId>> {
-    if distinguishes_clients(program) {
+pub(crate) fn clients(
+    program: &Program,
+    monitors: &Monitors,
+    unpermuted: &[Domain],
+) -> Vec<Vec<ClientId>> {
+    if monitors.names_clients()
+        || unpermuted.contains(&Domain::Client)
+        || distinguishes_clients(program)
+    {
         return Vec::new();
     }
     let mut sets: Vec<Vec<ClientId>> = Vec::new();

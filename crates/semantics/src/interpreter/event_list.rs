@@ -50,14 +50,10 @@ impl Interpreter {
         list.events
     }
 
-    /// Those of them that are a step or a pause of one thread.
+    /// The enabled steps and pauses of one thread, with no choices made. Timers are ignored.
     pub fn steps_and_pauses(&self, state: &State, thread: ThreadId) -> Vec<Event> {
         let mut list = EventList::new(self, state, &[], None);
-        if list
-            .instances(actions, |at, it| list.is_due(at, it))
-            .is_empty()
-            && !state.has_to_arrive(&self.program)
-        {
+        if list.due().is_empty() && !state.has_to_arrive(&self.program) {
             list.act(thread);
             let own = self.program.pauses_of_thread(thread);
             for client in (0..).take(self.program.clients.len()) {
@@ -100,6 +96,11 @@ impl<'a> EventList<'a> {
         }
     }
 
+    /// The internal actions that come before all other events.
+    fn due(&self) -> Vec<Instance> {
+        self.instances(actions, |at, it| self.is_due(at, it))
+    }
+
     fn all(&mut self) {
         if !self.state.has_begun {
             self.with_choices(&Event::Begin {
@@ -107,7 +108,7 @@ impl<'a> EventList<'a> {
             });
             return;
         }
-        let due = self.instances(actions, |at, it| self.is_due(at, it));
+        let due = self.due();
         if due.is_empty() && self.state.has_to_arrive(self.program()) {
             (0..)
                 .take(self.program().clients.len())

@@ -162,7 +162,7 @@ impl Applicability<'_> {
             };
             because(
                 !is_foreign && !is_late(),
-                "every operation that clears a lock looks first whether its caller has it",
+                "every operation that clears a lock checks that its caller has it, and no release can be late",
             )
         })
     }
