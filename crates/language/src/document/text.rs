@@ -87,7 +87,7 @@ impl Location {
     pub fn line_and_column(&self) -> (usize, usize) {
         let before = &self.text.content[..self.span.start];
         let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);
-        let line = before.matches('\n').count() + 1;
+        let line = before.bytes().filter(|it| *it == b'\n').count() + 1;
         let column = before[line_start..].chars().count() + 1;
         (line, column)
     }

@@ -197,9 +197,9 @@ impl Copy for Operand<'_> {}
 impl<'a> Operand<'a> {
     /// This operand and all that are nested in it, in pre-order.
     pub fn subtree(self) -> impl Iterator<Item = Operand<'a>> {
-        let mut stack = vec![self];
+        let (mut root, mut stack) = (Some(self), Vec::new());
         std::iter::from_fn(move || {
-            let next = stack.pop()?;
+            let next = root.take().or_else(|| stack.pop())?;
             stack.extend(next.children().into_iter().rev());
             Some(next)
         })
