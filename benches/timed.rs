@@ -17,7 +17,7 @@ use fencepost_loader::{ModelFile, Override};
 use fencepost_semantics::property::Property;
 use serde_json::Value;
 
-use command::{Fallible, Fencepost};
+use command::{Fallible, Fencepost, median};
 
 const TABLES: [&str; 4] = ["question", "two", "three", "scale"];
 
@@ -241,6 +241,11 @@ fn scale(fencepost: &Fencepost) -> Fallible<()> {
 
 /// The speed and the peak memory of each `defaults` variant, as multiples of those of another executable.
 fn compare(fencepost: &Fencepost, other: &Path, models: &Path) -> Fallible<()> {
+    // Most of a small check's memory is pages of the executable. How many are mapped depends on how the file was written.
+    let directory = tempfile::tempdir()?;
+    let copies = ["before", "after"].map(|it| directory.path().join(it));
+    std::fs::copy(other, &copies[0])?;
+    std::fs::copy(&fencepost.binary, &copies[1])?;
     let row = |name: &str, ratios: &[f64]| {
         let cells = Vec::from_iter(ratios.iter().map(|it| format!("{it:.2}")));
         println!("| {name} | {} |", cells.join(" | "));
@@ -256,14 +261,7 @@ fn compare(fencepost: &Fencepost, other: &Path, models: &Path) -> Fallible<()> {
         let (path, mut ratios) = (path.to_string_lossy(), Vec::new());
         for words in [&["check", &path][..], &["margin", &path, "pause"]] {
             let arguments = [words, &["--variant=defaults", "--threads=1"]].concat();
-            let mut older = Command::new(other);
-            older.args(&arguments);
-            let before = command::Run::of(&mut [older])?;
-            let after = command::Run::of(&mut [fencepost.command(arguments)])?;
-            if before.exit_code != after.exit_code {
-                return Err(format!("the exit codes of {words:?} differ").into());
-            }
-            ratios.extend([before.seconds / after.seconds, after.bytes / before.bytes]);
+            ratios.extend(median_ratios(&copies, &arguments)?);
         }
         row(&format!("`{system}`"), &ratios);
         all.push(ratios);
@@ -275,4 +273,23 @@ fn compare(fencepost: &Fencepost, other: &Path, models: &Path) -> Fallible<()> {
     let mean = |at: usize| (all.iter().map(|it| it[at].ln()).sum::<f64>() / all.len() as f64).exp();
     row("Geometric mean", &Vec::from_iter((0..columns).map(mean)));
     Ok(())
+}
+
+/// The speed and the memory of the second executable, over as many rounds as begin within five seconds.
+fn median_ratios(executables: &[PathBuf; 2], arguments: &[&str]) -> Fallible<[f64; 2]> {
+    let run = |executable| {
+        let mut command = Command::new(executable);
+        command.args(arguments);
+        command::Run::of(&mut [command])
+    };
+    let (mut rounds, mut seconds) = (Vec::new(), 0.0);
+    while seconds < 5.0 {
+        let (before, after) = (run(&executables[0])?, run(&executables[1])?);
+        if before.exit_code != after.exit_code {
+            return Err(format!("the exit codes of {arguments:?} differ").into());
+        }
+        rounds.push([before.seconds / after.seconds, after.bytes / before.bytes]);
+        seconds += before.seconds + after.seconds;
+    }
+    Ok([0, 1].map(|at| median(&rounds, |it| it[at])))
 }

@@ -23,7 +23,7 @@ pub(crate) struct Fencepost {
     /// The executable to measure, such as a release build or an older version
     #[arg(long, value_name = "PATH", default_value = env!("CARGO_BIN_EXE_fencepost"))]
     #[arg(value_parser = |path: &str| std::path::absolute(path))]
-    binary: PathBuf,
+    pub(crate) binary: PathBuf,
 }
 
 impl Fencepost {
@@ -88,4 +88,11 @@ impl Run {
         serde_json::from_str(&self.output)
             .map_err(|error| format!("no JSON report: {error}").into())
     }
+}
+
+/// The median of a figure over the rounds. For a ratio, that is the median of the rounds' ratios.
+pub(crate) fn median<T>(rounds: &[T], figure: impl Fn(&T) -> f64) -> f64 {
+    let mut values: Vec<_> = rounds.iter().map(figure).collect();
+    values.sort_by(f64::total_cmp);
+    values[(values.len() - 1) / 2].midpoint(values[values.len() / 2])
 }

@@ -6,8 +6,8 @@ use fencepost_semantics::property::Property;
 use serde_json::Value;
 
 use crate::Options;
-use crate::command::{Fallible, Fencepost, Run};
-use crate::table::{self, count, median, range};
+use crate::command::{Fallible, Fencepost, Run, median};
+use crate::table::{self, count, range};
 
 pub(crate) fn systems(options: &Options) -> Fallible<()> {
     let names = variants_by_system(&options.fencepost)?.into_iter();

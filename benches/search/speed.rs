@@ -1,9 +1,9 @@
 //! The tables that compare the times of two searches.
 
 use crate::check::{Check, SAFETY};
-use crate::command::{Fallible, Run};
+use crate::command::{Fallible, Run, median};
 use crate::spin::Verifier;
-use crate::table::{self, count, median, range};
+use crate::table::{self, count, range};
 use crate::{Options, models};
 
 pub(crate) fn against_spin(options: &Options) -> Fallible<()> {

@@ -1,7 +1,7 @@
 //! The cost of the symbolic attempt where it gives up, and a model that needs it.
 
 use crate::check::Check;
-use crate::command::Fallible;
+use crate::command::{Fallible, median};
 use crate::{Options, table};
 
 const ABANDONED: [&str; 2] = [
@@ -33,9 +33,9 @@ pub(crate) fn against_explicit(options: &Options) -> Fallible<()> {
                 .iter()
                 .map(|it| Some(it.0.run.seconds / it.1.as_ref()?.run.seconds));
             let ratios: Option<Vec<_>> = ratios.collect();
-            let ratio = ratios.map(|all| format!("{:.2}", table::median(&all, |it| *it)));
+            let ratio = ratios.map(|all| format!("{:.2}", median(&all, |it| *it)));
             let states = table::count(rounds[0].0.states);
-            let seconds = table::median(&rounds, |it| it.0.run.seconds);
+            let seconds = median(&rounds, |it| it.0.run.seconds);
             Ok((
                 format!("{states} | {seconds:.1} | {}", ratio.unwrap_or_default()),
                 (),

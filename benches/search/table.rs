@@ -30,13 +30,6 @@ pub(crate) fn print<T>(
     }
 }
 
-/// The median of a figure over the rounds. For a ratio, that is the median of the rounds' ratios.
-pub(crate) fn median<T>(rounds: &[T], figure: impl Fn(&T) -> f64) -> f64 {
-    let mut values: Vec<_> = rounds.iter().map(figure).collect();
-    values.sort_by(f64::total_cmp);
-    values[(values.len() - 1) / 2].midpoint(values[values.len() / 2])
-}
-
 /// The least and the greatest figure.
 pub(crate) fn range(figures: &[f64]) -> (f64, f64) {
     let extreme = |pick: fn(f64, f64) -> f64| figures.iter().copied().fold(f64::NAN, pick);

@@ -23,7 +23,8 @@ pub fn measure(commands: &mut [Command]) -> io::Result<Measured> {
         children.push((command.stdout(file.try_clone()?).spawn()?, 0, None));
     }
     while children.iter().any(|it| it.2.is_none()) {
-        std::thread::sleep(Duration::from_millis(5));
+        // Adds at most 1% to the time.
+        std::thread::sleep(Duration::from_millis(5).min(begin.elapsed() / 100));
         for (child, peak, status) in children.iter_mut().filter(|it| it.2.is_none()) {
             *peak = peak_bytes(child.id()).unwrap_or(*peak);
             *status = child.try_wait()?;
