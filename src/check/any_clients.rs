@@ -66,12 +66,11 @@ pub(super) fn extend<E>(
             row.plan = Arc::clone(same);
         }
     }
-    let is_named = plan.asked_by_name && !plan.checks_expectations();
     // The proof of a goal is a failure, which stands whatever more clients reach.
     let proofs = check
         .rows()
         .filter(|it| it.verdict.is_proof() && !it.info().is_goal());
-    let asked = proofs.filter(|it| is_named || is_covered(it.id));
+    let asked = proofs.filter(|it| plan.asked_by_name || is_covered(it.id));
     let asked: Vec<_> = asked.map(|it| it.id).collect();
     if asked.is_empty() {
         return Ok(());
@@ -128,6 +127,7 @@ pub(super) fn extend<E>(
     let is_empty = check.empty_check().is_some();
     for (id, mut open) in open {
         open.passes_in_older_file &= !is_empty;
+        check.properties[&id].plan = Arc::clone(&plan);
         conclude(&mut check.properties[&id], open, &mut all);
     }
     check.any_clients = Some(all);
@@ -167,7 +167,12 @@ fn search_with<E>(
         (count < all.views.from || it.failure.is_some() || it.is_vacuous) && !it.is_finished
     };
     let asked = open.iter().filter(|(_, it)| needs_it(it));
-    let asked: Vec<_> = asked.map(|(id, _)| *id).collect();
+    // Progress and user properties may need all the configured clients.
+    let is_more = count > check.plan.model.program.clients.len();
+    let asked: Vec<_> = asked
+        .map(|(id, _)| *id)
+        .filter(|id| is_more || is_covered(*id))
+        .collect();
     if asked.is_empty() {
         return Ok(());
     }

@@ -77,10 +77,11 @@ impl ClientFamily {
             self.file
                 .reused_count(self.variant.as_deref(), &self.overrides, model)?;
         let construct = format!("another use of `{name}`, the parameter behind `copies`");
-        let family = ClientFamily {
-            parameter: Some(name),
-            ..self.clone()
-        };
+        let mut family = self.clone();
+        family
+            .overrides
+            .retain(|it| it.key().trim_start_matches("parameter.") != name);
+        family.parameter = Some(name);
         Some((
             family,
             AbstractionFailure::Unsupported(construct, Some(place)),

@@ -172,8 +172,46 @@ fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
             text.contains("is unknown, which does not fail a file of format 4"),
             "{text}"
         );
-        assert!(text.contains("proved for up to 5 clients"), "{text}");
+        assert!(text.contains(" 5 clients; "), "{text}");
     }
+}
+
+#[test]
+fn commands_repeat_a_result_for_any_number() {
+    let options = ["--clients", "any", "--set", "workers=3"];
+    assert_check(
+        &model("cli/models/any-count-parameter"),
+        &options,
+        1,
+        "model.toml --set 'workers=4' --clients 4",
+    );
+    let options = [
+        "--clients",
+        "any",
+        "--property",
+        "grant-overlap",
+        "--format",
+        "github",
+    ];
+    assert_check(
+        &model("cli/models/any-searched-queue"),
+        &options,
+        3,
+        "--clients any --property grant-overlap",
+    );
+}
+
+#[test]
+fn a_named_property_of_a_variant_for_any_number_is_searched_with_more_clients() {
+    let variant =
+        "\n[[variant]]\nname = 'all'\nset.clients = 'any'\nexpect.stuck-lock = 'proved'\n";
+    let model = model("cli/models/any-property-not-covered") + variant;
+    assert_check(
+        &model,
+        &["--property", "stuck-lock"],
+        1,
+        "violated for 3 clients",
+    );
 }
 
 #[test]
