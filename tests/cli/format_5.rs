@@ -5,7 +5,7 @@ use fencepost::search::{Fast, Limits};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
-use crate::process::{check_text, shows, words};
+use crate::process::{check_text, shows, stderr, words};
 
 fn model(path: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/{path}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -383,4 +383,24 @@ fn an_older_file_with_many_holders_keeps_its_exit_code() {
     let only = ["--property", "belief-without-end"];
     assert_check(&model, &only, 3, "more locks and clients");
     assert_check(&in_format_4(&model), &only, 0, "more locks and clients");
+}
+
+#[test]
+fn a_variant_without_a_step_is_not_checked_with_a_silent_default() {
+    let model = model("cli/models/variant-without-a-step");
+    let error = check_text(&model, &["--variant", "tight"]);
+    assert_eq!(error.status.code(), Some(2));
+    assert!(stderr(&error).contains("requires `time.step`"));
+    assert_check(
+        &model,
+        &["--variant", "tight", "--set", "time.step=10ms"],
+        1,
+        "belief-overlap violated",
+    );
+    assert_check(
+        &in_format_4(&model),
+        &["--variant", "tight"],
+        0,
+        "nothing sets `time.step`",
+    );
 }

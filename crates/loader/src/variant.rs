@@ -10,6 +10,7 @@ use fencepost_semantics::property::{Property, PropertyId};
 
 use super::expectation::{self, Bounds, Expectation, Expected};
 use super::model::Model;
+use super::remarks::Warning;
 use super::variant_kind::VariantKind;
 use super::{FileFormat, form, keys, short};
 
@@ -36,7 +37,7 @@ pub struct Variant {
     /// The column of its first character in that line, from 1.
     pub column: usize,
     pub(super) settings: Vec<Entry>,
-    /// The model that was built to validate it; absent if it has errors.
+    /// The model that was built to validate it; absent if it has errors, or needs a step.
     pub(super) model: Option<Model>,
 }
 
@@ -148,8 +149,25 @@ fn read<'a>(
             .filter(|(_, it)| it.expected.is_none());
         model.expected_unknown = unknown.filter_map(|(id, _)| id.built_in()).collect();
     }
-    variant.model = found;
+    variant.model = match found {
+        Some(model) if model.program.timing.is_some() && changed.entry("time").is_none() => {
+            with_assumed_step(model, node)
+        }
+        found => found,
+    };
     Some((variant, field.node))
+}
+
+/// A variant that leaves `time.step` to the command line is validated with 1 ns. Only an older file is checked with that.
+fn with_assumed_step(mut model: Model, variant: &Node) -> Option<Model> {
+    let (line, column) = variant.place.line_and_column();
+    model.warnings.push(Warning {
+        origin: variant.place.text().origin.clone(),
+        line,
+        column,
+        message: "nothing sets `time.step`, so a step takes at most 1 ns, which can hide violations; set it, as in `\"time.step\" = \"10ms\"`".to_owned(),
+    });
+    model.format.predates_contenders().then_some(model)
 }
 
 fn kind(field: &Field<'_>, format: FileFormat) -> Result<VariantKind, SpecError> {
