@@ -81,7 +81,11 @@ pub(super) fn extend<E>(
         method: Method::Views(Arc::clone(family)),
         ..Query::new(plan.model.clone(), covered.collect())
     };
+    let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
+    // With a reused count the views prove nothing, and only decide whether an older file passes.
+    let needs_views = reused.is_none() || plan.model.format.predates_contenders();
     if same.is_ok()
+        && needs_views
         && !query.properties.is_empty()
         && let Ok(found) = search(&query, None)?
     {
@@ -89,7 +93,6 @@ pub(super) fn extend<E>(
         all.limit = found.findings.limit();
         all.views = found.views.unwrap_or_default();
     }
-    let (scaled, reused) = family.with_reused_count(&plan.model).unzip();
     let failure = match &same {
         Ok(_) => reused.unwrap_or_else(|| abstraction_failure(&plan, &all)),
         Err(error) => {
