@@ -138,7 +138,7 @@ impl Margin<'_> {
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
         let target = self.remedies.as_ref().map(|it| &it.unchanged);
-        if self.all_checks().any(|it| it.error.is_some()) {
+        if self.has_model_error() {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
             || self.values(Verdict::Unknown).next().is_some()
@@ -197,6 +197,10 @@ impl Margin<'_> {
             .values()
             .all(|it| severity(it) < severity(check));
         is_worst.then_some(check)
+    }
+
+    fn has_model_error(&self) -> bool {
+        self.all_checks().any(|it| it.error.is_some())
     }
 
     fn cut_off(&self) -> Option<Limit> {
@@ -326,8 +330,8 @@ impl Margin<'_> {
             .as_configured
             .iter()
             .map(|it| format!("{} as configured", Verdict::reported(it).word()));
-        let error = self.all_checks().any(|it| it.error.is_some());
-        let phrases: Vec<_> = error
+        let phrases: Vec<_> = self
+            .has_model_error()
             .then(|| "stopped by a model error".to_owned())
             .into_iter()
             .chain(as_configured)
