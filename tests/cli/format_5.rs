@@ -152,18 +152,25 @@ fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
     let scaled =
         model("cli/models/any-count-parameter").replace("caller for 4", "caller for workers + 2");
     let unread = model("cli/models/any-count-parameter").replace("wait workers", "wait 2");
-    for (model, property, reason) in [
+    for (model, property, reason, counts) in [
         (
             scaled,
             "belief-overlap",
             "`workers`, the parameter behind `copies` (model.toml:",
+            "up to 5",
         ),
         (
             model("cli/models/any-searched-queue"),
             "grant-overlap",
             "for ever within one tick",
+            "up to 5",
         ),
-        (unread, "stuck-lock", "does not cover this property"),
+        (
+            unread,
+            "stuck-lock",
+            "does not cover this property",
+            "2, 3, 4, 5",
+        ),
     ] {
         let options = ["--clients", "any", "--property", property];
         assert_check(&model, &options, 3, reason);
@@ -172,7 +179,10 @@ fn a_correct_lock_without_a_proof_for_any_number_only_warns_in_format_4() {
             text.contains("is unknown, which does not fail a file of format 4"),
             "{text}"
         );
-        assert!(text.contains(" 5 clients; "), "{text}");
+        assert!(
+            text.contains(&format!("proved for {counts} clients; ")),
+            "{text}"
+        );
     }
 }
 
