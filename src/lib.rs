@@ -54,10 +54,11 @@
 //! hidden. The `fencepost-*` crates are internal; do not depend on them directly.
 
 mod api;
+mod cli;
 mod compat;
 mod resolve;
 
-// Public for the command line, and for programs written against 0.1.0.
+// Public only for programs written against earlier releases. New items in them are `pub(crate)`.
 #[doc(hidden)]
 pub mod audit;
 #[doc(hidden)]
@@ -85,6 +86,8 @@ pub use api::counterexample::Counterexample;
 pub use api::error::{Error, ErrorKind};
 pub use api::report::Report;
 pub use api::verdict::Verdict;
+#[doc(hidden)]
+pub use cli::run_command_line;
 #[doc(hidden)]
 pub use compat::*;
 #[doc(inline)]

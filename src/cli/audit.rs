@@ -6,15 +6,15 @@ use std::time::Instant;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use fencepost::audit::{Request, ci, html, json, text};
-use fencepost::report::formats::test_suite::{self, Suite};
-use fencepost::report::sanitise::Sanitised;
 use fencepost_audit::{Alias, Dialect, Error, Property, Unit, Zone};
 use fencepost_trace::escape::printable;
 
 use super::output::wants_color;
 use super::outputs::{Format, Outputs, base, error_page};
 use super::{CliError, CliResult};
+use crate::audit::{Request, ci, html, json, text};
+use crate::report::formats::test_suite::{self, Suite};
+use crate::report::sanitise::Sanitised;
 
 /// Check the logs of a real lock, or a Jepsen history
 ///

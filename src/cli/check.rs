@@ -4,9 +4,6 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost::check::{CheckPlan, CheckResult, Conclusion, Request};
-use fencepost::report::ReportOptions;
-use fencepost::report::formats::text;
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
@@ -20,6 +17,9 @@ use super::search_args::SearchArgs;
 use super::trace_args::TraceArgs;
 use super::watch::{self, Revision};
 use super::{CliError, CliResult};
+use crate::check::{CheckPlan, CheckResult, Conclusion, Request};
+use crate::report::ReportOptions;
+use crate::report::formats::text;
 
 /// Check a model's properties over all schedules
 ///
@@ -143,7 +143,7 @@ impl Check {
             &self.models
         };
         let (mut files, mut failures) = (Vec::new(), Vec::new());
-        for model in models.iter().flat_map(|it| fencepost::resolve_each(it)) {
+        for model in models.iter().flat_map(|it| crate::resolve_each(it)) {
             match model {
                 Ok(file) => files.push(file),
                 Err(failure) => failures.push(failure),

@@ -1,14 +1,14 @@
 //! Converts model, planning and search errors into rendered command errors.
 
-use fencepost::LoadError;
-use fencepost::check::{PlanError, rendered};
-use fencepost::report::formats::text;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_loader::{Model, ModelFile, SpecError};
 use fencepost_search::{Cause, Failure};
 
 use super::CliError;
 use super::output::wants_color_in_errors;
+use crate::LoadError;
+use crate::check::{PlanError, rendered};
+use crate::report::formats::text;
+use crate::report::sanitise::Sanitised;
 
 pub(super) fn spec_error(error: SpecError) -> CliError {
     diagnostic(|color| error.render(color))

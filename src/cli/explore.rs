@@ -10,10 +10,6 @@ use std::{path, slice, thread};
 
 use anstream::adapter::strip_str;
 use clap::Args;
-use fencepost::check::{CheckPlan, CheckResult, Conclusion, Request};
-use fencepost::explore::{self, Address, Reloadable, Server, Stateright};
-use fencepost::report::ReportOptions;
-use fencepost::report::formats::{links, text};
 use fencepost_semantics::property::PropertyId;
 use tempfile::TempDir;
 
@@ -25,6 +21,10 @@ use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::watch::{Revision, Watch, is_on_disk};
 use super::{CliError, CliResult};
+use crate::check::{CheckPlan, CheckResult, Conclusion, Request};
+use crate::explore::{self, Address, Reloadable, Server, Stateright};
+use crate::report::ReportOptions;
+use crate::report::formats::{links, text};
 
 /// Browse a model's states and counterexamples
 ///

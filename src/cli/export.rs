@@ -3,8 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use fencepost::check::{Query, Request};
-use fencepost::report::formats::files::place;
 use fencepost_language::program::Program;
 use fencepost_loader::{DEFAULT_MODEL, ModelFile};
 use fencepost_promela::Head;
@@ -15,6 +13,8 @@ use super::model_args::{ModelArgs, one_model};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
+use crate::check::{Query, Request};
+use crate::report::formats::files::place;
 
 /// Export a model as Promela, for SPIN
 ///

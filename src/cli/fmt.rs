@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_language::document::read;
 use fencepost_loader::SpecError;
 use fencepost_loader::formatted::{self, Difference, Formatted};
@@ -12,6 +11,7 @@ use fencepost_trace::escape::printable;
 use super::errors::{spec_error, spec_errors};
 use super::output::{emit, emit_encoded};
 use super::{CliError, CliResult, write};
+use crate::report::sanitise::Sanitised;
 
 const STDIN: &str = "-";
 

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use fencepost::report::Invocation;
+use crate::report::Invocation;
 
 pub(super) fn default_address() -> SocketAddr {
     SocketAddr::from(([127, 0, 0, 1], 3000))

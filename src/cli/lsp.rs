@@ -4,13 +4,13 @@ use std::io::{self, BufReader};
 use std::time::Duration;
 
 use clap::Args;
-use fencepost::PropertyId;
-use fencepost::check::{Budget, PlanError, Query, Request, RuntimeError};
 use fencepost_loader::ModelFile;
 use fencepost_lsp::{Ending, Host, serve};
 use fencepost_search::{Fast, Limits};
 
 use super::{CliError, CliResult};
+use crate::PropertyId;
+use crate::check::{Budget, PlanError, Query, Request, RuntimeError};
 
 const MANUAL: &[&str] = &[
     include_str!("../../docs/reference/language.md"),

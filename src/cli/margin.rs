@@ -1,9 +1,6 @@
 //! `fencepost margin`: finds the value of one key at which the verdict changes.
 
 use clap::Args;
-use fencepost::margin::{self, Plan};
-use fencepost::report::ReportOptions;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
@@ -13,6 +10,9 @@ use super::output::{emit, painted, wants_color};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
+use crate::margin::{self, Plan};
+use crate::report::ReportOptions;
+use crate::report::sanitise::Sanitised;
 
 /// Find the value of one key at which the verdict changes
 ///

@@ -43,6 +43,7 @@ use result::{CliError, CliResult};
 #[derive(Parser)]
 #[command(
     name = "fencepost",
+    bin_name = "fencepost",
     version,
     about = "A model checker for distributed locks",
     long_about = "Explores every schedule of a distributed lock, its clients and the resource they \
@@ -96,7 +97,8 @@ fn read() -> Result<Cli, clap::Error> {
     })
 }
 
-pub(crate) fn main() -> ExitCode {
+/// Runs the `fencepost` command with the arguments of this process.
+pub fn run_command_line() -> ExitCode {
     output::silence_panics();
     let subcommand = match read() {
         Ok(cli) => cli.subcommand,

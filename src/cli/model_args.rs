@@ -125,7 +125,7 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 }
 
 pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, CliError> {
-    let files = fencepost::resolve(argument).map_err(spec_errors)?;
+    let files = crate::resolve(argument).map_err(spec_errors)?;
     match <[ModelFile; 1]>::try_from(files) {
         Ok([file]) => Ok(file),
         Err(files) => Err(CliError::InvalidInput(format!(

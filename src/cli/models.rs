@@ -4,9 +4,6 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use fencepost::catalogue;
-use fencepost::report::catalogue as report;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::Property;
@@ -15,6 +12,9 @@ use super::errors::{spec_error, spec_errors};
 use super::model_args::{ModelArgs, one_model};
 use super::output::emit;
 use super::{CliError, CliResult};
+use crate::catalogue;
+use crate::report::catalogue as report;
+use crate::report::sanitise::Sanitised;
 
 /// List the built-in models, or show one of them
 ///

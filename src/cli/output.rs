@@ -9,12 +9,12 @@ use std::process::ExitCode;
 use std::sync::Mutex;
 
 use anstream::{AutoStream, ColorChoice};
-use fencepost::check::Conclusion;
-use fencepost::report::ReportOptions;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_language::document::encoding::Encoding;
 
 use super::result::{CliError, INVALID_INPUT};
+use crate::check::Conclusion;
+use crate::report::ReportOptions;
+use crate::report::sanitise::Sanitised;
 
 /// Respects `NO_COLOR` and `CLICOLOR`.
 pub(super) fn wants_color() -> bool {

@@ -4,17 +4,17 @@ use std::path::{Path, PathBuf};
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
-use fencepost::LoadError;
-use fencepost::check::{CheckResult, Conclusion, rendered};
-use fencepost::report::ReportOptions;
-use fencepost::report::formats::files::place;
-use fencepost::report::formats::{github, json, junit, text};
-use fencepost::report::html;
-use fencepost::report::sanitise::Sanitised;
 
 use super::errors::spec_errors;
 use super::output::{emit, emit_stderr, painted};
 use super::{CliError, write};
+use crate::LoadError;
+use crate::check::{CheckResult, Conclusion, rendered};
+use crate::report::ReportOptions;
+use crate::report::formats::files::place;
+use crate::report::formats::{github, json, junit, text};
+use crate::report::html;
+use crate::report::sanitise::Sanitised;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Format {

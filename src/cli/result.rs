@@ -1,6 +1,6 @@
 //! The result and error types of subcommands.
 
-use fencepost::report::sanitise::Sanitised;
+use crate::report::sanitise::Sanitised;
 
 pub(super) const INVALID_INPUT: u8 = 2;
 

@@ -1,10 +1,6 @@
 //! `fencepost run`: executes one schedule file and reports its violations.
 
 use clap::Args;
-use fencepost::PropertyId;
-use fencepost::check::Conclusion;
-use fencepost::report::{ReportOptions, schedule as report};
-use fencepost::schedule::catalogue;
 use fencepost_language::document::SpecError;
 
 use super::CliResult;
@@ -13,6 +9,10 @@ use super::invocation::invocation;
 use super::model_args::OverrideArgs;
 use super::output::{emit, painted, wants_color};
 use super::property_arg::PropertyName;
+use crate::PropertyId;
+use crate::check::Conclusion;
+use crate::report::{ReportOptions, schedule as report};
+use crate::schedule::catalogue;
 
 /// Execute one schedule and report its violations
 ///

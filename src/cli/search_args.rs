@@ -9,8 +9,6 @@ use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost::check::CheckPlan;
-use fencepost::search::Engine;
 use fencepost_language::document::{duration, read};
 use fencepost_search::fast::{Fast, Reductions};
 use fencepost_search::parallel::cluster::Cluster;
@@ -22,6 +20,8 @@ use super::outputs::name;
 use super::session::{Backend, Session};
 use super::watch::Revision;
 use super::{CliError, ctrl_c};
+use crate::check::CheckPlan;
+use crate::search::Engine;
 
 #[derive(Args)]
 #[command(next_help_heading = "Search options")]
@@ -241,7 +241,7 @@ impl SearchArgs {
         match self.engine {
             EngineKind::Plain => Box::new(Reference),
             EngineKind::Stateright => Box::new(StaterightBfs { threads }),
-            EngineKind::Fast => Box::new(fencepost::search::Fast {
+            EngineKind::Fast => Box::new(crate::search::Fast {
                 threads,
                 reductions: self.reductions(),
             }),

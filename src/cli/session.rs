@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use fencepost::check::{Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError};
 use fencepost_search::fast::Distributed;
 use fencepost_search::parallel::cluster::ClusterSession;
 use fencepost_search::{Abort, Engine, Fast, Findings, Limits, Pass};
@@ -12,6 +11,7 @@ use super::errors::{cluster_error, search_error};
 use super::output::emit_stderr;
 use super::progress::Progress;
 use super::{CliError, CliResult};
+use crate::check::{Answer, Budget, CheckPlan, CheckResult, Conclusion, Query, RuntimeError};
 
 pub(super) struct Session {
     backend: Backend,

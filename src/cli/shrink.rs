@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use fencepost::check::{CheckPlan, Search};
+use crate::check::{CheckPlan, Search};
 use fencepost_language::document::Override;
 use fencepost_language::document::wording::listed;
 use fencepost_loader::ModelFile;

@@ -1,10 +1,6 @@
 //! `fencepost study`: prints the computed sections of the study guide.
 
 use clap::Args;
-use fencepost::check::Conclusion;
-use fencepost::report::ReportOptions;
-use fencepost::report::sanitise::Sanitised;
-use fencepost::study::{self, SearchOptions, Section, StudyError};
 use fencepost_search::Limit;
 
 use super::invocation::invocation;
@@ -12,6 +8,10 @@ use super::output::{emit, painted, wants_color};
 use super::progress::Progress;
 use super::search_args::SearchArgs;
 use super::{CliError, CliResult};
+use crate::check::Conclusion;
+use crate::report::ReportOptions;
+use crate::report::sanitise::Sanitised;
+use crate::study::{self, SearchOptions, Section, StudyError};
 
 /// Reproduce the study guide's claims and extend them by exhaustive search
 ///

@@ -4,10 +4,6 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use clap::Args;
-use fencepost::report::sanitise::Sanitised;
-use fencepost::sweep::{
-    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, Target, picture,
-};
 use fencepost_search::Limits;
 use fencepost_semantics::property::PropertyId;
 
@@ -18,6 +14,10 @@ use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
 use super::{CliError, CliResult};
+use crate::report::sanitise::Sanitised;
+use crate::sweep::{
+    self, Axis, CellFailure, Formula, Plan, Prediction, SweepOptions, SweepReport, Target, picture,
+};
 
 /// Check a model for every value of one or two numeric parameters
 ///

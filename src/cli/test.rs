@@ -5,16 +5,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost::report::formats::annotation::{Annotation, Severity};
-use fencepost::report::formats::files::place;
-use fencepost::report::formats::test_suite::{self, Outcome, Problem, Suite};
-use fencepost::report::html::findings;
-use fencepost::report::sanitise::Sanitised;
 use fencepost_harness::{Case, Options, Report, Status};
 
 use super::outputs::{Format, Outputs, base, error_page};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, write};
+use crate::report::formats::annotation::{Annotation, Severity};
+use crate::report::formats::files::place;
+use crate::report::formats::test_suite::{self, Outcome, Problem, Suite};
+use crate::report::html::findings;
+use crate::report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 

@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use clap::builder::PossibleValuesParser;
-use fencepost::check::{CheckResult, Conclusion};
-use fencepost::report::formats::{files, schedules};
-use fencepost::report::sanitise::Sanitised;
-use fencepost::report::{Invocation, TraceFormat};
 
 use super::CliError;
 use super::output::{emit, emit_stderr};
 use super::write;
+use crate::check::{CheckResult, Conclusion};
+use crate::report::formats::{files, schedules};
+use crate::report::sanitise::Sanitised;
+use crate::report::{Invocation, TraceFormat};
 
 const STANDARD_OUTPUT: &str = "-";
 

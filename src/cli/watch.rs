@@ -11,7 +11,6 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant, SystemTime};
 use std::{fs, thread};
 
-use fencepost::check::Conclusion;
 use fencepost_language::document::read;
 use fencepost_loader::Override;
 use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
@@ -19,6 +18,7 @@ use notify::{Event, RecommendedWatcher, RecursiveMode, Watcher};
 use super::errors::spec_errors;
 use super::output::emit_stderr;
 use super::{CliError, CliResult, ctrl_c};
+use crate::check::Conclusion;
 
 /// How long the files must stay the same before a save counts as complete.
 const SETTLE_TIME: Duration = Duration::from_millis(100);
@@ -35,7 +35,7 @@ pub(super) fn repeat(
 ) -> CliResult {
     if !models.iter().any(|it| is_on_disk(Path::new(it))) {
         for model in models {
-            fencepost::resolve(model).map_err(spec_errors)?;
+            crate::resolve(model).map_err(spec_errors)?;
         }
         return Err(CliError::InvalidInput(
             "error: --watch needs a model file or directory\n\nA built-in model or a pipe cannot be edited; \
@@ -152,7 +152,7 @@ impl Inputs {
     }
 
     fn snapshot(&self) -> Snapshot {
-        let models = self.models.iter().flat_map(|it| fencepost::model_paths(it));
+        let models = self.models.iter().flat_map(|it| crate::model_paths(it));
         let files = models.filter(|it| is_on_disk(it)).flat_map(|model| {
             let code = fencepost_loader::code_files(&model, &self.overrides);
             code.into_iter().chain([model])

@@ -4,11 +4,11 @@ use std::fs;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use fencepost::report::formats::files::{File, REPORT};
 use fencepost_trace::escape::printable;
 use tempfile::NamedTempFile;
 
 use super::CliError;
+use crate::report::formats::files::{File, REPORT};
 
 /// Best-effort check that the file can be written.
 pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
