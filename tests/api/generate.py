@@ -6,63 +6,27 @@ Usage: generate.py DIRECTORY_OF_RUSTDOC_JSON [EARLIER_OUTPUT...]. See docs/inter
 import json
 import re
 import sys
-from collections import deque
 from pathlib import Path
 
-ID_FIELDS = {"id", "items", "impls", "variants", "fields", "tuple", "root"}
+from rustdoc import exports, load, tagged
+
 IGNORED_TRAITS = {"Drop", "Freeze", "StructuralPartialEq", "TrivialClone", "UnsafeUnpin"}
 PRELUDE = set(
     "Box Clone Copy Default Eq Fn FnMut FnOnce From Into IntoIterator Iterator Option Ord "
     "PartialEq PartialOrd Result Send Sized String Sync Unpin Vec".split()
 )
 
-
-def tagged(value):
-    """Splits a serialised enum into its variant name and payload."""
-    return (value, None) if isinstance(value, str) else next(iter(value.items()))
-
-
-def load(file):
-    """Reads a crate, and replaces its ids by keys that are the same in every crate."""
-    crate = json.loads(file.read_text())
-
-    def key_of(number):
-        known = crate["paths"].get(str(number))
-        return (known["kind"], *known["path"]) if known else (number, file.stem)
-
-    def rekey(value, field=None):
-        if isinstance(value, dict):
-            return {name: rekey(it, name) for name, it in value.items()}
-        if isinstance(value, list):
-            return [rekey(it, field) for it in value]
-        return key_of(value) if isinstance(value, int) and field in ID_FIELDS else value
-
-    return [rekey(it) for it in crate["index"].values() if it["crate_id"] == 0]
-
-
 DOCS = Path(sys.argv[1])
 VERSION = json.loads((DOCS / "fencepost.json").read_text())["crate_version"]
-ITEMS = {it["id"]: it for file in sorted(DOCS.glob("fencepost*.json")) for it in load(file)}
+ITEMS = load(DOCS)
 item = ITEMS.__getitem__
 
 
 def public_paths():
     """Maps each item to its public paths, shortest first."""
-    paths, queue = {}, deque([("", ("module", "fencepost"))])
-    while queue:
-        prefix, module = queue.popleft()
-        for key in item(module)["inner"]["module"]["items"]:
-            name = item(key)["name"]
-            if use := item(key)["inner"].get("use"):
-                name, key = use["name"], use["id"]
-                if use["is_glob"]:
-                    queue.append((prefix, key))
-                    continue
-            if item(key)["visibility"] != "public":
-                continue  # A private module that shares its name with a re-exported function.
-            paths.setdefault(key, []).append(prefix + name)
-            if "module" in item(key)["inner"]:
-                queue.append((f"{prefix}{name}::", key))
+    paths = {}
+    for export in exports(ITEMS):
+        paths.setdefault(export.key, []).append(export.path)
     return paths
 
 
@@ -174,7 +138,7 @@ def header(name, owners, parameters="", result=""):
 
 def function(path, it, owners=()):
     """Forwards the released signature to the current function."""
-    inputs = {name: type_of(ty) for name, (_, ty) in zip("abcdefghijkl", it["sig"]["inputs"])}
+    inputs = {name: type_of(ty) for name, (_, ty) in zip("abcdefghijkl", it["sig"]["inputs"], strict=False)}
     result = returns(it["sig"])
     if inputs and it["sig"]["inputs"][0][0] == "self" and re.match("&[^']", inputs["a"]):
         # A free function has no `self` from which to elide lifetimes.

@@ -36,3 +36,5 @@ mod v0_1;
 mod v0_2;
 #[rustfmt::skip]
 mod v0_3;
+#[rustfmt::skip]
+mod v0_4;

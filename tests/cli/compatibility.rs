@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 4. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 5. Never edit them.
 
 use std::process::Output;
 
@@ -14,11 +14,12 @@ const FORMAT_2: &str = include_str!("released/format-2/models/no-expiry.toml");
 const LONG_FORM: &str = include_str!("released/format-2/models/my-lock.toml");
 
 /// Each directory of released models, and the number of models in it.
-const RELEASED_MODELS: [(&str, usize); 4] = [
+const RELEASED_MODELS: [(&str, usize); 5] = [
     ("format-1/models", 11),
     ("format-2/models", 8),
     ("format-3/models", 9),
     ("format-4/models", 6),
+    ("format-5/models", 5),
 ];
 
 fn released(path: &str) -> String {
@@ -73,6 +74,8 @@ fn built_in_models_keep_their_released_parameters_and_variants() {
         (2, "redis-single"),
         (3, "kubernetes-lease"),
         (4, "shedlock"),
+        (5, "patroni"),
+        (5, "redisson"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let old = ModelFile::read(path.as_ref()).unwrap();
@@ -114,6 +117,7 @@ fn small_released_models_pass_without_warnings() {
         (4, "my-lock"),
         (4, "backoff"),
         (4, "leader-polls-marked"),
+        (5, "my-lock"),
     ] {
         let path = released(&format!("format-{format}/models/{name}.toml"));
         let text = expect_exit(0, &fencepost(&["check", &path]));
@@ -373,7 +377,7 @@ fn json_matches_the_released_schemas() {
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        for release in ["format-2", "format-3", "format-4"] {
+        for release in ["format-2", "format-3", "format-4", "format-5"] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
             let schema: Value = serde_json::from_slice(&schema).unwrap();
@@ -402,7 +406,7 @@ fn released_flags_still_exist() {
         ),
         (
             "margin",
-            &[model, search, "property resolution from to format"],
+            &[model, search, "property resolution from to tolerate format"],
         ),
         ("run", &["fencing clients set property verbose"]),
         ("study", &[search]),
@@ -418,14 +422,14 @@ fn released_flags_still_exist() {
         ),
         (
             "audit",
-            &["skew ttl time-unit property examples format out"],
+            &["skew ttl time-unit ttl-unit time-zone map property examples format out"],
         ),
         (
             "test",
             &[
-                "server nodes lease workers workload fork seed",
-                "faults kinds budget horizon schedule threads timeout",
-                "expect save-expect history format out",
+                "server store nodes lock-key lease workers permits rounds workload fork seed",
+                "faults kinds yields budget horizon schedule threads timeout",
+                "accept expect save-expect history format out",
             ],
         ),
         ("lsp", &[]),

@@ -1,9 +1,10 @@
-//! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect.
+//! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect. `format-2` has the Python
+//! template of 0.4.0, and the expectations that 0.4.0 saved for it. Never edit them.
 
 use fencepost_harness::Status;
 use serde_json::Value;
 
-use crate::common::{json, seeded};
+use crate::common::{json, python, seeded, verdict};
 
 const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
@@ -24,4 +25,15 @@ fn released_schedules_keep_their_timelines() {
         let report = seeded(&format!("--schedule {schedule}"), "");
         assert_eq!(json(&report)["timeline"], *timeline, "{schedule}");
     }
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_released_worker_meets_its_released_expectations() {
+    let options = format!("--workload short --expect {RELEASED}/format-2/expectations.toml");
+    let worker = "../released/format-2/worker.py";
+    let report = python(&options, &["redis-8.2.1"], worker, &[]);
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert_eq!(verdict(&report, "lost-update"), "violated");
+    assert!(!report.text().contains("Warning"), "{}", report.text());
 }
