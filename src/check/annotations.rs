@@ -1,5 +1,5 @@
 //! Outcomes that may only ask for an annotation, and what they would be with the annotations that an older file is
-//! assumed to mean. That decides between a warning and a failure, and never changes a verdict.
+//! assumed to mean. That decides between a warning and a failure, and never gives a proof.
 
 use std::sync::Arc;
 
@@ -7,7 +7,7 @@ use fencepost_loader::Model;
 use fencepost_oracle::Witness;
 use fencepost_search::{Engine, Failure, Limits, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Level, Property, PropertyId, belief_change};
+use fencepost_semantics::property::{CheckId, Level, Property, PropertyId, belief_change};
 
 use super::search::{Local, Query, Search};
 
@@ -59,11 +59,7 @@ impl Query {
         };
         let applies = model.program.timing.is_some()
             && model.with_assumed_annotations().is_some_and(has_marks)
-            && self
-                .properties
-                .iter()
-                .copied()
-                .any(|it| is_progress(it) || it.is_leak(&model.program));
+            && self.checks().iter().any(CheckId::is_progress);
         applies.then(|| {
             let mut query = self.clone();
             Arc::make_mut(&mut query.model.program)
@@ -79,7 +75,7 @@ impl Search {
     /// Whether the assumed annotations prove every liveness property whose violation was left unconfirmed.
     pub(super) fn explains_unconfirmed_loops(&self) -> bool {
         let is_open = |id: &PropertyId| {
-            self.query.carrier(*id).is_about_loops()
+            self.query.check(*id).is_liveness()
                 && !id.is_leak(&self.query.model.program)
                 && matches!(
                     self.verdict(*id),
@@ -99,10 +95,6 @@ impl Search {
         let written = &self.query.model;
         let mut properties: Vec<PropertyId> = self.properties().collect();
         properties.retain(|id| may_lack_annotation(written, *id, &self.verdict(*id)));
-        // The verdict on a stuck or leaked lock is not final.
-        properties.retain(|id| {
-            *id != Property::StuckLock.into() || !written.program.annotations().includes_leaks
-        });
         let assumed = properties
             .first()
             .and_then(|_| written.with_assumed_annotations());
@@ -118,7 +110,7 @@ impl Search {
                     .steps
                     .into_iter()
                     .map(|it| it.event);
-                let property = self.query.carrier(id);
+                let property = self.query.check(id);
                 fencepost_oracle::witness(
                     &model.program,
                     property,
@@ -142,15 +134,12 @@ impl Search {
             .map(Some)
     }
 
-    /// Whether the counterexample to `belief-without-end` in an older file has a belief that ends in each round.
-    pub(super) fn has_belief_with_gaps(&self, id: PropertyId) -> bool {
-        let applies = id == Property::BeliefWithoutEnd.into()
-            && self.query.model.format.predates_contenders();
+    /// Whether the counterexample to `belief-without-end` has a belief that ends in each round.
+    pub(super) fn has_belief_with_gaps(&self) -> bool {
         let Some(found) = self
-            .findings
+            .found
             .violations
-            .get(&Property::BeliefWithoutEnd)
-            .filter(|_| applies)
+            .get(&Property::BeliefWithoutEnd.into())
         else {
             return false;
         };

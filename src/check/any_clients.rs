@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use fencepost_search::views;
 use fencepost_search::{Limit, Undecided, Verdict};
-use fencepost_semantics::property::{PropertyId, PropertySet};
+use fencepost_semantics::property::{CheckSet, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
 use super::clients::{AbstractionFailure, ClientFamily, ClientScope};
@@ -16,6 +16,7 @@ use super::plan::CheckPlan;
 use super::result::{Answer, AnyClients, CheckResult, PropertyResult};
 use super::search::{Method, Query};
 use super::status::Status;
+use super::waivers::Evidence;
 
 /// The most clients in a search for a counterexample, unless the configuration has more.
 const MOST_CLIENTS: usize = 5;
@@ -87,11 +88,11 @@ pub(super) fn extend<E>(
     if same.is_ok()
         && needs_views
         && !query.properties.is_empty()
-        && let Ok(found) = search(&query, None)?
+        && let Ok(answer) = search(&query, None)?
     {
-        all.statistics = found.findings.statistics;
-        all.limit = found.findings.limit();
-        all.views = found.views.unwrap_or_default();
+        all.statistics = answer.found.statistics;
+        all.limit = answer.found.limit();
+        all.views = answer.views.unwrap_or_default();
     }
     let failure = match &same {
         Ok(_) => reused.unwrap_or_else(|| abstraction_failure(&plan, &all)),
@@ -102,7 +103,7 @@ pub(super) fn extend<E>(
         }
     };
     let open = asked.into_iter().map(|id| {
-        let is_in = |set: PropertySet| id.built_in().is_some_and(|it| set.contains(it));
+        let is_in = |set: CheckSet| id.built_in().is_some_and(|it| set.contains(it));
         let open = Open {
             is_vacuous: check.properties[&id].vacuity().is_some(),
             failure: match is_covered(id) {
@@ -197,11 +198,11 @@ fn search_with<E>(
     for mut query in Query::all(&plan.model, &asked) {
         query.method = Method::Local;
         match search(&query, Some(most))? {
-            Ok(found) => {
-                all.statistics = all.statistics.plus(found.findings.statistics);
-                let limit = found.findings.limit();
+            Ok(answer) => {
+                all.statistics = all.statistics.plus(answer.found.statistics);
+                let limit = answer.found.limit();
                 all.limit = all.limit.or(limit.filter(|it| *it != Limit::States(most)));
-                searches.push(found);
+                searches.push(answer);
             }
             Err(error) => {
                 let why = format!("the model has an error ({})", error.error.title());
@@ -243,19 +244,21 @@ fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
         row.verdict = Verdict::ProvedWithin(open.bounds.iter().cloned().collect());
     }
     all.bounds.extend(open.bounds);
-    row.status = row.plan.status(row.id, &row.verdict, None);
+    (row.status, row.waiver) = row.evidence().decide();
     if open.failure.is_none() && (1..all.views.from).all(|it| open.proved.contains(&it)) {
         row.clients = Some(ClientScope::Any);
         return;
     }
     row.verdict = Verdict::Unknown(all.limit.map_or(Undecided::AnyClients, Undecided::Limit));
-    let status = row.plan.status(row.id, &row.verdict, None);
-    let is_warning = row.plan.model.format.predates_contenders()
+    let has_older_proof = row.status == Status::Good
         && open.passes_in_older_file
         && open.failure.is_some()
-        && all.limit != Some(Limit::Interrupted)
-        && (row.status, status) == (Status::Good, Status::Unknown);
-    row.status = if is_warning { Status::Note } else { status };
+        && all.limit != Some(Limit::Interrupted);
+    (row.status, row.waiver) = Evidence {
+        has_older_proof,
+        ..row.evidence()
+    }
+    .decide();
     open.proved.sort_unstable();
     row.clients = Some(ClientScope::Undecided {
         proved: open.proved,
@@ -263,6 +266,5 @@ fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
             .failure
             .unwrap_or(AbstractionFailure::Partial(all.views.from)),
         stopped: open.stopped,
-        is_warning,
     });
 }

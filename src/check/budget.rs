@@ -206,14 +206,18 @@ impl Budget {
 
     /// Counts the states of a search, and makes it report the user's timeout instead of its allowance.
     fn charge(&mut self, mut answer: Answer) -> Answer {
-        if let Ok(Search { findings, .. }) = &mut answer {
+        if let Ok(Search {
+            found, findings, ..
+        }) = &mut answer
+        {
             if let (Stop::Limit(Limit::Time(reported)), Some(timeout)) =
-                (&mut findings.stop, self.limits.time)
+                (&mut found.stop, self.limits.time)
             {
                 *reported = timeout;
+                *findings = super::released::findings::Findings::of(found);
             }
             if self.sums_states {
-                self.limits.spent.states += findings.statistics.states;
+                self.limits.spent.states += found.statistics.states;
             }
         }
         answer
@@ -242,7 +246,7 @@ impl Slot {
         let (Ok(search), allowance) = self.answer.as_ref()? else {
             return None;
         };
-        matches!(search.findings.limit(), Some(Limit::Time(_))).then_some(*allowance)
+        matches!(search.found.limit(), Some(Limit::Time(_))).then_some(*allowance)
     }
 }
 
@@ -258,7 +262,7 @@ fn slots(plans: &[Arc<CheckPlan>]) -> Vec<Vec<Slot>> {
 
 fn lacks_a_violation(new: &Search, old: &Search) -> bool {
     let has = |search: &Search, id| search.verdict(id).counterexample().is_some();
-    new.findings.limit().is_some() && old.properties().any(|id| has(old, id) && !has(new, id))
+    new.found.limit().is_some() && old.properties().any(|id| has(old, id) && !has(new, id))
 }
 
 /// After a model error, that is the only result of a check.

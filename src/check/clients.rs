@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_loader::{CLIENT_COUNT, Model, ModelFile, Override, SpecError};
 use fencepost_search::views::{self, ViewFindings};
 use fencepost_search::{Failure, Limit, Limits};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 /// The configurations that differ only in their number of clients.
 #[derive(Clone, Debug)]
@@ -32,8 +32,6 @@ pub(crate) enum ClientScope {
         abstraction: AbstractionFailure,
         /// A number whose search gave no verdict, and the reason.
         stopped: Option<(usize, String)>,
-        /// Whether it passes only because the file is older than format 5.
-        is_warning: bool,
     },
 }
 
@@ -88,33 +86,28 @@ impl ClientFamily {
         ))
     }
 
-    /// The count comes last, as `--clients` does. `None` if no small value of the parameter gives that many clients.
-    pub(super) fn overrides(&self, count: usize) -> Option<Vec<Override>> {
+    /// The model with this many clients, and its overrides. The count comes last, as `--clients` does.
+    pub(super) fn member(&self, count: usize) -> Result<(Model, Vec<Override>), SpecError> {
         let set = |key: &str, value: usize| [Override::new(key, &value.to_string())];
-        let mut others = self.overrides.clone();
-        if let Some(name) = &self.parameter {
-            // The two can differ, as in `copies = "standbys + 1"`.
-            let mut each = (0..=2 * count).map(|it| [&self.overrides[..], &set(name, it)].concat());
-            others = each.find(|it| {
-                self.model(it)
-                    .is_ok_and(|it| it.program.clients.len() == count)
-            })?;
-        }
-        others.extend(set(CLIENT_COUNT, count));
-        Some(others)
+        let build = |key: &str, value: usize| {
+            let overrides = [&self.overrides[..], &set(key, value)].concat();
+            let model = self.file.model(self.variant.as_deref(), &overrides);
+            Ok((model.map_err(fencepost_loader::first)?, overrides))
+        };
+        let Some(name) = &self.parameter else {
+            return build(CLIENT_COUNT, count);
+        };
+        // The two can differ, as in `copies = "standbys + 1"`.
+        let (model, mut overrides) = (0..=2 * count)
+            .flat_map(|it| build(name, it))
+            .find(|(model, _)| model.program.clients.len() == count)
+            .ok_or_else(|| SpecError::new("no value of the parameter was found for this number"))?;
+        overrides.extend(set(CLIENT_COUNT, count));
+        Ok((model, overrides))
     }
 
-    pub(super) fn model(&self, overrides: &[Override]) -> Result<Model, SpecError> {
-        let model = self.file.model(self.variant.as_deref(), overrides);
-        model.map_err(fencepost_loader::first)
-    }
-
-    pub(super) fn prove(
-        &self,
-        asked: PropertySet,
-        limits: &Limits,
-    ) -> Result<ViewFindings, Failure> {
-        let program = |count| Some(self.model(&self.overrides(count)?).ok()?.program);
+    pub(super) fn prove(&self, asked: CheckSet, limits: &Limits) -> Result<ViewFindings, Failure> {
+        let program = |count| Some(self.member(count).ok()?.0.program);
         views::prove(&program, asked, limits)
     }
 }

@@ -130,11 +130,9 @@ impl CheckPlan {
         family: &ClientFamily,
         count: usize,
     ) -> Result<CheckPlan, SpecError> {
-        let overrides = family
-            .overrides(count)
-            .ok_or_else(|| SpecError::new("no value of the parameter was found for this number"))?;
+        let (model, overrides) = family.member(count)?;
         Ok(CheckPlan {
-            model: family.model(&overrides)?,
+            model,
             overrides,
             any_clients: None,
             ..self.clone()

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
-use fencepost_search::{Limit, Statistics, Verdict};
+use fencepost_search::{Limit, Statistics, Undecided, Verdict};
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
@@ -14,6 +14,7 @@ use super::plan::CheckPlan;
 use super::runtime_error::RuntimeError;
 use super::search::{Query, Search};
 use super::status::{Conclusion, Status};
+use super::waivers::{Evidence, Waiver};
 
 /// The result of one query; a model error ends only the check that it belongs to.
 pub type Answer = Result<Search, RuntimeError>;
@@ -56,8 +57,8 @@ pub struct PropertyResult {
     pub(crate) search: Arc<Search>,
     /// Present if the plan asks for any number of clients.
     pub(crate) clients: Option<ClientScope>,
-    /// Whether it is a leak beside a stuck lock, which needs no warning of its own.
-    pub(crate) is_redundant: bool,
+    /// Why it passes, if its strict status does not.
+    pub(crate) waiver: Option<Waiver>,
 }
 
 /// A sort key that puts damaged data and repeated effects before the violations that lead to them.
@@ -69,31 +70,9 @@ impl CheckResult {
     pub(super) fn new(plan: &Arc<CheckPlan>, searches: Vec<Search>) -> CheckResult {
         let searches: Vec<_> = searches.into_iter().map(Arc::new).collect();
         let results = searches.iter().flat_map(|search| {
-            search.properties().map(move |id| {
-                let is_redundant = id == PropertyId::LEAKED_LOCK
-                    && search.query.includes_leaks()
-                    && search
-                        .verdict(Property::StuckLock.into())
-                        .counterexample()
-                        .is_some();
-                let search = search.part_with(id).unwrap_or(search);
-                let verdict = search.verdict(id);
-                let status = match plan.status(id, &verdict, search.assumed_verdict(id).as_ref()) {
-                    // The expectation was right when the file was written.
-                    Status::Unexpected(_) if search.has_belief_with_gaps(id) => Status::Note,
-                    status => status,
-                };
-                let result = PropertyResult {
-                    id,
-                    status,
-                    verdict,
-                    plan: Arc::clone(plan),
-                    search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
-                    clients: None,
-                    is_redundant,
-                };
-                (id, result)
-            })
+            search
+                .properties()
+                .map(move |id| (id, PropertyResult::new(plan, search, id)))
         });
         CheckResult {
             plan: Arc::clone(plan),
@@ -153,7 +132,7 @@ impl CheckResult {
     #[must_use]
     pub fn stopped_search(&self) -> Option<&Search> {
         let mut searches = self.searches.iter().map(Arc::as_ref);
-        searches.find(|it| it.findings.limit().is_some())
+        searches.find(|it| it.found.limit().is_some())
     }
 
     /// Whether Ctrl-C stopped a search.
@@ -168,8 +147,11 @@ impl CheckResult {
 
     /// The limits that stopped searches.
     fn limits(&self) -> impl Iterator<Item = Limit> {
-        let own = self.searches.iter().map(|it| it.findings.limit());
-        own.chain(self.any_clients.iter().map(|it| it.limit))
+        let own = self.searches.iter().map(|it| it.found.limit());
+        let undecided = self.rows().filter(|it| it.status == Status::Unknown);
+        let assumed = undecided.map(|it| it.search.assumed.as_ref()?.found.limit());
+        own.chain(assumed)
+            .chain(self.any_clients.iter().map(|it| it.limit))
             .flatten()
     }
 
@@ -183,7 +165,7 @@ impl CheckResult {
 
     /// The sum over all searches.
     pub(crate) fn statistics(&self) -> Statistics {
-        let each = self.searches.iter().map(|it| it.findings.statistics);
+        let each = self.searches.iter().map(|it| it.found.statistics);
         let further = self.any_clients.iter().map(|it| it.statistics);
         each.chain(further)
             .fold(Statistics::default(), Statistics::plus)
@@ -229,6 +211,42 @@ impl CheckResult {
 }
 
 impl PropertyResult {
+    fn new(plan: &Arc<CheckPlan>, search: &Arc<Search>, id: PropertyId) -> PropertyResult {
+        let mut row = PropertyResult {
+            id,
+            verdict: search.verdict(id),
+            status: Status::Unknown,
+            waiver: None,
+            plan: Arc::clone(plan),
+            search: Arc::clone(search.earlier_with(id).unwrap_or(search)),
+            clients: None,
+        };
+        let assumed = search.assumed_verdict(id);
+        (row.status, row.waiver) = Evidence {
+            assumed: assumed.as_ref(),
+            ..row.evidence()
+        }
+        .decide();
+        // The counterexample may show only a missing annotation, and a limit has stopped the search that would tell.
+        if let Some(unknown @ Verdict::Unknown(Undecided::Limit(_))) = assumed
+            && row.status.is_failure()
+        {
+            (row.verdict, row.status) = (unknown, Status::Unknown);
+        }
+        row
+    }
+
+    pub(super) fn evidence(&self) -> Evidence<'_> {
+        Evidence {
+            plan: &self.plan,
+            search: &self.search,
+            id: self.id,
+            verdict: &self.verdict,
+            assumed: None,
+            has_older_proof: false,
+        }
+    }
+
     pub(crate) fn info(&self) -> PropertyInfo<'_> {
         self.search.info(self.id)
     }
@@ -254,39 +272,17 @@ impl PropertyResult {
 
     /// The replayed counterexample or example, if there is one.
     pub(crate) fn trace(&self) -> Option<Trace> {
-        Some(self.search.trace(self.verdict.counterexample()?))
+        let found = self.verdict.counterexample()?;
+        if self.id.is_leak(&self.model().program) {
+            let query = Query::new(self.model().select(self.id)?, vec![self.id]);
+            return Some(Search::new(query, Default::default()).trace(found));
+        }
+        Some(self.search.trace(found))
     }
 
     /// Whether it would fail the check, but the format of the model file is too old for that.
     pub(crate) fn is_warning(&self) -> bool {
-        self.plan.only_warns(self.id, &self.verdict) && !self.is_redundant
-            || self.only_lacks_annotation()
-            || self.expects_older_belief()
-            || self.only_lacks_proof_for_any()
-    }
-
-    /// Whether it is unknown for any number of clients, for a reason that does not fail an older file.
-    pub(crate) fn only_lacks_proof_for_any(&self) -> bool {
-        matches!(
-            self.clients,
-            Some(ClientScope::Undecided {
-                is_warning: true,
-                ..
-            })
-        )
-    }
-
-    /// Whether an older file expects no belief without end, and has one that ends in each round.
-    pub(crate) fn expects_older_belief(&self) -> bool {
-        self.status == Status::Note
-            && self.plan.checks_expectations()
-            && self.plan.expected.contains(&self.id)
-            && self.search.has_belief_with_gaps(self.id)
-    }
-
-    /// Whether it would fail the check, but only asks for an annotation that the format of its file did not need.
-    pub(crate) fn only_lacks_annotation(&self) -> bool {
-        self.status == Status::Note && self.plan.fails_without_annotation(self.id, &self.verdict)
+        self.waiver.is_some_and(Waiver::is_warning)
     }
 
     /// The number of clients, if it is proved for that alone although any number was asked for.
@@ -306,7 +302,7 @@ impl PropertyResult {
 
     /// Whether it is a vacuous proof. An older file keeps its exit code if it reaches the code that the property is about.
     fn checks_nothing(&self) -> bool {
-        let is_unreached = |it| self.search.findings.unreached_trigger(it).is_some();
+        let is_unreached = |it| self.search.found.unreached_trigger(it).is_some();
         self.vacuity().is_some()
             && (!self.plan.model.format.predates_annotations()
                 || self.id.built_in().is_none_or(is_unreached))

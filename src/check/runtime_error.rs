@@ -4,7 +4,7 @@ use fencepost_language::document::SpecError;
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Failure};
 use fencepost_semantics::interpreter::{Event, ModelError, Product, StoppedTime};
-use fencepost_semantics::property::carrier;
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::{Trace, time};
 
 /// A model error found during the search, such as a value out of range or an ordering on `none`.
@@ -23,7 +23,7 @@ impl RuntimeError {
         if failure.cause != Cause::Model {
             return None;
         }
-        let product = Product::new(&model.program, carrier::asked(&model.program));
+        let product = Product::new(&model.program, CheckSet::selected_in(&model.program).into());
         let (error, path) = match replay(&product, &failure.choices) {
             End::Failed(event, error) => {
                 let trace = Trace::of_choices(&product, &failure.choices, None);

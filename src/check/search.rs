@@ -1,7 +1,4 @@
 //! [`Search`]: runs the driver on a model, has the oracle confirm the counterexamples, and answers by [`PropertyId`].
-//!
-//! The engines know only the built-in properties, so any other one passes through them under a [`carrier`]. This file
-//! translates in both directions.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -13,7 +10,7 @@ use fencepost_search::{
     Task, Undecided, Verdict,
 };
 use fencepost_semantics::interpreter::Product;
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 
 use super::clients::ClientFamily;
@@ -71,20 +68,20 @@ impl Query {
             || id.is_leak(&model.program) && properties.contains(&Property::StuckLock.into())
     }
 
-    /// The property that stands for this one in engines and traces.
-    #[must_use]
-    pub fn carrier(&self, id: PropertyId) -> Property {
-        let carrier = id.built_in().or_else(|| carrier::of(&self.model.program));
-        let carrier = carrier.or((id == PropertyId::LEAKED_LOCK).then_some(Property::StuckLock));
-        carrier.expect("the program is specialised for a property that is not built in")
+    /// The key of a property in this search.
+    pub(crate) fn check(&self, id: PropertyId) -> CheckId {
+        CheckId::of(&self.model.program, id)
     }
 
-    /// What to ask of an engine.
-    #[must_use]
-    pub fn task(&self) -> Task {
+    pub(crate) fn checks(&self) -> CheckSet {
+        self.properties.iter().map(|it| self.check(*it)).collect()
+    }
+
+    /// What to ask of the driver.
+    pub(crate) fn keyed_task(&self) -> Task {
         Task {
             program: Arc::clone(&self.model.program),
-            asked: self.properties.iter().map(|it| self.carrier(*it)).collect(),
+            asked: self.checks().into(),
         }
     }
 
@@ -94,9 +91,6 @@ impl Query {
     /// On a model error or an internal error, such as a counterexample that the oracle does not confirm.
     pub fn search(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
         let limits = &limits.begun();
-        if self.includes_leaks() {
-            return self.search_with_leaks(engine, limits);
-        }
         let engine = match &self.method {
             Method::Ordinary | Method::Refuting(_) => engine,
             Method::Local => &Local(engine),
@@ -114,7 +108,7 @@ impl Query {
     /// The findings have only the size of the search and its limit.
     fn search_views(&self, family: &ClientFamily, limits: &Limits) -> Result<Search, Failure> {
         let begin = Instant::now();
-        let views = family.prove(self.task().asked, limits)?;
+        let views = family.prove(self.checks(), limits)?;
         let mut findings = Findings::default();
         findings.statistics.states = usize::try_from(views.views).unwrap_or(usize::MAX);
         findings.statistics.time = begin.elapsed();
@@ -126,8 +120,11 @@ impl Query {
     }
 
     fn search_both_ways(&self, engine: &dyn Engine, limits: &Limits) -> Result<Search, Failure> {
-        self.search_as_written(engine, limits)?
-            .with_assumed_search(engine, limits)
+        let search = self.search_as_written(engine, limits)?;
+        let assumed = search
+            .with_assumed_annotations(engine, limits)?
+            .map(Arc::new);
+        Ok(Search { assumed, ..search })
     }
 
     pub(super) fn search_as_written(
@@ -136,16 +133,16 @@ impl Query {
         limits: &Limits,
     ) -> Result<Search, Failure> {
         let Method::Refuting(hints) = &self.method else {
-            return self.confirmed(fencepost_search::check(engine, &self.task(), limits)?);
+            return self.confirmed(fencepost_search::check(engine, &self.keyed_task(), limits)?);
         };
-        let checked = fencepost_search::driver::refute(engine, &self.task(), hints, limits)?;
+        let checked = fencepost_search::driver::refute(engine, &self.keyed_task(), hints, limits)?;
         let mut search = self.confirmed(checked)?;
-        if search.findings.limit().is_none() && !search.findings.violations.is_empty() {
-            let open = search.findings.open();
+        if search.found.limit().is_none() && !search.found.violations.is_empty() {
+            let open = search.found.open();
             search
                 .query
                 .properties
-                .retain(|it| !open.contains(self.carrier(*it)));
+                .retain(|it| !open.contains(self.check(*it)));
         }
         Ok(search)
     }
@@ -162,7 +159,7 @@ impl Query {
                 cause: Cause::World,
                 message: format!(
                     "concrete replay does not confirm the counterexample to `{}`: {why}",
-                    PropertyInfo::of(&program, *property).id
+                    property.id(&program)
                 ),
                 choices: choices.clone(),
             })?;
@@ -189,11 +186,11 @@ pub struct Search {
     /// The query, with the program in which the counterexamples replay.
     pub query: Query,
     /// What the driver established.
-    pub findings: Findings,
+    pub(crate) found: Findings,
+    /// The released form of that.
+    pub findings: super::released::findings::Findings,
     /// See [`Checked::earlier`].
     pub(crate) earlier: Vec<Arc<Search>>,
-    /// The searches that decide single properties in place of this one.
-    pub(crate) parts: Vec<Arc<Search>>,
     /// For an older file, the search with the annotations that it is assumed to mean.
     pub(crate) assumed: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
@@ -204,9 +201,9 @@ impl Search {
     pub(crate) fn new(query: Query, findings: Findings) -> Search {
         Search {
             query,
-            findings,
+            findings: super::released::findings::Findings::of(&findings),
+            found: findings,
             earlier: Vec::new(),
-            parts: Vec::new(),
             assumed: None,
             views: None,
         }
@@ -215,29 +212,7 @@ impl Search {
     /// The properties, each once and in report order.
     pub(crate) fn properties(&self) -> impl Iterator<Item = PropertyId> {
         let program = &self.query.model.program;
-        let asked = self.query.task().asked.iter();
-        let leaks = self
-            .query
-            .includes_leaks()
-            .then_some(PropertyId::LEAKED_LOCK);
-        asked
-            .map(|it| PropertyInfo::of(program, it).id)
-            .chain(leaks)
-    }
-
-    pub(super) fn with_assumed_search(
-        self,
-        engine: &dyn Engine,
-        limits: &Limits,
-    ) -> Result<Search, Failure> {
-        let assumed = self.with_assumed_annotations(engine, limits)?.map(Arc::new);
-        Ok(Search { assumed, ..self })
-    }
-
-    pub(super) fn part_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
-        self.parts
-            .iter()
-            .find(|it| it.query.properties.contains(&id))
+        self.query.checks().iter().map(|it| it.id(program))
     }
 
     pub(crate) fn info(&self, id: PropertyId) -> PropertyInfo<'_> {
@@ -246,19 +221,14 @@ impl Search {
 
     /// The earlier search that has the counterexample to a property, if this one lacks it.
     pub(crate) fn earlier_with(&self, id: PropertyId) -> Option<&Arc<Search>> {
-        let property = self.query.carrier(id);
+        let property = self.query.check(id);
         let mut earlier = self.earlier.iter();
-        earlier.find(|it| it.findings.violations.contains_key(&property))
+        earlier.find(|it| it.found.violations.contains_key(&property))
     }
 
     pub(crate) fn verdict(&self, id: PropertyId) -> Verdict {
-        if let Some(part) = self.part_with(id) {
-            return part.verdict(id);
-        }
-        let findings = self
-            .earlier_with(id)
-            .map_or(&self.findings, |it| &it.findings);
-        match findings.verdict(self.query.carrier(id), &self.query.model.bounds()) {
+        let findings = self.earlier_with(id).map_or(&self.found, |it| &it.found);
+        match findings.verdict(self.query.check(id), &self.query.model.bounds()) {
             Verdict::Violated(example) if self.info(id).is_goal() => Verdict::Reached(example),
             verdict => verdict,
         }
@@ -266,26 +236,25 @@ impl Search {
 
     /// The bounds within which the proofs hold.
     pub(crate) fn bounds(&self) -> Vec<String> {
-        self.findings.all_bounds(&self.query.model.bounds())
+        self.found.all_bounds(&self.query.model.bounds())
     }
 
     /// What prevents a proof of the property, apart from a limit.
     pub(crate) fn obstacle(&self, id: PropertyId) -> Option<Undecided> {
-        self.findings.obstacle(self.query.carrier(id))
+        self.found.obstacle(self.query.check(id))
     }
 
     /// The event that never happens, if that would make a proof of the property vacuous.
     pub(crate) fn vacuity(&self, id: PropertyId) -> Option<&'static str> {
-        match id.built_in() {
-            Some(property) => self.findings.vacuity(property),
-            None => self.findings.selected_vacuity(&self.query.model.program),
+        match self.query.check(id) {
+            check if check.is_user() => self.found.selected_vacuity(&self.query.model.program),
+            check => self.found.vacuity(check),
         }
     }
 
     /// The model with the monitors of the properties.
     pub(crate) fn product(&self) -> Product {
-        let asked: PropertySet = self.query.task().asked;
-        Product::new(&self.query.model.program, asked)
+        Product::new(&self.query.model.program, self.query.checks().into())
     }
 
     /// Replays one of the counterexamples.

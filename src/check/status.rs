@@ -1,11 +1,9 @@
-//! What a verdict means for the check: its [`Status`] under the plan's criterion, and the exit code.
+//! What a verdict means for the check: its strict [`Status`] under the plan's criterion, and the exit code.
 
 use fencepost_loader::{Expected, ExpectedVerdict};
-use fencepost_search::{Undecided, Verdict};
-use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertyId};
+use fencepost_search::Verdict;
+use fencepost_semantics::property::PropertyId;
 
-use super::annotations::may_lack_annotation;
 use super::plan::{CheckPlan, Criterion};
 
 /// How a verdict affects the result of the check.
@@ -32,7 +30,7 @@ pub enum Status {
 pub enum Conclusion {
     /// Every required property holds, or every expectation is met.
     Holds,
-    /// A limit stopped a search before a verdict.
+    /// A property that needs a verdict has none.
     Unknown,
     /// A required property is violated, an expectation is not met, or nothing was checked.
     Fails,
@@ -58,6 +56,10 @@ impl Status {
         self.conclusion() == Conclusion::Fails
     }
 
+    pub(super) fn passes(self) -> bool {
+        self.conclusion() == Conclusion::Holds
+    }
+
     pub(super) fn conclusion(self) -> Conclusion {
         match self {
             Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
@@ -68,130 +70,32 @@ impl Status {
 }
 
 impl CheckPlan {
-    /// `assumed` is the verdict with the annotations that an older file is assumed to mean, if it may differ.
-    pub(super) fn status(
-        &self,
-        id: PropertyId,
-        verdict: &Verdict,
-        assumed: Option<&Verdict>,
-    ) -> Status {
-        let is_accepted = self.checks_expectations() && self.expected_unknown.contains(&id);
-        match verdict {
-            Verdict::Unknown(_) if self.is_optional_leak(id) => return Status::Note,
-            // A cutoff can be accepted, but not a limit.
-            Verdict::Unknown(Undecided::Limit(_) | Undecided::NotRebuilt) => {}
-            Verdict::Unknown(_) if is_accepted => return Status::Good,
-            Verdict::Unknown(_) if self.ignores_cutoff(id) => return Status::Note,
-            _ => {}
-        }
-        if self.only_warns(id, verdict) {
-            return Status::Note;
-        }
-        let strict = self.strict_status(id, verdict);
-        if !self.fails_without_annotation(id, verdict) {
-            return strict;
-        }
-        match assumed.unwrap_or(verdict) {
-            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant))
-                if self.model.has_unclear_request() =>
-            {
-                strict
-            }
-            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant | Cutoff::MissingUnder)) => {
-                Status::Note
-            }
-            Verdict::Unknown(Undecided::Cutoff(it)) if it.is_about_unseen_section() => Status::Note,
-            _ if assumed.is_none() => strict,
-            assumed if assumed.is_proof() => Status::Note,
-            assumed => match self.status(id, assumed, None) {
-                Status::Good | Status::Finding | Status::Note => Status::Note,
-                Status::Unknown => Status::Unknown,
-                _ if strict == Status::Unknown => Status::Violated,
-                _ => strict,
-            },
-        }
-    }
-
     /// Whether the property is `leaked-lock`, and neither the file nor the command asks for it.
-    fn is_optional_leak(&self, id: PropertyId) -> bool {
+    pub(super) fn is_optional_leak(&self, id: PropertyId) -> bool {
         id.is_leak(&self.model.program)
             && self.model.is_note(id)
             && !self.asked_by_name
             && self.expectation(id).is_none()
     }
 
-    /// Whether the property is a note, and so needs no verdict. Older files need one for every property.
-    fn ignores_cutoff(&self, id: PropertyId) -> bool {
-        !self.checks_expectations()
-            && !self.asked_by_name
-            && !self.model.format.predates_require()
-            && self.model.is_note(id)
-    }
-
-    /// Whether the verdict does not pass, perhaps for lack of an annotation that the format of the file did not need.
-    pub(super) fn fails_without_annotation(&self, id: PropertyId, verdict: &Verdict) -> bool {
-        may_lack_annotation(&self.model, id, verdict)
-            && self.strict_status(id, verdict).conclusion() != Conclusion::Holds
-            && !self.only_warns(id, verdict)
-    }
-
-    /// Whether the verdict would fail the check, but its property is newer than the format of the model file.
-    pub(super) fn only_warns(&self, id: PropertyId, verdict: &Verdict) -> bool {
-        let Some(property) = id.built_in() else {
-            return self.is_optional_leak(id)
-                && self.model.listed_requirements().is_empty()
-                && matches!(verdict, Verdict::Violated(_));
-        };
-        let is_unrequested = match self.strict_status(id, verdict) {
-            Status::NoExpectation => true,
-            Status::Violated | Status::Unknown => {
-                !self.asked_by_name && !self.expected.contains(&id)
-            }
-            Status::Unexpected(_) => return self.expects_older_work_done(property, verdict),
-            Status::Good | Status::Finding | Status::Note => false,
-        };
-        // Since format 3 every violation counts, and so has a foreign release since format 2.
-        let counts_since = if property == Property::ForeignRelease {
-            2
-        } else {
-            3
-        };
-        let is_failure = match verdict {
-            Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant)) => {
-                self.model.has_unclear_request()
-            }
-            verdict => matches!(verdict, Verdict::Violated(_)),
-        };
-        let counts = is_failure && self.model.format.number >= counts_since;
-        is_unrequested
-            && !counts
-            && !self.model.format_asks(property)
-            && !self.expected_unknown.contains(&id)
-    }
-
-    /// In format 2, `work-done` ignores an attempt that stays open, so a variant can expect it to hold although
-    /// it expects a stuck lock.
-    fn expects_older_work_done(&self, property: Property, verdict: &Verdict) -> bool {
-        let stuck = self.expectation(Property::StuckLock.into());
-        self.model.format.number == 2
-            && property == Property::WorkDone
-            && matches!(verdict, Verdict::Violated(_))
-            && stuck.is_some_and(|it| it.verdict == ExpectedVerdict::Violated)
-    }
-
-    fn strict_status(&self, id: PropertyId, verdict: &Verdict) -> Status {
+    /// The status before any [waiver](super::waivers).
+    pub(super) fn strict_status(&self, id: PropertyId, verdict: &Verdict) -> Status {
         let is_goal = id.is_goal(&self.model.program);
+        let expects_unknown = self.checks_expectations() && self.expected_unknown.contains(&id);
+        if let Verdict::Unknown(why) = verdict {
+            return match expects_unknown && !why.is_limit() {
+                true => Status::Good,
+                false => Status::Unknown,
+            };
+        }
         let decides = match (&self.criterion, self.expectation(id)) {
-            // An unknown verdict neither meets nor contradicts an expected one.
-            _ if matches!(verdict, Verdict::Unknown(_)) => return Status::Unknown,
-            (Criterion::Deciding(deciding), _) => deciding.contains(&id),
             (_, Some(expected)) if meets(verdict, expected) => return Status::Good,
             (_, Some(expected)) => return Status::Unexpected(expected),
-            // `starvation` needs no expectation, so without one it must hold.
-            _ if id == PropertyId::Starvation && !self.expected_unknown.contains(&id) => true,
-            _ if id.is_leak(&self.model.program) && !self.expected_unknown.contains(&id) => {
-                !self.is_optional_leak(id)
-            }
+            _ if expects_unknown => return Status::NoExpectation,
+            _ if self.is_optional_leak(id) => self.model.listed_requirements().is_empty(),
+            (Criterion::Deciding(deciding), _) => deciding.contains(&id),
+            // These need no expectation, so without one they must hold.
+            _ if id == PropertyId::Starvation || id.is_leak(&self.model.program) => true,
             _ => return Status::NoExpectation,
         };
         let violated = match decides {

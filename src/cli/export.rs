@@ -136,20 +136,14 @@ impl Export {
                 .iter_mut()
                 .for_each(|class| class.ranks = false);
         }
-        let asked = query.task().asked.iter();
+        let asked = query.checks().filter(|it| !it.is_liveness());
         let head = Head {
             name: file.name.clone(),
             source: file.origin.clone(),
             counts: None,
         };
-        fencepost_promela::promela(
-            &program,
-            asked
-                .filter(|property| !property.is_about_loops())
-                .collect(),
-            &head,
-        )
-        .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
+        fencepost_promela::promela(&program, asked.into(), &head)
+            .map_err(|error| CliError::InvalidInput(format!("error: {error}")))
     }
 }
 

@@ -22,14 +22,14 @@ const GRACE: Duration = Duration::from_millis(500);
 pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Option<String> {
     // Then the size of the search was not the cause.
     if search
-        .findings
+        .found
         .undecided
         .values()
         .any(|it| *it == Undecided::Confirming)
     {
         return None;
     }
-    let limits = match search.findings.limit()? {
+    let limits = match search.found.limit()? {
         Limit::States(_) => Limits::default(),
         _ => Limits {
             time: Some(GRACE),
@@ -63,8 +63,8 @@ pub(super) fn note(file: &ModelFile, plan: &CheckPlan, search: &Search) -> Optio
         ..limits.clone()
     };
     let size = Size::estimate(
-        &search.query.task(),
-        SAMPLE.min(search.findings.statistics.states.saturating_mul(4)),
+        &search.query.keyed_task(),
+        SAMPLE.min(search.found.statistics.states.saturating_mul(4)),
         &half,
     )?;
     let largest = size.variables.iter().take(SHOWN);

@@ -134,10 +134,7 @@ impl Content {
 
     /// `None` if there is no search.
     pub(super) fn of(check: &CheckResult) -> Option<Content> {
-        let searches = check
-            .searches
-            .iter()
-            .flat_map(|it| [it].into_iter().chain(&it.parts));
+        let searches = check.searches.iter();
         let searches = searches.flat_map(|it| [it].into_iter().chain(&it.earlier));
         let mut listed = searches.map(|search| {
             let rows = check.rows().filter(|row| Arc::ptr_eq(&row.search, search));

@@ -62,7 +62,7 @@ impl<'a, E> Checks<'a, E> {
             self.extension = Extension::of(&check);
         }
         let mut searches = check.searches.iter();
-        if let Some(latest) = searches.find_map(|it| it.findings.sketches.first()) {
+        if let Some(latest) = searches.find_map(|it| it.found.sketches.first()) {
             self.sketch = Some(Arc::clone(latest));
         }
         Ok(Some(check))

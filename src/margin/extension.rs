@@ -20,11 +20,11 @@ pub(super) fn is_pause_length(plan: &CheckPlan, value: i64) -> bool {
 impl Extension {
     pub(super) fn of(check: &CheckResult) -> Option<Extension> {
         let mut searches = check.searches.iter();
-        let longest = searches.clone().find_map(|it| it.findings.longest_pause)?;
+        let longest = searches.clone().find_map(|it| it.found.longest_pause)?;
         (Verdict::of(check) == Verdict::Safe).then(|| Extension {
             longest,
             is_conclusive: check.rows().any(|it| it.vacuity().is_none())
-                && searches.all(|it| it.findings.bounds.is_empty() && it.assumed.is_none()),
+                && searches.all(|it| it.found.bounds.is_empty() && it.assumed.is_none()),
         })
     }
 

@@ -49,7 +49,7 @@ impl<'a> Schedule<'a> {
     /// safety property.
     pub(super) fn of(plan: &'a Plan<'a>, check: &CheckResult) -> Option<Schedule<'a>> {
         let row = check.rows_by_weight().find(|it| it.status.is_failure())?;
-        let mut sketches = row.search.findings.sketches.iter();
+        let mut sketches = row.search.found.sketches.iter();
         let sketch = Arc::clone(sketches.find(|it| row.id == it.property.into())?);
         let program = &check.plan.model.program;
         let mut schedule = Schedule {

@@ -164,7 +164,7 @@ fn outcome(check: &CheckResult) -> String {
             let bounds = check
                 .searches
                 .iter()
-                .flat_map(|it| it.findings.all_bounds(&[]));
+                .flat_map(|it| it.found.all_bounds(&[]));
             let bounds: IndexSet<_> = bounds.collect();
             bounds.iter().fold("proved".to_owned(), |text, it| {
                 format!("{text}; bound: {it}")
@@ -223,9 +223,7 @@ fn notes(margin: &Margin) -> Vec<String> {
         .all_checks()
         .filter(|it| Verdict::of(it) == Verdict::Safe);
     let searches = proofs.flat_map(|it| &it.searches);
-    let bounds: IndexSet<_> = searches
-        .flat_map(|it| it.findings.all_bounds(&[]))
-        .collect();
+    let bounds: IndexSet<_> = searches.flat_map(|it| it.found.all_bounds(&[])).collect();
     if !bounds.is_empty() {
         let bounds = printable(&Vec::from_iter(bounds).join(", "));
         notes.push(format!(

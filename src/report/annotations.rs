@@ -35,7 +35,7 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
             )
         }),
         Undecided::Cutoff(cutoff) => {
-            let pruned = || site(&row.search.findings.coverage.as_ref()?.pruned(program), cutoff);
+            let pruned = || site(&row.search.found.coverage.as_ref()?.pruned(program), cutoff);
             let site = site(program, cutoff).or_else(pruned);
             site.map(|(code, pc, _)| format!("at {}, {}", statement(model, code, pc), cutoff.reason()))
         }

@@ -38,7 +38,6 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
         proved,
         abstraction,
         stopped,
-        ..
     } = row.clients.as_ref()?
     else {
         return None;

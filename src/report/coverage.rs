@@ -13,7 +13,7 @@ pub(super) fn lines(check: &CheckResult) -> Vec<String> {
     let model = &first.query.model;
     let mut lines: Vec<String> = Vec::new();
     let mut last = None;
-    for uncovered in first.findings.coverage.iter().flat_map(|it| &it.never) {
+    for uncovered in first.found.coverage.iter().flat_map(|it| &it.never) {
         let (place, text) = source_line(model, uncovered.code, uncovered.pc);
         // Report each source line once.
         if last.as_ref() == Some(&place) {

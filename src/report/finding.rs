@@ -126,7 +126,7 @@ fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool, verbos
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".
 pub(super) fn title(row: &PropertyResult, trace: &Trace) -> String {
-    let (name, is_cheapest) = (row.name(), !row.search.findings.may_be_suboptimal);
+    let (name, is_cheapest) = (row.name(), !row.search.found.may_be_suboptimal);
     let what = match row.verdict {
         Verdict::Reached(_) => format!("an example of {name}"),
         _ if trace.program().timing.is_some() => match is_cheapest || trace.faults().total() == 0 {

@@ -1,7 +1,6 @@
 //! Lists each search of a check with its reason, states and time, for `--verbose`.
 
 use fencepost_language::document::wording::{counted, grouped};
-use fencepost_semantics::property::PropertyInfo;
 
 use crate::check::{CheckResult, Search};
 
@@ -27,16 +26,12 @@ fn add(lines: &mut Vec<String>, search: &Search, context: &str) {
     } else {
         "state"
     };
-    for entry in search.findings.log.entries() {
-        let names: Vec<_> = entry
-            .asked
-            .iter()
-            .map(|it| PropertyInfo::of(program, it).name())
-            .collect();
+    for entry in search.found.log.entries() {
+        let names: Vec<_> = entry.asked.iter().map(|it| it.id(program).name()).collect();
         let names = match names.len() {
             0 => "no property".to_owned(),
             1..=3 => names.join(", "),
-            _ if entry.asked == search.findings.asked => "built-in properties".to_owned(),
+            _ if entry.asked == search.found.asked => "built-in properties".to_owned(),
             count => format!("{count} properties"),
         };
         let size = entry
@@ -47,9 +42,6 @@ fn add(lines: &mut Vec<String>, search: &Search, context: &str) {
             entry.reason,
             entry.time.as_secs_f64()
         ));
-    }
-    for part in &search.parts {
-        add(lines, part, context);
     }
     if let Some(assumed) = &search.assumed {
         add(lines, assumed, ", with assumed annotations");

@@ -8,52 +8,37 @@ use indexmap::IndexSet;
 
 use super::annotations;
 use super::options::{ReportOptions, wrapped};
-use crate::check::{CheckPlan, CheckResult, PropertyResult, Status};
+use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver};
 
 /// The warning for one row, without a full stop.
 pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
-    if !row.is_warning() {
-        return None;
-    }
-    if row.only_lacks_annotation() {
-        return Some(format!(
-            "{} is {}, which does not fail a file of format {}: {}",
-            row.name(),
-            row.word(),
-            row.plan.model.format.number,
-            annotations::of_row(row)
-                .unwrap_or_else(|| "end a thread that gives up its attempt with `stop`".to_owned())
-        ));
-    }
-    if row.expects_older_belief() {
-        return Some(format!(
-            "{0} is violated: since format 5 it covers acting as holder again and again; change its line to {0} = \"violated\"",
-            row.name()
-        ));
-    }
-    if row.plan.expectation(row.id).is_some() && !row.only_lacks_proof_for_any() {
-        return Some(format!(
-            "{0} is {1}: since format 3 it covers the stuck lock that this variant expects; change its line to {0} = \"{1}\"",
-            row.name(),
-            row.word()
-        ));
-    }
-    let remedy = match expectation(row) {
-        Some(line) => format!(
-            "{}add {line} to the variant's `expect`",
-            pin_format(&row.plan)
-        ),
-        None => format!(
-            "put `format = {}` at the top of the file",
-            FileFormat::CURRENT
-        ),
-    };
-    Some(format!(
-        "{} is {}, which does not fail a file of format {}; to enforce it, {remedy}",
-        row.name(),
-        row.word(),
-        row.plan.model.format.number
-    ))
+    let (name, word, format) = (row.name(), row.word(), row.plan.model.format.number);
+    let waived = format!("{name} is {word}, which does not fail a file of format {format}");
+    let outdated =
+        |change| format!("{name} is {word}: {change}; change its line to {name} = \"{word}\"");
+    Some(match row.waiver? {
+        Waiver::LeakBesideStuckLock | Waiver::UndecidedNote => return None,
+        Waiver::MissingAnnotation => match annotations::of_row(row) {
+            Some(advice) => format!("{waived}: {advice}"),
+            None => format!("{waived}: end a thread that gives up its attempt with `stop`"),
+        },
+        Waiver::BeliefWithGaps => {
+            outdated("since format 5 it covers acting as holder again and again")
+        }
+        Waiver::OlderWorkDone => {
+            outdated("since format 3 it covers the stuck lock that this variant expects")
+        }
+        Waiver::NewerProperty | Waiver::OlderProofForAnyClients => match expectation(row) {
+            Some(line) => format!(
+                "{waived}; to enforce it, {}add {line} to the variant's `expect`",
+                pin_format(&row.plan)
+            ),
+            None => format!(
+                "{waived}; to enforce it, put `format = {}` at the top of the file",
+                FileFormat::CURRENT
+            ),
+        },
+    })
 }
 
 /// For a property that only the rule of older formats requires. Has no full stop.
@@ -115,8 +100,7 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
 /// The line to add to expect this verdict, if one can be added.
 fn expectation(row: &PropertyResult) -> Option<String> {
     let can_expect = row.plan.checks_expectations()
-        && !row.only_lacks_annotation()
-        && row.plan.expectation(row.id).is_none()
+        && row.waiver == Some(Waiver::NewerProperty)
         && !matches!(row.verdict, Verdict::Unknown(_));
     can_expect.then(|| format!("{} = \"{}\"", row.name(), row.word()))
 }

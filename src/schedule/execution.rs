@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
 use super::{Obstacle, Plan, execute};
@@ -63,7 +63,7 @@ impl Execution {
             .filter(|id| loop_from.is_some() || !id.is_liveness(program))
             .filter_map(|id| self.model.select(id))
             .map(|model| {
-                let asked = carrier::asked(&model.program);
+                let asked = CheckSet::selected_in(&model.program).into();
                 Execution::replay(model, asked, &events, loop_from)
             })
             .collect()

@@ -1,5 +1,6 @@
 //! The released [`Engine`] trait, and its adapters to and from the engines that the driver runs.
 
+use fencepost_language::program::properties::Selection;
 use fencepost_search::fast::{Distributed, Reductions};
 use fencepost_search::parallel::cluster::ClusterSession;
 use fencepost_search::{
@@ -7,7 +8,7 @@ use fencepost_search::{
     StaterightBfs, Task, Undecided, driver,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
 
 use super::results::Outcome;
 
@@ -77,7 +78,7 @@ fn ruling_out(task: &Task, liveness: PropertySet) -> Pass {
 /// One pass, in which a reason to restart makes every verdict unknown.
 fn run_pass(engine: &dyn inner::Engine, pass: &Pass, limits: &Limits) -> Result<Outcome, Failure> {
     let nothing = Outcome {
-        asked: pass.asked,
+        asked: pass.asked.iter().filter_map(carrier::of).collect(),
         ..Outcome::default()
     };
     match driver::run_pass(engine, pass, limits) {
@@ -95,7 +96,12 @@ fn run_pass(engine: &dyn inner::Engine, pass: &Pass, limits: &Limits) -> Result<
             let open = findings.open();
             let is_known = |it: &_| findings.limit().is_some() || !open.contains(*it);
             Ok(Outcome {
-                asked: findings.asked.iter().filter(is_known).collect(),
+                asked: findings
+                    .asked
+                    .iter()
+                    .filter(is_known)
+                    .filter_map(carrier::of)
+                    .collect(),
                 ..Outcome::of(&findings)
             })
         }
@@ -217,6 +223,27 @@ pub(crate) fn adapted<'a>(engine: &'a (impl Engine + ?Sized)) -> Box<dyn inner::
 /// An engine that a library user has written.
 struct Custom<'a, E: ?Sized>(&'a E);
 
+impl<E: Engine + ?Sized> Custom<'_, E> {
+    /// A released engine knows leaks only as the selected property of a program.
+    fn search_leaks_apart(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
+        let (mut others, mut leaks) = (pass.clone(), pass.clone());
+        others.asked = pass.asked.filter(|it| it != CheckId::LeakedLock);
+        leaks.asked = pass.asked.filter(|it| it == CheckId::LeakedLock);
+        leaks.program = pass.program.select(Selection::LeakedLock).into();
+        let mut all = Findings::default();
+        // A pass without lassos may leave leaks open.
+        for part in [Some(others), pass.builds_lassos.then_some(leaks)]
+            .iter()
+            .flatten()
+        {
+            if !part.asked.is_empty() {
+                all.merge(inner::Engine::search(self, part, limits)?);
+            }
+        }
+        Ok(all)
+    }
+}
+
 impl<E: Engine + ?Sized> inner::Engine for Custom<'_, E> {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         if pass.is_local
@@ -226,14 +253,20 @@ impl<E: Engine + ?Sized> inner::Engine for Custom<'_, E> {
             pass.is_local = false;
             return Custom(&*local).search(&pass, limits);
         }
-        let task = |asked| Task {
+        if pass.asked.contains(CheckId::LeakedLock) && !pass.program.checks_leaks() {
+            return self.search_leaks_apart(pass, limits);
+        }
+        let task = |asked: CheckSet| Task {
             program: pass.program.clone(),
-            asked,
+            asked: asked.iter().filter_map(carrier::of).collect(),
         };
         let (mut outcome, asked) = if pass.builds_lassos {
-            (self.0.explore(&task(pass.asked), limits)?, pass.asked)
+            (
+                self.0.explore(&task(pass.asked), limits)?,
+                pass.asked.into(),
+            )
         } else {
-            let (safety, liveness) = (task(pass.safety()), pass.liveness());
+            let (safety, liveness) = (task(pass.safety()), task(pass.liveness()).asked);
             let (outcome, ruled_out) = self.0.explore_and_rule_out(&safety, liveness, limits)?;
             (outcome, safety.asked.union(ruled_out))
         };
@@ -244,7 +277,7 @@ impl<E: Engine + ?Sized> inner::Engine for Custom<'_, E> {
             return Err(Restart::InexactRanks(class).into());
         }
         outcome.asked = asked;
-        let mut findings = outcome.to_findings();
+        let mut findings = outcome.findings_in(&pass.program);
         // The driver raises this doubt itself, and settles it.
         let undecided = &mut findings.undecided;
         undecided.retain(|_, it| *it != Undecided::MergedNotices);

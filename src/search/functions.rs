@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
 use fencepost_search::{Failure, Findings, Limits, Task, Until, driver, reference};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, Property, PropertySet};
 use fencepost_semantics::space::StateSpace;
 
 use super::engine::{Engine, adapted};
@@ -70,5 +70,10 @@ pub fn walk<S: StateSpace>(
     asked: PropertySet,
     limits: &Limits,
 ) -> Result<Outcome, Failure> {
+    // The space has the true keys, and its program is unknown here.
+    let mut asked = asked.checks();
+    if asked.contains(Property::GrantOverlap) {
+        asked.insert(CheckId::UserSafety);
+    }
     reference::search_space(space, asked, Until::Complete, limits).map(|it| Outcome::of(&it))
 }

@@ -67,9 +67,10 @@ pub mod reference {
 }
 
 pub mod rules {
+    pub type Loop = fencepost_semantics::next_state::AcceptanceCondition<crate::Property>;
     pub use fencepost_semantics::next_state::{
-        AcceptanceCondition as Loop, Group, IDS_PER_POOL, NextState as Rules, Owner, Slot, SlotSet,
-        SlotType as Meaning, Slots, TickPart as Part, TransitionLabel as Kind,
+        Group, IDS_PER_POOL, NextState as Rules, Owner, Slot, SlotSet, SlotType as Meaning, Slots,
+        TickPart as Part, TransitionLabel as Kind,
     };
 }
 

@@ -11,7 +11,7 @@ use fencepost_search::{
     self as inner, Bound, Counterexample, Coverage, Findings, Limit, Statistics, Stop, Undecided,
 };
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, Property, PropertySet, carrier};
 
 /// The violations and statistics of a search.
 #[derive(Clone, Debug, Default)]
@@ -149,15 +149,15 @@ impl Outcome {
     pub(crate) fn of(findings: &Findings) -> Outcome {
         let mut bounds = findings.all_bounds(&[]);
         bounds.extend(findings.cutoffs.iter().map(|it| it.reason().to_owned()));
-        let undecided = findings.undecided.iter();
-        bounds.extend(undecided.map(|(property, why)| entry(*property, *why)));
+        let undecided = carrier::table(&findings.undecided).into_iter();
+        bounds.extend(undecided.map(|(property, why)| entry(property, why)));
         Outcome {
-            asked: findings.asked,
+            asked: findings.asked.iter().filter_map(carrier::of).collect(),
             states: findings.statistics.states,
             transitions: findings.statistics.transitions,
             depth: findings.statistics.depth,
             cut_off: findings.limit(),
-            violations: findings.violations.clone(),
+            violations: carrier::table(&findings.violations),
             cheapest: !findings.may_be_suboptimal,
             reduced: findings.statistics.is_reduced,
             bounds,
@@ -167,10 +167,19 @@ impl Outcome {
         }
     }
 
+    /// The findings under the keys that the carriers stand for in a program.
+    pub(crate) fn findings_in(&self, program: &Program) -> Findings {
+        self.to_findings()
+            .renamed(|it| Some(carrier::resolve(program, it)))
+    }
+
     pub(crate) fn to_findings(&self) -> Findings {
+        let violations = self.violations.iter();
         let mut findings = Findings {
-            asked: self.asked,
-            violations: self.violations.clone(),
+            asked: self.asked.iter().collect(),
+            violations: violations
+                .map(|(&key, it)| (key.into(), it.clone()))
+                .collect(),
             may_be_suboptimal: !self.cheapest,
             coverage: self.coverage.clone(),
             statistics: Statistics {
@@ -186,18 +195,18 @@ impl Outcome {
             if let Some(cutoff) = Cutoff::ALL.into_iter().find(|it| it.reason() == text) {
                 findings.cutoffs.insert(cutoff);
             } else if let Some((property, why)) = parse_entry(text) {
-                findings.undecided.insert(property, why);
+                findings.undecided.insert(property.into(), why);
             } else {
                 findings.bounds.push(Bound::Other(text.clone()));
             }
         }
-        let is_unviolated = |it: &Property| {
+        let is_unviolated = |it: &CheckId| {
             let why = findings.undecided.get(it);
-            !self.violations.contains_key(it)
+            !findings.violations.contains_key(it)
                 && matches!(why, None | Some(Undecided::MergedNotices))
         };
         if self.is_whole() {
-            findings.unviolated = self.asked.iter().filter(is_unviolated).collect();
+            findings.unviolated = findings.asked.iter().filter(is_unviolated).collect();
         }
         let is_answered = self.coverage.is_none()
             && !self.asked.is_empty()
@@ -244,8 +253,8 @@ mod tests {
     fn an_outcome_gives_the_verdicts_of_its_findings() {
         let asked: PropertySet = Property::ALL.into_iter().collect();
         let complete = Findings {
-            asked,
-            unviolated: asked,
+            asked: asked.checks(),
+            unviolated: asked.checks(),
             bounds: vec![Bound::Counters(vec!["n".into()], 15)],
             stop: Stop::Complete,
             ..Findings::default()
@@ -263,7 +272,7 @@ mod tests {
             Undecided::MergedNotices,
         ];
         let with_reason = reasons.map(|it| Findings {
-            undecided: [(Property::LostUpdate, it)].into(),
+            undecided: [(Property::LostUpdate.into(), it)].into(),
             ..complete.clone()
         });
         for findings in with_cutoff.iter().chain(&with_reason).chain([&complete]) {

@@ -74,8 +74,8 @@ impl<'a> SearchOptions<'a> {
         }
         let search = query.search(&*adapted(self.engine), &limits)?;
         self.found
-            .set(self.found.get() + search.findings.statistics.states);
-        if let Some(limit) = search.findings.limit() {
+            .set(self.found.get() + search.found.statistics.states);
+        if let Some(limit) = search.found.limit() {
             return Err(StudyError::CutOff(limit));
         }
         for id in query.properties {

@@ -2,18 +2,19 @@
 //!
 //! Group `i` is command `i`. Apart from the findings, which only grow, a compiled program is immutable.
 
+use std::borrow::Cow;
 use std::ops::Range;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{Program, ThreadId};
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::may_stop_time;
 use fencepost_semantics::interpreter::signal::Activity;
 use fencepost_semantics::next_state::{
-    AcceptanceCondition, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
+    AcceptanceCondition, Checks, Group, NextState, Slot, SlotSet, Slots, TickPart, TransitionLabel,
 };
-use fencepost_semantics::property::{Property, PropertySet, carrier, marks};
+use fencepost_semantics::property::{Property, PropertySet, carrier, marks, response_conditions};
 
 use crate::ir::{Analysis, Evaluator, Findings, Query, System, ThreadStatus, unite};
 use crate::{Coverage, Options, lower, symmetry, tick};
@@ -27,8 +28,9 @@ pub struct Compiled {
     part_updates: Vec<Vec<usize>>,
     urgent_reads: Vec<SlotSet>,
     tick_reads: SlotSet,
-    acceptance: Vec<AcceptanceCondition>,
-    relaxed: Vec<AcceptanceCondition>,
+    checks: Checks,
+    /// The exact and the relaxed conditions, for the released methods.
+    released_loops: OnceLock<[Vec<AcceptanceCondition<Property>>; 2]>,
     /// The status slot and the fact of each instance of a response without a deadline.
     pending: Vec<(u16, u64)>,
     symmetric_clients: Vec<Vec<u8>>,
@@ -38,6 +40,12 @@ pub struct Compiled {
 }
 
 impl Compiled {
+    fn released_loops(&self) -> &[Vec<AcceptanceCondition<Property>>; 2] {
+        let both = [&self.checks.acceptance, &self.checks.relaxed];
+        self.released_loops
+            .get_or_init(|| both.map(|it| carrier::loops(it)))
+    }
+
     /// Compiles a program together with the monitors of some properties.
     ///
     /// # Errors
@@ -57,9 +65,9 @@ impl Compiled {
         let mut tick_reads = Vec::new();
         unite(&mut tick_reads, &urgent_reads.concat());
         let (parts, part_updates) = tick::partition(&system);
-        let mut acceptance = system.monitors.loops();
+        let mut acceptance = system.monitors.acceptance();
         let responses =
-            carrier::response_loops(&system.program, asked, system.monitors.facts_used());
+            response_conditions(&system.program, system.asked, system.monitors.facts_used());
         let pending: Vec<_> = system
             .pending
             .iter()
@@ -67,7 +75,7 @@ impl Compiled {
             .map(|(slot, it)| (*slot, it.with))
             .collect();
         acceptance.extend(responses);
-        let mut relaxed = system.monitors.relaxed_loops();
+        let mut relaxed = system.monitors.relaxed_acceptance();
         for condition in acceptance.iter_mut().chain(&mut relaxed) {
             condition
                 .fair
@@ -95,8 +103,13 @@ impl Compiled {
             part_updates,
             urgent_reads,
             tick_reads,
-            acceptance,
-            relaxed,
+            checks: Checks {
+                asked: system.asked,
+                safety: system.violated.clone().unwrap_or_default().1,
+                acceptance,
+                relaxed,
+            },
+            released_loops: OnceLock::new(),
             pending,
             system,
         })
@@ -123,7 +136,11 @@ impl Compiled {
     /// The properties whose subject has not occurred so far.
     #[must_use]
     pub fn without_subject(&self) -> PropertySet {
-        self.system.monitors.subjects().absent(self.like_clients())
+        self.system
+            .monitors
+            .subjects()
+            .absent(self.like_clients())
+            .into()
     }
 
     /// The bounds that have been reached so far.
@@ -310,7 +327,11 @@ impl NextState for Compiled {
     }
 
     fn violated(&self) -> Option<(u16, Vec<Property>)> {
-        self.system.violated.clone()
+        let (slot, safety) = self.system.violated.as_ref()?;
+        Some((
+            *slot,
+            safety.iter().copied().filter_map(carrier::of).collect(),
+        ))
     }
 
     fn facts(&self, state: &Slots) -> u64 {
@@ -367,12 +388,16 @@ impl NextState for Compiled {
         reads
     }
 
-    fn loops(&self) -> &[AcceptanceCondition] {
-        &self.acceptance
+    fn checks(&self) -> Cow<'_, Checks> {
+        Cow::Borrowed(&self.checks)
     }
 
-    fn relaxed_loops(&self) -> &[AcceptanceCondition] {
-        &self.relaxed
+    fn loops(&self) -> &[AcceptanceCondition<Property>] {
+        &self.released_loops()[0]
+    }
+
+    fn relaxed_loops(&self) -> &[AcceptanceCondition<Property>] {
+        &self.released_loops()[1]
     }
 
     fn like_clients(&self) -> &[Vec<u8>] {
@@ -396,7 +421,7 @@ impl NextState for Compiled {
     }
 
     fn asked(&self) -> PropertySet {
-        self.system.asked
+        self.system.asked.into()
     }
 
     fn subject(&self) -> String {

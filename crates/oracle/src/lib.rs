@@ -22,7 +22,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::{Event, Product};
-use fencepost_semantics::property::{Property, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, Property, PropertySet};
 
 use grants::Grants;
 use history::History;
@@ -30,19 +30,15 @@ use progress::Cycle;
 pub use witness::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 
 /// The asked properties that an execution violates. With `loop_from`, the steps from there on repeat for ever.
-fn violations(
+fn violations<Key: Copy + Ord + Into<CheckId>>(
     execution: &Execution,
-    asked: &[Property],
+    asked: &[Key],
     loop_from: Option<usize>,
-) -> BTreeMap<Property, Witness> {
+) -> BTreeMap<Key, Witness> {
     let history = &History::of(execution);
     let grants = &Grants::of(history);
     let cycle = loop_from.and_then(|from| Cycle::fair(history, grants, &execution.steps, from));
-    let witness = |property: Property| match property {
-        _ if carrier::of_user_property(history.program) == Some(property) => {
-            user::is_violated(execution, history, loop_from.filter(|_| cycle.is_some()))
-                .then_some(Witness::UserProperty)
-        }
+    let built_in = |property: Property| match property {
         Property::DoubleGrant | Property::TokenOrder | Property::BeliefWithoutEnd
             if history.program.sharing.is_implicit() =>
         {
@@ -62,26 +58,21 @@ fn violations(
         Property::FalseRejection => data::false_rejection(history, grants),
         Property::UnlockedWrite => data::unlocked_write(history, grants),
         Property::BeliefWithoutEnd => cycle.as_ref().and_then(Cycle::belief_without_end),
-        Property::StuckLock if history.program.checks_starvation() => {
-            cycle.as_ref().and_then(Cycle::starvation)
-        }
-        Property::StuckLock if history.program.checks_leaks() => {
-            cycle.as_ref().and_then(Cycle::leaked_lock)
-        }
-        Property::StuckLock if history.program.annotations().includes_leaks => cycle
-            .as_ref()
-            .and_then(|it| it.stuck_lock().or_else(|| it.leaked_lock())),
-        Property::WorkDone
-            if history.program.checks_starvation() || history.program.checks_leaks() =>
-        {
-            None
-        }
         Property::StuckLock => cycle.as_ref().and_then(Cycle::stuck_lock),
         Property::WorkDone => cycle.as_ref().and_then(Cycle::no_work_done),
     };
+    let witness = |check: CheckId| match check {
+        CheckId::BuiltIn(property) => built_in(property),
+        CheckId::LeakedLock => cycle.as_ref().and_then(Cycle::leaked_lock),
+        CheckId::Starvation => cycle.as_ref().and_then(Cycle::starvation),
+        CheckId::UserSafety | CheckId::UserLiveness => {
+            user::is_violated(execution, history, loop_from.filter(|_| cycle.is_some()))
+                .then_some(Witness::UserProperty)
+        }
+    };
     asked
         .iter()
-        .filter_map(|it| Some((*it, witness(*it)?)))
+        .filter_map(|&it| Some((it, witness(it.into())?)))
         .collect()
 }
 
@@ -93,12 +84,12 @@ fn violations(
 /// If it is not confirmed, which is a defect of the checker.
 pub fn confirm(
     program: &Arc<Program>,
-    property: Property,
+    check: impl Into<CheckId>,
     choices: &[usize],
     loop_from: Option<usize>,
 ) -> Result<(), String> {
     let events = events_of(program, choices, loop_from)?;
-    witness(program, property, events, loop_from).map(drop)
+    witness(program, check, events, loop_from).map(drop)
 }
 
 /// Replays events concretely and returns the witness of their violation of the property.
@@ -107,7 +98,7 @@ pub fn confirm(
 /// If the events cannot be replayed or do not violate the property.
 pub fn witness(
     program: &Program,
-    property: Property,
+    check: impl Into<CheckId>,
     mut events: Vec<Event>,
     loop_from: Option<usize>,
 ) -> Result<Witness, String> {
@@ -121,8 +112,9 @@ pub fn witness(
         }
         execution.push(event).map_err(|error| error.message)?;
     }
-    violations(&execution, &[property], second_round)
-        .remove(&property)
+    violations(&execution, &[check.into()], second_round)
+        .into_values()
+        .next()
         .ok_or_else(|| "the history does not violate the property".to_owned())
 }
 

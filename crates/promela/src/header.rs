@@ -5,11 +5,10 @@
 use fencepost_language::program::Program;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_semantics::interpreter::may_stop_time;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::model::{Model, define};
-use crate::monitors::property_name;
 use crate::syntax::comment;
 
 /// SPIN's default limit on the state vector, in bytes.
@@ -26,7 +25,7 @@ pub struct Head {
     pub counts: Option<(u64, u64)>,
 }
 
-pub(crate) fn header(head: &Head, program: &Program, asked: PropertySet, model: &Model) -> String {
+pub(crate) fn header(head: &Head, program: &Program, asked: CheckSet, model: &Model) -> String {
     let mut title = vec![format!("{}: a Fencepost model in Promela", head.name)];
     if !head.source.is_empty() {
         title.push(format!("from {}", head.source));
@@ -70,8 +69,8 @@ fn usage(head: &Head, model: &Model) -> Vec<String> {
     lines
 }
 
-fn properties(program: &Program, asked: PropertySet) -> Vec<String> {
-    let names: Vec<_> = asked.iter().map(|it| property_name(program, it)).collect();
+fn properties(program: &Program, asked: CheckSet) -> Vec<String> {
+    let names: Vec<_> = asked.iter().map(|it| it.id(program).name()).collect();
     let mut lines = vec![format!("Asked: {}.", names.join(", "))];
     if program
         .selected_property()
@@ -81,8 +80,8 @@ fn properties(program: &Program, asked: PropertySet) -> Vec<String> {
     }
     if let Some(define) = asked
         .iter()
-        .find(|it| !it.is_about_loops())
-        .map(|it| define(&property_name(program, it)))
+        .find(|it| !it.is_liveness())
+        .map(|it| define(it.id(program).name()))
     {
         lines.extend([
             "For a counterexample, make a property an assertion (-DCHECK_ALL asserts them all):"
@@ -95,13 +94,13 @@ fn properties(program: &Program, asked: PropertySet) -> Vec<String> {
     lines
 }
 
-fn limits(program: &Program, asked: PropertySet, model: &Model) -> Vec<String> {
+fn limits(program: &Program, asked: CheckSet, model: &Model) -> Vec<String> {
     let mut lines = vec!["A model error fails an assertion. So does a limit of the checker, after a line \"unknown\".".into()];
-    let liveness = asked.iter().filter(|it| it.is_about_loops());
+    let liveness = asked.iter().filter(|it| it.is_liveness());
     lines.extend(liveness.map(|it| {
         format!(
             "Not checked: {}, a liveness property.",
-            property_name(program, it)
+            it.id(program).name()
         )
     }));
     if may_stop_time(program) {
@@ -127,7 +126,7 @@ fn limits(program: &Program, asked: PropertySet, model: &Model) -> Vec<String> {
             "Export with --exact-notices for a proof without this assumption.".into(),
         ]);
     }
-    let safety = asked.iter().filter(|it| !it.is_about_loops()).collect();
+    let safety = asked.iter().filter(|it| !it.is_liveness()).collect();
     for cutoff in known_in_advance(program, safety) {
         let reason = cutoff.reason();
         lines.push(format!(

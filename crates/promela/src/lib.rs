@@ -62,5 +62,5 @@ pub fn promela(program: &Program, asked: PropertySet, head: &Head) -> Result<Str
     };
     let system = lower(&Arc::new(program.clone()), asked, options).map_err(Unsupported)?;
     let model = model::Model::new(&system);
-    Ok(header::header(head, program, asked, &model) + &model.text)
+    Ok(header::header(head, program, system.asked, &model) + &model.text)
 }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use fencepost_compiler::ir::System;
 
 use crate::expression::Expressions;
-use crate::monitors::{Monitors, property_name};
+use crate::monitors::Monitors;
 use crate::syntax::{Block, Stmt, all, clear, comment, for_range, not, print, set, when, write};
 use crate::translate::{EPILOGUE, Translator};
 use crate::variables::{Variable, Variables};
@@ -81,15 +81,15 @@ impl Model {
         }
         let mut reports = Vec::new();
         for (property, flag) in monitors.flags() {
-            let name = property_name(&system.program, *property);
+            let name = property.id(&system.program).name();
             text += &format!(
                 "\n#if defined(CHECK_ALL) || defined({})\n#define check_{flag} assert(!{flag})\n#else\n#define check_{flag} skip\n#endif\n",
-                define(&name)
+                define(name)
             );
             reports.extend(when(
                 flag,
                 vec![
-                    print("violated", &name),
+                    print("violated", name),
                     Stmt::Simple(format!("check_{flag}")),
                 ],
             ));

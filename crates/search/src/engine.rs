@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use fencepost_language::program::{ClassId, Program};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
 
 use crate::failure::Failure;
 use crate::findings::Findings;
@@ -27,7 +27,7 @@ pub struct Pass {
     /// The program to explore.
     pub program: Arc<Program>,
     /// The properties whose monitors take part.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     /// When the search may end.
     pub until: Until,
     /// The search may also end with the first cost at which it has more states, and is then
@@ -57,7 +57,7 @@ impl Pass {
     pub fn new(task: &Task) -> Pass {
         Pass {
             program: Arc::clone(&task.program),
-            asked: task.asked,
+            asked: carrier::resolve_all(&task.program, task.asked),
             until: Until::Complete,
             enough_states: None,
             builds_lassos: true,
@@ -71,7 +71,7 @@ impl Pass {
         }
     }
 
-    pub(crate) fn asking(&self, asked: PropertySet) -> Pass {
+    pub(crate) fn asking(&self, asked: CheckSet) -> Pass {
         Pass {
             asked,
             ..self.clone()
@@ -80,16 +80,14 @@ impl Pass {
 
     /// The asked safety properties.
     #[must_use]
-    pub fn safety(&self) -> PropertySet {
-        let asked = self.asked.iter();
-        asked.filter(|it| !it.is_about_loops()).collect()
+    pub fn safety(&self) -> CheckSet {
+        self.asked.filter(|it| !it.is_liveness())
     }
 
     /// The asked liveness properties.
     #[must_use]
-    pub fn liveness(&self) -> PropertySet {
-        let asked = self.asked.iter();
-        asked.filter(|it| Property::is_about_loops(*it)).collect()
+    pub fn liveness(&self) -> CheckSet {
+        self.asked.filter(CheckId::is_liveness)
     }
 
     /// Runs a search and lists it.
@@ -126,7 +124,7 @@ pub enum Until {
 
 impl Until {
     /// Whether a search has its answer, if it has found violations of these safety properties.
-    pub(crate) fn is_met(self, asked: PropertySet, violated: PropertySet) -> bool {
+    pub(crate) fn is_met(self, asked: CheckSet, violated: CheckSet) -> bool {
         match self {
             Until::Complete => false,
             Until::AllViolated => !asked.is_empty() && violated.union(asked) == violated,

@@ -85,7 +85,7 @@ pub(crate) fn prove_symbolically(pass: &Pass, limits: &Limits, visited: u64) -> 
         ..Options::default()
     };
     let prove = || {
-        let compiled = Compiled::new(&pass.program, pass.asked, options).ok()?;
+        let compiled = Compiled::new(&pass.program, pass.asked.into(), options).ok()?;
         // The explicit search meets a panic or a reason to restart too, and reports it.
         let findings =
             guarded(|| symbolic::explore(&compiled, limits, visited), Vec::new).ok()??;
@@ -142,7 +142,7 @@ impl Fast {
             derives_promises: pass.derives_promises,
             ..Options::default()
         };
-        let compiled = Compiled::new(&pass.program, pass.asked, options)
+        let compiled = Compiled::new(&pass.program, pass.asked.into(), options)
             .map_err(|message| Failure::new(Cause::Model, message))?;
         let compiled = Arc::new(compiled);
         let findings = search(&(Arc::<Compiled>::clone(&compiled) as Arc<dyn NextState>));
@@ -184,7 +184,7 @@ fn with_observations(mut findings: Findings, pass: &Pass, compiled: &Compiled) -
     findings.cutoffs.extend(compiled.cutoffs().met());
     if findings.stop == Stop::Complete {
         let taken = compiled.coverage();
-        findings.without_subject = compiled.without_subject();
+        findings.without_subject = compiled.without_subject().checks();
         findings.coverage = Some(Coverage::new(&pass.program, |code, pc| {
             let (when_true, when_false) = taken.sides(code, pc);
             (taken.was_executed(code, pc), when_true, when_false)
@@ -198,7 +198,7 @@ fn locate_error(pass: &Pass, failure: Failure) -> Failure {
     if failure.cause != Cause::Model {
         return failure;
     }
-    let product = Product::new(&pass.program, pass.asked);
+    let product = Product::new(&pass.program, pass.asked.into());
     let mut node = product.initial();
     for choice in &failure.choices {
         let event = product.events(&node).into_iter().nth(*choice);

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost_language::program::Program;
-use fencepost_semantics::coverage::{Coverage, Trigger};
+use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet, Subjects, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Subjects};
 use fencepost_semantics::vacuity;
 
 use crate::counterexample::Counterexample;
@@ -20,9 +20,9 @@ use crate::zones::{LongestPause, Sketch};
 #[derive(Clone, Debug, Default)]
 pub struct Findings {
     /// The properties that were checked.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     /// A counterexample for each violated property.
-    pub violations: BTreeMap<Property, Counterexample>,
+    pub violations: BTreeMap<CheckId, Counterexample>,
     /// The outlines of the timed counterexamples to built-in safety properties, or of one with a longer pause.
     pub sketches: Vec<Arc<Sketch>>,
     /// The first of them, in the result of the driver.
@@ -32,11 +32,11 @@ pub struct Findings {
     /// Whether some counterexample may not have the fewest faults and steps.
     pub may_be_suboptimal: bool,
     /// The properties that a complete search found no violation of. Only these can be proved.
-    pub unviolated: PropertySet,
+    pub unviolated: CheckSet,
     /// The properties whose searches had all ended before a limit stopped the rest.
-    pub finished: PropertySet,
+    pub finished: CheckSet,
     /// The properties that are neither violated nor unviolated, where the cause is known.
-    pub undecided: BTreeMap<Property, Undecided>,
+    pub undecided: BTreeMap<CheckId, Undecided>,
     /// The ways in which executions were left out, or not judged.
     pub cutoffs: BTreeSet<Cutoff>,
     /// The bounds that the search imposed, beyond those of the model.
@@ -46,7 +46,7 @@ pub struct Findings {
     /// Code coverage, after a complete search.
     pub coverage: Option<Coverage>,
     /// The properties whose [subject](Subjects) never occurred in a complete search.
-    pub without_subject: PropertySet,
+    pub without_subject: CheckSet,
     /// The size of the search.
     pub statistics: Statistics,
     /// The searches of the driver.
@@ -104,6 +104,12 @@ pub enum Undecided {
 }
 
 impl Undecided {
+    /// Whether a higher limit would give a verdict.
+    #[must_use]
+    pub fn is_limit(self) -> bool {
+        matches!(self, Undecided::Limit(_) | Undecided::NotRebuilt)
+    }
+
     /// What happened and the way out, unless the cause is just a limit.
     #[must_use]
     pub fn reason(self) -> Option<&'static str> {
@@ -199,7 +205,7 @@ impl Statistics {
 impl Findings {
     /// The findings of a search that a limit stopped before it found anything.
     #[must_use]
-    pub fn stopped(asked: PropertySet, limit: Limit) -> Findings {
+    pub fn stopped(asked: CheckSet, limit: Limit) -> Findings {
         Findings {
             asked,
             stop: Stop::Limit(limit),
@@ -250,6 +256,26 @@ impl Findings {
         self.statistics = self.statistics.plus(statistics);
     }
 
+    /// The same evidence under other keys, for the adapters of released types. `None` leaves a property out.
+    #[must_use]
+    pub fn renamed(&self, key: impl Fn(CheckId) -> Option<CheckId>) -> Findings {
+        let set = |set: CheckSet| set.iter().filter_map(&key).collect();
+        let (violations, undecided) = (self.violations.iter(), self.undecided.iter());
+        Findings {
+            asked: set(self.asked),
+            violations: violations
+                .filter_map(|it| Some((key(*it.0)?, it.1.clone())))
+                .collect(),
+            unviolated: set(self.unviolated),
+            finished: set(self.finished),
+            undecided: undecided
+                .filter_map(|it| Some((key(*it.0)?, *it.1)))
+                .collect(),
+            without_subject: set(self.without_subject),
+            ..self.clone()
+        }
+    }
+
     /// The same evidence, for a search whose states and coverage another search reports.
     pub(crate) fn uncounted(self) -> Findings {
         Findings {
@@ -259,9 +285,16 @@ impl Findings {
         }
     }
 
+    /// Lets the proofs so far stand if a limit stops a later search.
+    pub(crate) fn mark_finished(&mut self) {
+        if self.limit().is_none() {
+            self.finished = self.finished.union(self.unviolated);
+        }
+    }
+
     /// Records that no state is left, so that every asked property is unviolated unless it is `suspected`, violated
     /// or undecided.
-    pub(crate) fn complete(&mut self, suspected: PropertySet) {
+    pub(crate) fn complete(&mut self, suspected: CheckSet) {
         self.asked = self.asked.union(suspected);
         let unviolated = self.open().iter().filter(|it| !suspected.contains(*it));
         self.unviolated = self.unviolated.union(unviolated.collect());
@@ -270,8 +303,8 @@ impl Findings {
 
     /// The asked properties about which nothing is known yet.
     #[must_use]
-    pub fn open(&self) -> PropertySet {
-        let is_open = |it: &Property| {
+    pub fn open(&self) -> CheckSet {
+        let is_open = |it: &CheckId| {
             !self.violations.contains_key(it)
                 && !self.unviolated.contains(*it)
                 && !self.undecided.contains_key(it)
@@ -287,23 +320,26 @@ impl Findings {
 
     /// Why a proof of the property would be vacuous: the event that a violation needs never happens.
     #[must_use]
-    pub fn vacuity(&self, property: Property) -> Option<&'static str> {
-        let absence =
-            Subjects::absence(property).filter(|_| self.without_subject.contains(property));
+    pub fn vacuity(&self, property: impl Into<CheckId>) -> Option<&'static str> {
+        let property = property.into();
+        let absence = property
+            .built_in()
+            .and_then(Subjects::absence)
+            .filter(|_| self.without_subject.contains(property));
         self.unreached_trigger(property).or(absence)
     }
 
     /// As [`Findings::vacuity`], but only if no statement that a violation needs is ever executed.
     #[must_use]
-    pub fn unreached_trigger(&self, property: Property) -> Option<&'static str> {
-        let (trigger, never) = Trigger::needed_by(property);
+    pub fn unreached_trigger(&self, property: impl Into<CheckId>) -> Option<&'static str> {
+        let (trigger, never) = property.into().trigger();
         (!self.coverage.as_ref()?.deeds.contains(&trigger)).then_some(never)
     }
 
     /// As [`Findings::vacuity`], for the property that a program is specialised for.
     #[must_use]
     pub fn selected_vacuity(&self, program: &Program) -> Option<&'static str> {
-        let built_in = self.unreached_trigger(carrier::of(program)?)?;
+        let built_in = self.unreached_trigger(CheckId::selected_in(program)?)?;
         Some(vacuity::requirement(program).map_or(built_in, |(_, reason)| reason))
     }
 }

@@ -7,8 +7,7 @@
 use std::collections::{HashMap, HashSet};
 
 use fencepost_semantics::next_state::AcceptanceCondition;
-use petgraph::algo::kosaraju_scc;
-use petgraph::graph::{DiGraph, NodeIndex};
+use fencepost_semantics::trap::components;
 
 use super::sequential::cheapest_path;
 
@@ -40,13 +39,13 @@ pub struct Lasso {
 ///
 /// `facts` is indexed by state. `best` selects the state with the cheapest stem.
 #[must_use]
-pub fn find(
+pub fn find<Key>(
     facts: &[u64],
     edges: &[Edge],
-    condition: &AcceptanceCondition,
+    condition: &AcceptanceCondition<Key>,
     best: impl Fn(Vec<usize>) -> Option<usize>,
 ) -> Option<Lasso> {
-    let component = components(facts.len(), edges);
+    let component = components(facts.len(), edges.iter().map(|it| (it.from, it.to)));
     let mut inside: Vec<Edge> = edges
         .iter()
         .copied()
@@ -68,11 +67,11 @@ pub fn find(
 }
 
 /// The components that have every required mark and meet every fairness condition.
-fn accepting_components(
+fn accepting_components<Key>(
     component: &[usize],
     inside: &[Edge],
     facts: &[u64],
-    condition: &AcceptanceCondition,
+    condition: &AcceptanceCondition<Key>,
 ) -> HashSet<usize> {
     let mut marks: HashMap<usize, Vec<u32>> = HashMap::new();
     for edge in inside {
@@ -96,30 +95,12 @@ fn accepting_components(
     marks.keys().copied().filter(has_all).collect()
 }
 
-/// The component of each state.
-fn components(states: usize, edges: &[Edge]) -> Vec<usize> {
-    let mut graph = DiGraph::<(), (), usize>::with_capacity(states, edges.len());
-    for _ in 0..states {
-        graph.add_node(());
-    }
-    for edge in edges {
-        graph.add_edge(NodeIndex::new(edge.from), NodeIndex::new(edge.to), ());
-    }
-    let mut component = vec![0; states];
-    for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
-        for member in members {
-            component[member.index()] = number;
-        }
-    }
-    component
-}
-
 /// The cheapest path that closes the cycle after `begin` and meets every condition.
-fn close_cycle(
+fn close_cycle<Key>(
     inside: &[Edge],
     begin: &Edge,
     facts: &[u64],
-    condition: &AcceptanceCondition,
+    condition: &AcceptanceCondition<Key>,
 ) -> Vec<usize> {
     let mut leaving: HashMap<usize, Vec<&Edge>> = HashMap::new();
     for edge in inside {
@@ -139,7 +120,7 @@ fn close_cycle(
 }
 
 /// Bit set of the conditions that an edge meets.
-fn conditions_met(edge: &Edge, facts: &[u64], condition: &AcceptanceCondition) -> u64 {
+fn conditions_met<Key>(edge: &Edge, facts: &[u64], condition: &AcceptanceCondition<Key>) -> u64 {
     let each = condition.each.iter().map(|mask| edge.marks & mask != 0);
     let fair = condition
         .fair
@@ -168,7 +149,7 @@ mod tests {
 
     fn condition(each: &[u32]) -> AcceptanceCondition {
         AcceptanceCondition {
-            property: Property::StuckLock,
+            property: Property::StuckLock.into(),
             with: 0,
             without: 0,
             never: 0,

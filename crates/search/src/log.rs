@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 /// One call of an engine.
 #[derive(Clone, Debug)]
@@ -12,7 +12,7 @@ pub struct Entry {
     /// Why it was needed.
     pub reason: &'static str,
     /// The properties that took part.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     /// `None` if it was abandoned.
     pub states: Option<usize>,
     /// How long it took.

@@ -7,7 +7,7 @@ use std::time::Instant;
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet};
 use fencepost_semantics::space::{InterpretedSpace, StateSpace};
 
 use super::cancel::{self, Deadline};
@@ -26,7 +26,7 @@ pub struct Reference;
 
 impl Engine for Reference {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
-        let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked));
+        let space = InterpretedSpace::new(Product::new(&pass.program, pass.asked.into()));
         let findings = search_space(&space, pass.asked, pass.until, limits);
         if let Some(class) = space.lagged() {
             return Err(Restart::InexactRanks(class).into());
@@ -38,7 +38,7 @@ impl Engine for Reference {
             findings.without_subject = space.checked.monitors().subjects().absent(&[]);
         }
         if !pass.builds_lassos {
-            findings.violations.retain(|it, _| !it.is_about_loops());
+            findings.violations.retain(|it, _| !it.is_liveness());
         }
         Ok(findings)
     }
@@ -51,7 +51,7 @@ impl Engine for Reference {
 /// A run-time error of the model or a panic of the checker.
 pub fn search_space<S: StateSpace>(
     space: &S,
-    asked: PropertySet,
+    asked: CheckSet,
     until: Until,
     limits: &Limits,
 ) -> Result<Findings, Failure> {
@@ -86,7 +86,7 @@ pub fn search_space<S: StateSpace>(
         match cancel::catch(|| liveness(space, &found, begin, limits)).and_then(|it| it) {
             Ok(lassos) => {
                 findings.violations.extend(lassos);
-                findings.complete(PropertySet::EMPTY);
+                findings.complete(CheckSet::EMPTY);
             }
             Err(limit) => findings.stop = Stop::Limit(limit),
         }
@@ -107,12 +107,17 @@ pub fn search_space<S: StateSpace>(
 fn first_violations<S: StateSpace>(
     space: &S,
     found: &Explored<S::State>,
-    asked: PropertySet,
-) -> BTreeMap<Property, Counterexample> {
+    asked: CheckSet,
+) -> BTreeMap<CheckId, Counterexample> {
     // After an early stop, a state that was not expanded may have a cheaper path.
     let is_settled = |it: &usize| found.answered_at.is_none_or(|last| found.cost(*it) <= last);
     let cheapest = |property| {
-        let violating = |number: &usize| space.violated(found.state(*number)).contains(property);
+        let violating = |number: &usize| {
+            space
+                .violated(found.state(*number))
+                .checks()
+                .contains(property)
+        };
         let number = found.best((0..found.len()).filter(is_settled).filter(violating))?;
         let choices = found.choices(number);
         Some((
@@ -135,8 +140,8 @@ fn liveness<S: StateSpace>(
     found: &Explored<S::State>,
     begin: Instant,
     limits: &Limits,
-) -> Result<BTreeMap<Property, Counterexample>, Limit> {
-    let loops = space.loops();
+) -> Result<BTreeMap<CheckId, Counterexample>, Limit> {
+    let loops = space.acceptance();
     let mut best = BTreeMap::new();
     if loops.is_empty() {
         return Ok(BTreeMap::new());

@@ -3,6 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use fencepost_semantics::property::carrier;
+
 use crate::counterexample::Counterexample;
 use crate::findings::Findings;
 use crate::limits::Limit;
@@ -37,11 +39,11 @@ pub struct SearchResult {
 
 impl From<Findings> for SearchResult {
     fn from(findings: Findings) -> SearchResult {
-        let (open, cut_off) = (findings.open(), findings.limit());
+        let (open, cut_off) = (findings.open().into(), findings.limit());
         let path = |Counterexample { choices, loop_from }| Choices { choices, loop_from };
-        let violations = findings.violations.into_iter();
+        let violations = carrier::table(&findings.violations).into_iter();
         SearchResult {
-            asked: findings.asked,
+            asked: findings.asked.into(),
             states: findings.statistics.states,
             transitions: findings.statistics.transitions,
             depth: findings.statistics.depth,

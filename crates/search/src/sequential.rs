@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_semantics::space::{StateSpace, Transition};
 use indexmap::IndexSet;
 use serde::{Deserialize, Serialize};
@@ -206,7 +206,7 @@ pub fn explore<S: StateSpace>(
 pub(crate) fn explore_until<S: StateSpace>(
     space: &S,
     stop: impl Fn(Progress) -> Option<Limit>,
-    is_answered: impl Fn(PropertySet) -> bool,
+    is_answered: impl Fn(CheckSet) -> bool,
 ) -> Result<Explored<S::State>, Panicked> {
     let mut found = Explored::new();
     match cancel::catch(|| explore_into(&mut found, space, stop, is_answered)) {
@@ -220,9 +220,9 @@ fn explore_into<S: StateSpace>(
     found: &mut Explored<S::State>,
     space: &S,
     stop: impl Fn(Progress) -> Option<Limit>,
-    is_answered: impl Fn(PropertySet) -> bool,
+    is_answered: impl Fn(CheckSet) -> bool,
 ) -> Result<(), Panicked> {
-    let mut violated = PropertySet::EMPTY;
+    let mut violated = CheckSet::EMPTY;
     let mut waiting: BTreeMap<Cost, VecDeque<usize>> = BTreeMap::new();
     let mut explored: usize = 0;
     let initial = guarded(|| space.initial(), Vec::new)?;
@@ -237,7 +237,7 @@ fn explore_into<S: StateSpace>(
             }
             explored += 1;
             let before = found.states[number].clone();
-            violated = violated.union(space.violated(&before));
+            violated = violated.union(space.violated(&before).checks());
             let successors = guarded(|| space.transitions(&before), || found.choices(number))?;
             let error = guarded(
                 || model_error(space, &before, &successors),
@@ -348,6 +348,7 @@ mod tests {
     use super::*;
     use fencepost_language::program::ClassId;
     use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+    use fencepost_semantics::property::{Property, PropertySet};
 
     /// Counts to `end` by ones, or by twos at a cost of `fault` faults.
     struct Count {
@@ -383,7 +384,7 @@ mod tests {
             0
         }
 
-        fn loops(&self) -> Vec<AcceptanceCondition> {
+        fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
             Vec::new()
         }
 

@@ -7,7 +7,7 @@ use std::time::Instant;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::Program;
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use crate::cancel::Deadline;
 use crate::parallel::slot_values;
@@ -19,13 +19,14 @@ use crate::{Limits, Task};
 pub struct Size {
     /// Each variable that changes, with its estimated number of values. The largest come first.
     pub variables: Vec<(String, usize)>,
-    asked: PropertySet,
+    asked: CheckSet,
 }
 
 impl Size {
     /// Samples this many states. `None` if the model cannot be compiled within the limits.
     pub fn estimate(task: &Task, states: usize, limits: &Limits) -> Option<Size> {
-        let system: Arc<dyn NextState> = Arc::new(compile(&task.program, task.asked, limits)?);
+        let system: Arc<dyn NextState> =
+            Arc::new(compile(&task.program, task.asked.checks(), limits)?);
         let violated = system.violated().map(|(slot, _)| usize::from(slot));
         let slots = system
             .slots()
@@ -39,7 +40,7 @@ impl Size {
         variables.sort_by_key(|(_, values)| std::cmp::Reverse(*values));
         Some(Size {
             variables,
-            asked: task.asked,
+            asked: system.checks().asked,
         })
     }
 
@@ -62,7 +63,7 @@ impl Size {
     }
 }
 
-fn compile(program: &Arc<Program>, asked: PropertySet, limits: &Limits) -> Option<Compiled> {
-    let compile = || Compiled::new(program, asked, Options::default()).ok();
+fn compile(program: &Arc<Program>, asked: CheckSet, limits: &Limits) -> Option<Compiled> {
+    let compile = || Compiled::new(program, asked.into(), Options::default()).ok();
     Deadline::new(limits, Instant::now()).run(compile).ok()?
 }

@@ -14,7 +14,7 @@ use std::time::Instant;
 
 use fencepost_language::program::ClassId;
 use fencepost_semantics::interpreter::{Event, Product, ProductState, is_progress, may_stop_time};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, carrier};
 use fencepost_semantics::trap::{self, Traps};
 use stateright::{Checker, Model, Path};
 
@@ -42,7 +42,7 @@ impl Engine for StaterightBfs {
         }
         threads::check(self.threads)?;
         let begin = Instant::now();
-        let product = Product::new(&pass.program, pass.asked);
+        let product = Product::new(&pass.program, pass.asked.into());
         let problems = Arc::new(Problems {
             traps: may_stop_time(&pass.program).then(Traps::default),
             ..Problems::default()
@@ -58,7 +58,8 @@ impl Engine for StaterightBfs {
                 stop: Some(Arc::clone(&stop)),
                 problems: Arc::clone(&problems),
                 stops_at_violation: pass.until.is_met(pass.asked, pass.safety()),
-                ..ExhaustiveModel::of(product.clone(), property)
+                check: Some(property),
+                ..ExhaustiveModel::of(product.clone(), Property::ALL[0])
             };
             let next = self.search_one(&model, &stop)?;
             if let Some(class) = problems.inexact_ranks.get() {
@@ -105,11 +106,11 @@ impl StaterightBfs {
         stop.is_finished.store(true, Ordering::Relaxed);
         let rebuild = || {
             let path = checker.discovery(model.property.name());
-            path.map(|path| (model.property, counterexample(model, path)))
+            path.map(|path| (model.check(), counterexample(model, path)))
         };
         let violation = stop.run(&stop.deadline().for_counterexamples(), rebuild);
         let mut findings = Findings {
-            asked: [model.property].into_iter().collect(),
+            asked: [model.check()].into_iter().collect(),
             violations: violation.flatten().into_iter().collect(),
             statistics: Statistics {
                 states: checker.unique_state_count(),
@@ -122,7 +123,7 @@ impl StaterightBfs {
         match stop.reached.get() {
             Some(limit) => findings.stop = Stop::Limit(*limit),
             None if model.stops_at_violation && !findings.violations.is_empty() => {}
-            None => findings.complete(PropertySet::EMPTY),
+            None => findings.complete(CheckSet::EMPTY),
         }
         Ok(findings)
     }
@@ -150,6 +151,8 @@ pub struct ExhaustiveModel {
     pub checked: Product,
     /// The safety property to check; it must be among those monitored.
     pub property: Property,
+    /// Set by the engine, in place of `property`.
+    check: Option<CheckId>,
     stop: Option<Arc<StopCondition>>,
     problems: Arc<Problems>,
     /// Set by the engine if it needs only the counterexample.
@@ -222,10 +225,16 @@ impl ExhaustiveModel {
         ExhaustiveModel {
             checked,
             property,
+            check: None,
             stop: None,
             problems: Arc::default(),
             stops_at_violation: false,
         }
+    }
+
+    fn check(&self) -> CheckId {
+        self.check
+            .unwrap_or_else(|| carrier::resolve(&self.checked.world.program, self.property))
     }
 
     /// The events of a node. Records a model error if time stops there.
@@ -291,7 +300,7 @@ impl Model for ExhaustiveModel {
 
     fn properties(&self) -> Vec<stateright::Property<ExhaustiveModel>> {
         let holds: fn(&ExhaustiveModel, &ProductState) -> bool =
-            |model, node| !node.violated.contains(model.property);
+            |model, node| !node.violated.checks().contains(model.check());
         let mut properties = vec![stateright::Property::always(self.property.name(), holds)];
         if !self.stops_at_violation {
             properties.push(stateright::Property::sometimes("never", |_, _| false));

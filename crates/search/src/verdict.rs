@@ -1,7 +1,7 @@
 //! Turns [`Findings`] into a [`Verdict`]. No other code decides that a property is proved.
 
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{CheckId, Property};
 
 use crate::counterexample::Counterexample;
 use crate::findings::{Findings, Undecided};
@@ -57,9 +57,10 @@ impl Findings {
     ///
     /// A proof needs a complete search without a violation, no limit, and no cutoff that affects the property.
     #[must_use]
-    pub fn verdict(&self, property: Property, model_bounds: &[String]) -> Verdict {
+    pub fn verdict(&self, property: impl Into<CheckId>, model_bounds: &[String]) -> Verdict {
+        let property = property.into();
         if let Some(found) = self.violations.get(&property) {
-            return match property.is_note() {
+            return match property.built_in().is_some_and(Property::is_note) {
                 true => Verdict::Reached(found.clone()),
                 false => Verdict::Violated(found.clone()),
             };
@@ -85,7 +86,8 @@ impl Findings {
 
     /// What prevents a proof of the property, whether or not a limit stopped the search.
     #[must_use]
-    pub fn obstacle(&self, property: Property) -> Option<Undecided> {
+    pub fn obstacle(&self, property: impl Into<CheckId>) -> Option<Undecided> {
+        let property = property.into();
         let mut cutoffs = self.cutoffs.iter().copied();
         let cutoff = cutoffs.find(|it| self.affects(*it, property));
         let cutoff = cutoff.map(Undecided::Cutoff);
@@ -95,29 +97,27 @@ impl Findings {
         }
     }
 
-    fn affects(&self, cutoff: Cutoff, property: Property) -> bool {
+    fn affects(&self, cutoff: Cutoff, property: CheckId) -> bool {
+        let is_in = |list: &[Property]| property.built_in().is_some_and(|it| list.contains(&it));
         match cutoff {
-            Cutoff::CounterBound | Cutoff::Progress => property.is_about_loops(),
+            Cutoff::CounterBound | Cutoff::Progress => property.is_liveness(),
             Cutoff::InFlightBound => {
-                property.is_about_loops() || self.unreached_trigger(property).is_some()
+                property.is_liveness() || self.unreached_trigger(property).is_some()
             }
-            Cutoff::MissingWant => matches!(property, Property::StuckLock | Property::WorkDone),
-            Cutoff::InstantSection | Cutoff::EndedHold => property == Property::BeliefOverlap,
-            Cutoff::UnclearHolder => matches!(
-                property,
-                Property::BeliefOverlap | Property::StuckLock | Property::WorkDone
-            ),
-            Cutoff::MissingUnder | Cutoff::UnderWithoutGrant => matches!(
-                property,
-                Property::StaleOverwrite | Property::FalseRejection
-            ),
-            Cutoff::ForgottenGrant => matches!(
-                property,
-                Property::StaleOverwrite | Property::FalseRejection | Property::TokenOrder
-            ),
-            Cutoff::Jobs => property == Property::DuplicateEffect,
+            Cutoff::MissingWant => property.is_progress(),
+            Cutoff::InstantSection | Cutoff::EndedHold => is_in(&[Property::BeliefOverlap]),
+            Cutoff::UnclearHolder => property.is_progress() || is_in(&[Property::BeliefOverlap]),
+            Cutoff::MissingUnder | Cutoff::UnderWithoutGrant => {
+                is_in(&[Property::StaleOverwrite, Property::FalseRejection])
+            }
+            Cutoff::ForgottenGrant => is_in(&[
+                Property::StaleOverwrite,
+                Property::FalseRejection,
+                Property::TokenOrder,
+            ]),
+            Cutoff::Jobs => is_in(&[Property::DuplicateEffect]),
             Cutoff::ReplicaSnapshot | Cutoff::ReplicaRead => {
-                matches!(property, Property::LostUpdate | Property::StaleRead)
+                is_in(&[Property::LostUpdate, Property::StaleRead])
             }
             // A new cutoff affects every property until it is listed above.
             _ => true,
@@ -170,7 +170,7 @@ mod tests {
             loop_from: None,
         };
         let other = Findings {
-            violations: [(Property::LostUpdate, path.clone())].into(),
+            violations: [(Property::LostUpdate.into(), path.clone())].into(),
             cutoffs: [Cutoff::CounterBound].into(),
             bounds: vec![Bound::Counters(vec!["n".into()], 15)],
             ..Findings::default()

@@ -5,7 +5,7 @@ use std::mem::{Discriminant, discriminant};
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use crate::interpreter::Event;
-use crate::property::{Property, carrier};
+use crate::property::{CheckId, Property};
 use crate::vacuity;
 use fencepost_language::program::{CodeId, Expr, Instruction, Pc, Program};
 
@@ -100,6 +100,20 @@ impl Trigger {
             Property::StuckLock | Property::WorkDone => {
                 (Trigger::Want, "no client ever wants the lock")
             }
+        }
+    }
+}
+
+impl CheckId {
+    /// Its trigger, and the text that reports its absence.
+    pub fn trigger(self) -> (Trigger, &'static str) {
+        match self {
+            CheckId::BuiltIn(property) => Trigger::needed_by(property),
+            CheckId::LeakedLock => (Trigger::Grant, "no lock is ever granted"),
+            CheckId::Starvation => (Trigger::Want, "no client ever wants the lock"),
+            // `Trigger` is released, so `Coverage::of` records the requirement of a user property as one of these.
+            CheckId::UserSafety => (Trigger::Grant, "its condition is never tested"),
+            CheckId::UserLiveness => (Trigger::Hold, "its condition is never tested"),
         }
     }
 }
@@ -209,8 +223,8 @@ impl Coverage {
                 }
             }
         }
-        if let Some(carrier) = carrier::of_user_property(program) {
-            let (trigger, _) = Trigger::needed_by(carrier);
+        if let Some(check) = CheckId::selected_in(program).filter(|it| it.is_user()) {
+            let (trigger, _) = check.trigger();
             occurred.remove(&trigger);
             if vacuity::requirement(program)
                 .is_none_or(|(lines, _)| lines.iter().any(|(code, pc)| of_this(*code, *pc).0))

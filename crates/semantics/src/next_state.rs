@@ -3,8 +3,18 @@
 //! A state is a vector with one small integer per [`Slot`]. Transitions are partitioned into
 //! [`Group`]s with declared read and write sets: a group behaves identically in all states that
 //! agree on its read set. The tick is partitioned into [`TickPart`]s over disjoint slots.
+//!
+//! [`NextState`] is released, so three groups of methods keep names that need a translation:
+//!
+//! | Methods | Subject |
+//! |---|---|
+//! | `dues`, `is_due`, `recurring_dues` | Urgency conditions, such as an overdue message. No tick passes while one holds |
+//! | `doubts`, `doubt` | Read and merge the compiler's speculative assumptions that have failed |
+//! | `executed`, `execute` | Read and merge code coverage. Neither runs a transition |
 
-use crate::property::name::{Property, PropertySet};
+use std::borrow::Cow;
+
+use crate::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 
 /// A state vector.
 pub type Slots = [u16];
@@ -144,8 +154,8 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
         let _ = index;
         !self.can_tick(state)
     }
-    /// Indices of the [`NextState::dues`] that can recur without a tick. Time can only stop in a cycle of states
-    /// in each of which one of them is due. If there are none, engines do not look for stopped time.
+    /// Indices of the urgency conditions that can recur without a tick. Time can only stop in a cycle of states
+    /// in each of which one of them holds. If there are none, engines do not look for stopped time.
     fn recurring_dues(&self) -> Vec<usize> {
         Vec::new()
     }
@@ -157,21 +167,32 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn tick(&self, part: usize, state: &mut Slots);
     /// The label of the tick.
     fn tick_kind(&self) -> TransitionLabel;
-    /// The slot with one bit per property that the last transition violated, and those properties
-    /// in bit order. It is cleared before each transition. `None` without safety properties.
+    /// What to check, and how a violation shows. By default, this follows from the next four methods.
+    fn checks(&self) -> Cow<'_, Checks> {
+        let keys = |safety: Vec<Property>| safety.into_iter().map(CheckId::from).collect();
+        Cow::Owned(Checks {
+            asked: self.asked().iter().collect(),
+            safety: self.violated().map(|it| keys(it.1)).unwrap_or_default(),
+            acceptance: carrier::conditions(self.loops()),
+            relaxed: carrier::conditions(self.relaxed_loops()),
+        })
+    }
+    /// The slot with one bit per property that the last transition violated, and the released form of
+    /// [`Checks::safety`]. It is cleared before each transition. `None` without safety properties.
     fn violated(&self) -> Option<(u16, Vec<Property>)>;
+    /// The released form of [`Checks::asked`].
+    fn asked(&self) -> PropertySet;
+    /// The released form of [`Checks::acceptance`].
+    fn loops(&self) -> &[AcceptanceCondition<Property>];
+    /// The released form of [`Checks::relaxed`].
+    fn relaxed_loops(&self) -> &[AcceptanceCondition<Property>] {
+        &[]
+    }
     /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Slots) -> u64;
     /// Every slot that [`NextState::facts`] depends on.
     fn fact_reads(&self) -> SlotSet {
         (0..).take(self.slots().len()).collect()
-    }
-    /// The acceptance conditions of the liveness properties.
-    fn loops(&self) -> &[AcceptanceCondition];
-    /// For the properties whose conditions tell clients apart, weaker conditions that do not. A cycle that meets one of
-    /// the former meets one of these.
-    fn relaxed_loops(&self) -> &[AcceptanceCondition] {
-        &[]
     }
     /// The classes of symmetric clients, each with at least two.
     fn like_clients(&self) -> &[Vec<u8>];
@@ -196,8 +217,6 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     /// limit.
     fn note_live_ids(&self, _: usize) {}
 
-    /// The properties to check.
-    fn asked(&self) -> PropertySet;
     /// A description of the model that is identical in every process of a search.
     fn subject(&self) -> String {
         String::new()
@@ -217,12 +236,26 @@ pub trait NextState: Send + Sync + std::fmt::Debug {
     fn execute(&self, _: &[u8]) {}
 }
 
+/// The properties of a [`NextState`] model.
+#[derive(Clone, Debug)]
+pub struct Checks {
+    /// All of them.
+    pub asked: CheckSet,
+    /// The safety properties, in the order of the bits of [`NextState::violated`].
+    pub safety: Vec<CheckId>,
+    /// The acceptance conditions of the liveness properties.
+    pub acceptance: Vec<AcceptanceCondition>,
+    /// For the properties whose conditions tell clients apart, weaker conditions that do not. A cycle that meets one of
+    /// the former meets one of these.
+    pub relaxed: Vec<AcceptanceCondition>,
+}
+
 /// A liveness violation: a reachable fault-free cycle within a restricted subgraph that meets a
 /// generalised Büchi condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AcceptanceCondition {
+pub struct AcceptanceCondition<Key = CheckId> {
     /// The property that it violates.
-    pub property: Property,
+    pub property: Key,
     /// Facts that all states of the loop have.
     pub with: u64,
     /// Facts that none of them has.
@@ -236,7 +269,7 @@ pub struct AcceptanceCondition {
     pub fair: Vec<(u32, u64)>,
 }
 
-impl AcceptanceCondition {
+impl<Key> AcceptanceCondition<Key> {
     /// Whether it depends on facts of states.
     #[must_use]
     #[inline]

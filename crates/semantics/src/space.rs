@@ -10,7 +10,7 @@ use super::next_state::{AcceptanceCondition, NextState, TransitionLabel};
 use super::trap::{self, Traps};
 use super::{cancel, naive};
 use crate::interpreter::{Event, Product, ProductState, may_stop_time};
-use crate::property::{Property, PropertySet, marks};
+use crate::property::{CheckSet, Property, PropertySet, carrier, marks};
 
 /// A label and a successor, or a model error.
 pub type Transition<S> = Result<(TransitionLabel, S), String>;
@@ -29,7 +29,11 @@ pub trait StateSpace {
     /// The liveness facts of a state, one bit each.
     fn facts(&self, state: &Self::State) -> u64;
     /// The acceptance conditions of the liveness properties.
-    fn loops(&self) -> Vec<AcceptanceCondition>;
+    fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        carrier::conditions(&self.loops())
+    }
+    /// The released form of [`StateSpace::acceptance`].
+    fn loops(&self) -> Vec<AcceptanceCondition<Property>>;
     /// A counter class for which rank normalisation proved unsound, which invalidates the search.
     fn lagged(&self) -> Option<ClassId>;
     /// The model error, if a state with these transitions lies on a cycle in which time can never pass.
@@ -115,8 +119,12 @@ impl StateSpace for InterpretedSpace {
         self.checked.facts(node)
     }
 
-    fn loops(&self) -> Vec<AcceptanceCondition> {
+    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
         self.checked.loops()
+    }
+
+    fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        self.checked.acceptance()
     }
 
     fn lagged(&self) -> Option<ClassId> {
@@ -167,23 +175,29 @@ impl StateSpace for SlotSpace<'_> {
     }
 
     fn violated(&self, state: &Vec<u16>) -> PropertySet {
-        let Some((slot, properties)) = self.rules.violated() else {
-            return PropertySet::EMPTY;
-        };
-        let bits = state[usize::from(slot)];
-        let is_set = |at: &usize| bits >> at & 1 == 1;
-        let set = (0..properties.len())
-            .filter(is_set)
-            .map(|at| properties[at]);
-        set.collect::<Vec<Property>>().into_iter().collect()
+        let bits = self
+            .rules
+            .violated()
+            .map_or(0, |it| state[usize::from(it.0)]);
+        let checks = self.rules.checks();
+        let set = checks
+            .safety
+            .iter()
+            .enumerate()
+            .filter(|it| bits >> it.0 & 1 == 1);
+        set.map(|it| *it.1).collect::<CheckSet>().into()
     }
 
     fn facts(&self, state: &Vec<u16>) -> u64 {
         self.rules.facts(state)
     }
 
-    fn loops(&self) -> Vec<AcceptanceCondition> {
+    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
         self.rules.loops().to_vec()
+    }
+
+    fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        self.rules.checks().acceptance.clone()
     }
 
     fn lagged(&self) -> Option<ClassId> {

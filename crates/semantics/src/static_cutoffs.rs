@@ -4,10 +4,10 @@ use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{CrashRule, PauseRule, Program};
 
 use crate::interpreter::cutoff::Cutoff;
-use crate::property::{Monitors, Property, PropertySet};
+use crate::property::{CheckId, CheckSet, Monitors, Property};
 
 /// Those that apply to a check of these properties.
-pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
+pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
     let guards =
         [
             (Cutoff::InstantRange, program.instants_overflow()),
@@ -27,8 +27,7 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
             ),
             (
                 Cutoff::MissingWant,
-                (asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone))
-                    && program.missing_want().is_some(),
+                asked.iter().any(CheckId::is_progress) && program.missing_want().is_some(),
             ),
             (
                 Cutoff::InstantSection,
@@ -39,7 +38,7 @@ pub fn known_in_advance(program: &Program, asked: PropertySet) -> Vec<Cutoff> {
             (Cutoff::Jobs, Property::has_untracked_jobs(program)),
             (
                 Cutoff::Progress,
-                Monitors::new(program, asked).lacks_loops(),
+                Monitors::new(program, asked.into()).lacks_loops(),
             ),
         ];
     let met = guards.into_iter().filter(|(_, is_met)| *is_met);

@@ -52,7 +52,7 @@ impl<S: Clone + Eq + Hash> Traps<S> {
         let mut stack = vec![0];
         let cleared: Vec<usize> = loop {
             let Some(from) = stack.pop() else {
-                match transient(&edges) {
+                match transient(states.len(), &edges) {
                     none if none.is_empty() => return Some(states),
                     some => break some,
                 }
@@ -81,9 +81,12 @@ impl<S: Clone + Eq + Hash> Traps<S> {
     }
 }
 
-/// The number of each vertex's strongly connected component, up to the last vertex that has an edge.
-pub fn components(edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
-    let graph = DiGraph::<(), (), usize>::from_edges(edges);
+/// The number of each vertex's strongly connected component. There are at least that many `vertices`.
+pub fn components(vertices: usize, edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
+    let mut graph = DiGraph::<(), (), usize>::from_edges(edges);
+    while graph.node_count() < vertices {
+        graph.add_node(());
+    }
     let mut numbers = vec![0; graph.node_count()];
     for (number, members) in kosaraju_scc(&graph).into_iter().enumerate() {
         members.iter().for_each(|it| numbers[it.index()] = number);
@@ -92,9 +95,8 @@ pub fn components(edges: impl Iterator<Item = (usize, usize)>) -> Vec<usize> {
 }
 
 /// The vertices of all strongly connected components that some edge leaves.
-fn transient(edges: &[(usize, usize)]) -> Vec<usize> {
-    let component = components(edges.iter().copied());
-    let vertices = component.len();
+fn transient(vertices: usize, edges: &[(usize, usize)]) -> Vec<usize> {
+    let component = components(vertices, edges.iter().copied());
     let mut is_left = vec![false; vertices];
     for (from, to) in edges {
         is_left[component[*from]] |= component[*from] != component[*to];

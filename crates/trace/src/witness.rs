@@ -1,7 +1,7 @@
 //! Asks the oracle why a trace violates a property.
 
 use fencepost_oracle::Witness;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, carrier};
 
 use crate::Trace;
 
@@ -13,8 +13,12 @@ pub(crate) fn witness(trace: &Trace, property: Property) -> Result<Witness, Stri
     let loop_from = trace
         .loop_from
         .filter(|_| trace.violation(property).is_none());
-    let witness =
-        fencepost_oracle::witness(trace.program(), property, events.collect(), loop_from)?;
+    let witness = fencepost_oracle::witness(
+        trace.program(),
+        carrier::resolve(trace.program(), property),
+        events.collect(),
+        loop_from,
+    )?;
     match witness
         .steps()
         .last()

@@ -108,7 +108,7 @@ impl<'a, E: Send> Schedule<'a, E> {
         match answer {
             Err(error) => self.failures.push((position, error)),
             // It stays unanswered, and so runs again when it has the machine to itself.
-            Ok(Ok(search)) if search.findings.limit() == Some(Limit::NoMemory) => {
+            Ok(Ok(search)) if search.found.limit() == Some(Limit::NoMemory) => {
                 self.budget.waiting += 1;
             }
             Ok(answer) => {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Expected, Model, ModelFile, Settings};
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertyInfo, PropertySet};
 
 use crate::check::plan::{CheckPlan, Criterion};
 use crate::check::plan_error::{PlanError, RequestError};
@@ -86,7 +86,9 @@ impl Job {
         let mut model = query.model.clone();
         model.expected = plan.expected.iter().filter_map(own).collect();
         model.expected_unknown = plan.expected_unknown.iter().filter_map(own).collect();
-        model.must_not_leak = query.includes_leaks() && plan.must_hold(PropertyId::LEAKED_LOCK);
+        model.must_not_leak = selected.is_none()
+            && query.checks().contains(CheckId::LeakedLock)
+            && plan.must_hold(PropertyId::LEAKED_LOCK);
         Job {
             name: plan.name.clone(),
             summary: plan.summary.clone(),

@@ -3,6 +3,7 @@
 //!
 //! A [`Job`] is one search of a plan and a [`Run`] is its result. Both name a user property by its carrier.
 
+pub(super) mod findings;
 mod job;
 mod remedy;
 mod run;

@@ -11,6 +11,7 @@ use crate::check::result::{CheckResult, PropertyResult};
 use crate::check::runtime_error::RuntimeError;
 use crate::check::search::{Local, Search};
 use crate::check::status::{Conclusion, Status};
+use crate::check::waivers::Evidence;
 use crate::search::{Engine, Outcome, Verdict, adapted, in_one_program};
 
 /// The result of checking one [`Job`].
@@ -44,9 +45,11 @@ impl Run {
     /// # Errors
     /// On a model error or an internal error.
     pub fn of(job: Job, engine: &dyn Engine, limits: &Limits) -> Result<Run, Failure> {
-        let (engine, limits, for_leaks) = (adapted(engine), limits.begun(), job.for_leaks());
+        let (engine, limits, written) = (adapted(engine), limits.begun(), job.clone());
         let run = Run::of_asked(job, &*engine, &limits)?;
-        if let Some(job) = for_leaks.filter(|_| run.conclusion() == Conclusion::Holds) {
+        if run.conclusion() == Conclusion::Holds
+            && let Some(job) = written.for_leaks()
+        {
             let leaks = Run::of_asked(job, &Local(&*engine), &limits)?;
             if leaks.rows.iter().any(|it| it.standing != Status::Good) {
                 return Ok(leaks);
@@ -60,14 +63,14 @@ impl Run {
         let earlier = std::mem::take(&mut search.earlier);
         let earlier = earlier
             .first()
-            .map(|it| (&it.query.model.program, &it.findings));
-        (job.model.program, search.findings) =
-            in_one_program((&search.query.model.program, &search.findings), earlier);
-        let outcome = Outcome::of(&search.findings);
+            .map(|it| (&it.query.model.program, &it.found));
+        (job.model.program, search.found) =
+            in_one_program((&search.query.model.program, &search.found), earlier);
+        let outcome = Outcome::of(&search.found);
         let result = CheckResult::new(&Arc::new(job.plan()), vec![search]);
         let row = |it: &PropertyResult| Row {
-            property: it.marker(),
-            verdict: Verdict::of(it.verdict.clone(), &it.search.findings),
+            property: it.search.query.carrier(it.id),
+            verdict: Verdict::of(it.verdict.clone(), &it.search.found),
             standing: it.status,
         };
         Ok(Run {
@@ -142,7 +145,10 @@ impl Run {
     }
 
     fn search(&self) -> Search {
-        Search::new(self.job.query(), self.outcome.to_findings())
+        Search::new(
+            self.job.query(),
+            self.outcome.findings_in(&self.job.model.program),
+        )
     }
 
     pub(crate) fn result(&self, row: &Row) -> PropertyResult {
@@ -153,15 +159,26 @@ impl Run {
             }
             (verdict, _) => verdict,
         };
-        PropertyResult {
+        let mut result = PropertyResult {
             id,
             verdict,
             status: row.standing,
             plan: Arc::new(self.job.plan()),
             search: Arc::new(search),
             clients: None,
-            is_redundant: false,
+            waiver: None,
+        };
+        if row.standing == Status::Note {
+            // A run does not keep the search with assumed annotations. If there was one, it has passed.
+            let assumed = Some(&inner::Verdict::Proved);
+            result.waiver = Evidence {
+                assumed,
+                ..result.evidence()
+            }
+            .decide()
+            .1;
         }
+        result
     }
 }
 

@@ -110,7 +110,7 @@ fn case(suite: &str, row: &PropertyResult, invocation: &Invocation) -> Case {
     Case {
         class: class(suite, &row.plan),
         name: row.name().to_string(),
-        time: Some(row.search.findings.statistics.time / share.max(1)),
+        time: Some(row.search.found.statistics.time / share.max(1)),
         outcome: outcome(row, invocation),
     }
 }

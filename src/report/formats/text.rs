@@ -354,7 +354,7 @@ pub(in crate::report) fn covered(check: &CheckResult) -> String {
             if check
                 .searches
                 .iter()
-                .any(|it| !it.findings.finished.is_empty() && it.findings.limit().is_some()) =>
+                .any(|it| !it.found.finished.is_empty() && it.found.limit().is_some()) =>
         {
             let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
             format!(
@@ -383,7 +383,7 @@ pub(in crate::report) fn covered(check: &CheckResult) -> String {
         None if check
             .searches
             .iter()
-            .all(|it| it.findings.stop == Stop::Answered) =>
+            .all(|it| it.found.stop == Stop::Answered) =>
         {
             let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
             format!(

@@ -10,7 +10,7 @@ use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::TransitionLabel;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::fold::selected;
 use super::{Command, Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, Stmt, System, Var};
@@ -321,7 +321,7 @@ impl<'a> Evaluator<'a> {
             Event::Signal(signal) => {
                 let output = monitors.observe_signal(self.monitor_state(), signal);
                 self.kind.marks |= output.marks;
-                self.violate(output.violated);
+                self.violate(output.violated.checks());
                 output
                     .cutoffs()
                     .for_each(|it| self.findings.cutoffs.note(it));
@@ -343,10 +343,10 @@ impl<'a> Evaluator<'a> {
         if verdict.is_full {
             self.findings.cutoffs.note(Cutoff::Jobs);
         }
-        self.violate(verdict.violated);
+        self.violate(verdict.violated.checks());
     }
 
-    fn violate(&mut self, violated: PropertySet) {
+    fn violate(&mut self, violated: CheckSet) {
         if !violated.is_empty()
             && let Some((_, properties)) = &self.system.violated
         {

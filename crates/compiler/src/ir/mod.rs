@@ -24,7 +24,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::{Group, Slot};
-use fencepost_semantics::property::{Monitors, Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Monitors};
 
 pub(crate) use self::analysis::{Analysis, unite};
 pub(crate) use self::eval::{Evaluator, Findings};
@@ -79,9 +79,9 @@ pub struct System {
     /// The monitors' part of the state vector.
     pub monitor_slots: Range<u16>,
     /// The slot that records what the last transition violated, and the property of each bit.
-    pub violated: Option<(u16, Vec<Property>)>,
+    pub violated: Option<(u16, Vec<CheckId>)>,
     /// The properties to check.
-    pub asked: PropertySet,
+    pub asked: CheckSet,
     /// For each instance of the selected response property, a slot that is not 0 while it is pending.
     pub pending: Vec<u16>,
 }
@@ -325,8 +325,8 @@ pub enum Stmt {
     },
     /// Reports an event to the monitors.
     Observe(Box<Event>),
-    /// Records that the transition violates the user property with this carrier, if it is asked.
-    Violate(Property),
+    /// Records that the transition violates this user property, if it is asked.
+    Violate(CheckId),
     /// Adds one fault to the cost of the transition.
     CountFault,
     /// Stops the search with a model error.

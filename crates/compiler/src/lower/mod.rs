@@ -57,8 +57,9 @@ pub fn lower(
         true => merge::merge_servers(program),
         false => (program.clone(), vec![1; program.services.len()]),
     };
-    let monitors = Monitors::new(&program, carrier::built_in(&program, asked));
-    let safety: Vec<_> = asked.iter().filter(|it| !it.is_about_loops()).collect();
+    let monitors = Monitors::new(&program, asked);
+    let asked = carrier::resolve_all(&program, asked);
+    let safety: Vec<_> = asked.iter().filter(|it| !it.is_liveness()).collect();
     let layout = Layout::new(&program, &monitors, safety.len())?;
     let mut builder = Builder {
         program: &program,

@@ -9,7 +9,7 @@ use fencepost_language::program::properties::{
     Condition, Ghost, NamedProperty, Probe, PropertyKind,
 };
 use fencepost_language::program::{Pc, ThreadId};
-use fencepost_semantics::property::{belief_change, carrier};
+use fencepost_semantics::property::{CheckId, belief_change};
 
 use super::builder::{Builder, Key};
 use super::command::Priority;
@@ -21,7 +21,7 @@ impl Builder<'_> {
     pub(super) fn violate(&mut self) {
         self.frame
             .block
-            .extend(carrier::of(self.program).map(Stmt::Violate));
+            .extend(CheckId::selected_in(self.program).map(Stmt::Violate));
     }
 
     /// Updates the history variable of `holds` that an event changes.

@@ -19,8 +19,6 @@ pub struct Annotations {
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
-    /// Whether a leaked lock also violates `stuck-lock`, so that one search can prove both properties.
-    pub includes_leaks: bool,
     /// In an older file, whether a leader is assumed to have no work if its writes fail.
     pub assumes_idle_leaders: bool,
     /// In an older file, whether a belief without end is assumed to have no gaps, if there are too many holders to tell.

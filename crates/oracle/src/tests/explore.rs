@@ -7,7 +7,7 @@ use fencepost_language::program::Program;
 use fencepost_search::{Fast, Findings, Limits};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::concrete::Execution;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 use fencepost_test_support::rng::Rng;
 
 use super::{check_program, confirm_all};
@@ -24,8 +24,22 @@ pub(super) struct Effort {
     pub(super) length: usize,
 }
 
-/// A concrete execution for each property that was found violated.
-type Found = BTreeMap<Property, String>;
+struct Found {
+    checks: Vec<CheckId>,
+    /// A concrete execution for each of them that was found violated.
+    violations: BTreeMap<CheckId, String>,
+}
+
+/// The selected property, or else `leaked-lock`, if it applies.
+fn further(program: &Program) -> CheckSet {
+    let check = CheckId::selected_in(program).unwrap_or(CheckId::LeakedLock);
+    CheckSet::from_iter([check]).filter(|it| it.id(program).not_asked(program).is_none())
+}
+
+/// What the oracle judges.
+fn judged(program: &Program) -> CheckSet {
+    carrier::resolve_all(program, Property::ALL.into_iter().collect()).union(further(program))
+}
 
 /// The properties that a check asks of a program.
 pub(super) fn asked(program: &Program) -> PropertySet {
@@ -41,16 +55,20 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<F
         states: Some(effort.states),
         ..Limits::default()
     };
-    let (findings, program) =
-        match check_program(&Fast::default(), program, asked(program), &limits) {
-            Ok(found) => found,
-            Err(failure) if failure.cause == fencepost_search::Cause::Model => return Ok(None),
-            Err(failure) => return Err(failure.message),
-        };
+    let (findings, program) = match check_program(
+        &Fast::default(),
+        program,
+        asked(program).union(further(program).into()),
+        &limits,
+    ) {
+        Ok(found) => found,
+        Err(failure) if failure.cause == fencepost_search::Cause::Model => return Ok(None),
+        Err(failure) => return Err(failure.message),
+    };
     confirm_all(&program, &findings)?;
     // A property that is not asked must be impossible to violate.
     let claimed = Findings {
-        unviolated: Property::ALL.into_iter().collect(),
+        unviolated: judged(&program),
         ..findings.clone()
     };
     if findings.limit().is_some() {
@@ -61,12 +79,13 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<F
         .is_none_or(|why| !why.contains("write") && !why.contains("data"));
     for (property, execution) in concrete_violations(&program, effort) {
         // Not asked: `unlocked-write` if the lock is never granted, `work-done` if nobody can write.
-        let is_trivial = (property.is_note() || property == Property::WorkDone && !can_write)
+        let is_trivial = (property == Property::UnlockedWrite.into()
+            || property == Property::WorkDone.into() && !can_write)
             && !findings.asked.contains(property);
         if claimed.verdict(property, &[]).is_proof() && !is_trivial {
             return Err(format!(
                 "{} is violated concretely\n{execution}",
-                property.name()
+                property.id(&program)
             ));
         }
     }
@@ -74,8 +93,12 @@ pub(super) fn compare(program: &Arc<Program>, effort: Effort) -> Result<Option<F
 }
 
 /// Stays within the counter bounds of the program, which its verdicts print.
-pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
-    let mut found = Found::new();
+pub(super) fn concrete_violations(program: &Program, effort: Effort) -> BTreeMap<CheckId, String> {
+    let checks = Vec::from_iter(judged(program).iter());
+    let mut found = Found {
+        checks,
+        violations: BTreeMap::new(),
+    };
     let exact = program.without_merged_notices();
     let mut execution = Execution::within_counter_bounds(exact.as_ref().unwrap_or(program));
     for depth in (4..effort.length).step_by(4) {
@@ -102,12 +125,12 @@ pub(super) fn concrete_violations(program: &Program, effort: Effort) -> Found {
             &mut found,
         );
     }
-    found
+    found.violations
 }
 
 fn judge(execution: &Execution, loop_from: Option<usize>, found: &mut Found) {
-    for property in violations(execution, &Property::ALL, loop_from).into_keys() {
-        found.entry(property).or_insert_with(|| {
+    for property in violations(execution, &found.checks, loop_from).into_keys() {
+        found.violations.entry(property).or_insert_with(|| {
             let steps = execution
                 .steps
                 .iter()

@@ -8,7 +8,7 @@ use fencepost_search::{Findings, Limits, Until, reference};
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Product, ProductState};
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::{PropertySet, marks};
+use fencepost_semantics::property::{Property, PropertySet, marks};
 use fencepost_semantics::space::{StateSpace, Transition};
 
 const SECOND: Nanos = 1_000_000_000;
@@ -68,8 +68,12 @@ impl StateSpace for Grid {
         self.product.facts(node)
     }
 
-    fn loops(&self) -> Vec<AcceptanceCondition> {
+    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
         self.product.loops()
+    }
+
+    fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        self.product.acceptance()
     }
 
     fn lagged(&self) -> Option<ClassId> {
@@ -92,7 +96,7 @@ pub(super) fn agrees_with_grid(
     let program = &Arc::new(larger.last().unwrap());
     for parts in [1, 2, 4, 12] {
         let space = Grid {
-            product: Product::new(program, zones.asked),
+            product: Product::new(program, zones.asked.into()),
             grid: SECOND / parts,
         };
         let grid = reference::search_space(&space, zones.asked, Until::Complete, &limits)

@@ -59,12 +59,14 @@ fn law(
         let Some(after) = findings(&new)? else {
             return Ok(false);
         };
-        match before
-            .asked
-            .iter()
-            .find(|it| !holds(*it, &before.verdict(*it, &[]), &after.verdict(*it, &[])))
-        {
-            Some(property) => Err(format!("{} changes\n{old}\n{new}", property.name())),
+        match before.asked.iter().find(|it| {
+            !holds(
+                it.built_in().unwrap(),
+                &before.verdict(*it, &[]),
+                &after.verdict(*it, &[]),
+            )
+        }) {
+            Some(property) => Err(format!("{property:?} changes\n{old}\n{new}")),
             None => Ok(true),
         }
     }));
@@ -141,10 +143,7 @@ fn same_findings(
         for property in reduced.asked.iter() {
             let [reduced, full] = [&reduced, &full].map(|it| it.verdict(property, &[]));
             if !are_same(&reduced, &full) {
-                return Err(with_text(format!(
-                    "{}: {reduced:?} and {full:?}",
-                    property.name()
-                )));
+                return Err(with_text(format!("{property:?}: {reduced:?} and {full:?}")));
             }
         }
         Ok(true)

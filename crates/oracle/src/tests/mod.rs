@@ -22,7 +22,7 @@ use fencepost_search::driver::run_pass;
 use fencepost_search::{
     Engine, Failure, Fast, Findings, Limits, Pass, Reference, StaterightBfs, Task,
 };
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId, PropertySet};
 use fencepost_test_support::catalogue;
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::random_model::text;
@@ -51,7 +51,7 @@ fn check_program(
 fn confirm_all(program: &Arc<Program>, findings: &Findings) -> Result<(), String> {
     findings.violations.iter().try_for_each(|(property, it)| {
         crate::confirm(program, *property, &it.choices, it.loop_from)
-            .map_err(|why| format!("{} is not confirmed: {why}\n{it:?}", property.name()))
+            .map_err(|why| format!("{} is not confirmed: {why}\n{it:?}", property.id(program)))
     })
 }
 
@@ -87,11 +87,11 @@ fn small_models_get_their_known_verdicts() {
                 Some(property) => {
                     assert_eq!(property.not_asked(&program), None, "{text}");
                     built_in.push((property, verdict));
-                    (program.clone(), property)
+                    (program.clone(), property.into())
                 }
                 None => {
                     let selected = PropertyId::from_name(name).select(&program).unwrap();
-                    let property = carrier::of(&selected).unwrap();
+                    let property = CheckId::selected_in(&selected).unwrap();
                     (selected, property)
                 }
             };
@@ -100,7 +100,7 @@ fn small_models_get_their_known_verdicts() {
                 let (findings, program) = check_program(
                     *engine,
                     &program,
-                    [property].into_iter().collect(),
+                    CheckSet::from_iter([property]).into(),
                     &Limits::default(),
                 )
                 .unwrap();
@@ -233,8 +233,8 @@ fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
         },
     );
     assert!(
-        found.contains_key(&Property::StaleOverwrite)
-            && !found.contains_key(&Property::GrantOverlap)
+        found.contains_key(&Property::StaleOverwrite.into())
+            && !found.contains_key(&Property::GrantOverlap.into())
     );
 
     let asked = [Property::StaleOverwrite].into_iter().collect();
@@ -243,7 +243,7 @@ fn the_oracle_finds_the_stale_overwrite_and_rejects_a_path_without_one() {
     assert_eq!(confirm_all(&model.program, &findings), Ok(()));
     findings
         .violations
-        .get_mut(&Property::StaleOverwrite)
+        .get_mut(&Property::StaleOverwrite.into())
         .unwrap()
         .choices
         .pop();
@@ -267,10 +267,10 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
                 .filter(|(_, it)| it.verdict.word().starts_with("proved"))
             {
                 assert!(
-                    !found.contains_key(property),
+                    !found.contains_key(&(*property).into()),
                     "{name}, {}, {property:?}\n{}",
                     variant.name,
-                    found[property]
+                    found[&(*property).into()]
                 );
                 proofs += 1;
             }

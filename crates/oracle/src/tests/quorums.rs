@@ -123,7 +123,11 @@ fn random_calls_end_at_the_same_times_as_on_a_grid() {
                 let is_complete = agrees_with_grid(&model(&text)?.program, &findings, 100_000);
                 assert_eq!(is_complete, Ok(true), "{text}");
             }
-            Ok::<_, String>(findings.violations.contains_key(&Property::BeliefOverlap))
+            Ok::<_, String>(
+                findings
+                    .violations
+                    .contains_key(&Property::BeliefOverlap.into()),
+            )
         };
         let (mut low, mut high, at_first) = (1, 20, is_violated(1, false)?);
         while high - low > 1 {

@@ -3,7 +3,7 @@
 use fencepost_compiler::lockstep::{all, lockstep, whole};
 use fencepost_loader::Model;
 use fencepost_search::{Cause, Engine, Fast, Limits, Reference};
-use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyId};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_sharing;
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -67,10 +67,10 @@ fn expect(model: &Model, verdict: &str, properties: &str) {
         let program = id
             .select(&model.program)
             .unwrap_or_else(|| model.program.clone());
-        let property = carrier::of(&program).or(Property::from_name(name)).unwrap();
+        let property = CheckId::of(&program, name.into());
         let found = id.not_asked(&program).map_or_else(
             || {
-                let asked = [property].into_iter().collect();
+                let asked = CheckSet::from_iter([property]).into();
                 let (findings, program) =
                     check_program(&Fast::default(), &program, asked, &Limits::default()).unwrap();
                 assert_eq!(confirm_all(&program, &findings), Ok(()));

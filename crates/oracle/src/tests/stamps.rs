@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use fencepost_search::{Cause, Fast, Findings, Limits};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{random_model, random_stamps};
 
@@ -246,7 +246,7 @@ fn covers_smaller_distances(text: &str, zones: &Findings, limits: &Limits) -> Re
     let smaller = text
         .replace("offset = \"2s\"", "offset = [0, \"1s\"]")
         .replace("= \"2s\", times", "= \"1s\", times");
-    let proved: PropertySet = zones
+    let proved: CheckSet = zones
         .asked
         .iter()
         .filter(|it| zones.verdict(*it, &[]).is_proof())
@@ -254,8 +254,13 @@ fn covers_smaller_distances(text: &str, zones: &Findings, limits: &Limits) -> Re
     if smaller == text || proved.is_empty() {
         return Ok(());
     }
-    let (findings, _) = check_program(&Fast::default(), &model(&smaller)?.program, proved, limits)
-        .map_err(|it| it.message)?;
+    let (findings, _) = check_program(
+        &Fast::default(),
+        &model(&smaller)?.program,
+        proved.into(),
+        limits,
+    )
+    .map_err(|it| it.message)?;
     match findings.violations.keys().next() {
         Some(property) => Err(format!(
             "{property:?} is proved, but violated at half the distance"

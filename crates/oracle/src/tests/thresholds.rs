@@ -3,7 +3,7 @@
 
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Fast, Findings, Limits};
-use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 
 use super::{check_program, confirm_all};
 
@@ -21,14 +21,16 @@ pub(super) fn check(text: &str, property: &str, settings: &[&str]) -> (Findings,
     let mut program = model
         .unwrap_or_else(|errors| panic!("{}", errors[0]))
         .program;
-    let property = Property::from_name(property).unwrap_or_else(|| {
-        program = PropertyId::stated_in(&program)[0].select(&program).unwrap();
-        carrier::of(&program).unwrap()
-    });
+    let property = Property::from_name(property)
+        .map(CheckId::from)
+        .unwrap_or_else(|| {
+            program = PropertyId::stated_in(&program)[0].select(&program).unwrap();
+            CheckId::selected_in(&program).unwrap()
+        });
     let (findings, program) = check_program(
         &Fast::default(),
         &program,
-        [property].into_iter().collect(),
+        CheckSet::from_iter([property]).into(),
         &Limits::default(),
     )
     .unwrap();

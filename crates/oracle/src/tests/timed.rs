@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_search::{Cause, Findings, Limits, Reference};
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId};
 use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_model::in_seconds;
 use fencepost_test_support::rng::{each_seed, seeds};
@@ -24,13 +24,13 @@ pub(super) fn is_exact(findings: &Findings) -> bool {
 
 /// Only a search without liveness is reduced by symmetry. It must find the same violations.
 fn agrees_on_safety(program: &Arc<Program>, all: &Findings) -> Result<(), String> {
-    let safety: PropertySet = all.asked.iter().filter(|it| !it.is_about_loops()).collect();
+    let safety = all.asked.filter(|it| !it.is_liveness());
     let limits = Limits {
         states: Some(scale(2_000, 10_000)),
         ..Limits::default()
     };
     let (reduced, program) =
-        check_program(&Reference, program, safety, &limits).map_err(|it| it.message)?;
+        check_program(&Reference, program, safety.into(), &limits).map_err(|it| it.message)?;
     confirm_all(&program, &reduced)?;
     let differs = |it: &_| reduced.verdict(*it, &[]).word() != all.verdict(*it, &[]).word();
     match safety.iter().find(differs) {
@@ -104,7 +104,7 @@ fn zones_agree_with_a_grid_on_single_properties() {
             _ => Ok(0),
         };
         let all = stated
-            .map(|it| (carrier::asked(&it), it))
+            .map(|it| (CheckSet::selected_in(&it).into(), it))
             .chain([(safety, model.program.clone())]);
         all.map(compare)
             .sum::<Result<usize, String>>()
@@ -129,5 +129,5 @@ fn a_timer_that_is_wrongly_called_dead_keeps_running_in_concrete_mode() {
         ..effort()
     };
     let found = super::explore::concrete_violations(&program, effort);
-    assert!(found.contains_key(&Property::BeliefOverlap));
+    assert!(found.contains_key(&Property::BeliefOverlap.into()));
 }

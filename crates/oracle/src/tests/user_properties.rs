@@ -6,7 +6,7 @@ use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_search::{Cause, Engine, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::interpreter::Evidence;
-use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
 use fencepost_test_support::random_property;
 use fencepost_test_support::rng::{each_seed, seeds};
 
@@ -66,7 +66,7 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
     check_program(
         &Fast::default(),
         program,
-        carrier::asked(program),
+        CheckSet::selected_in(program).into(),
         &Limits::default(),
     )
     .unwrap()
@@ -77,8 +77,14 @@ fn search(program: &Arc<Program>) -> (Findings, Arc<Program>) {
 fn assert_result(text: &str, expected: &str) {
     let (findings, program) = search(&selected(text));
     confirm_all(&program, &findings).unwrap();
-    lockstep(&program, carrier::asked(&program), whole(), 60).unwrap();
-    let result = match findings.verdict(carrier::of(&program).unwrap(), &[]) {
+    lockstep(
+        &program,
+        CheckSet::selected_in(&program).into(),
+        whole(),
+        60,
+    )
+    .unwrap();
+    let result = match findings.verdict(CheckId::selected_in(&program).unwrap(), &[]) {
         Verdict::Violated(path) => {
             let values = Evidence::of(&program, &path.choices).unwrap().values;
             values
@@ -339,7 +345,7 @@ fn an_undefined_condition_is_a_model_error() {
             let failure = check_program(
                 engine,
                 &program,
-                carrier::asked(&program),
+                CheckSet::selected_in(&program).into(),
                 &Limits::default(),
             )
             .unwrap_err();
@@ -411,17 +417,17 @@ fn the_oracle_agrees_on_random_properties() {
         let (findings, program) = match check_program(
             &Fast::default(),
             &program,
-            carrier::asked(&program),
+            CheckSet::selected_in(&program).into(),
             &limits,
         ) {
             Err(failure) if failure.cause == Cause::Model => return Ok(false),
             result => result.map_err(|it| it.message)?,
         };
         confirm_all(&program, &findings)?;
-        let carrier = carrier::of(&program).unwrap();
-        match findings.verdict(carrier, &[]) {
+        let check = CheckId::selected_in(&program).unwrap();
+        match findings.verdict(check, &[]) {
             Verdict::Proved | Verdict::ProvedWithin(_) => concrete_violations(&program, effort())
-                .remove(&carrier)
+                .remove(&check)
                 .map_or(Ok(true), Err),
             Verdict::Violated(path) => Evidence::of(&program, &path.choices)
                 .map(|_| true)

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::shared::Context;
 use crate::syntax::{Block, any, clear, set, when};
@@ -26,10 +26,7 @@ impl Attempts {
         can_miss_grant: impl Fn(ClientId) -> bool,
         variables: &mut Variables,
     ) -> Attempts {
-        let (program, progress) = (
-            cx.program,
-            cx.asks_any(&[Property::StuckLock, Property::WorkDone]),
-        );
+        let (program, progress) = (cx.program, cx.asked.iter().any(CheckId::is_progress));
         let clients = cx.clients().filter(|it| progress || can_miss_grant(it.0));
         let wants = |code| {
             program.codes[usize::from(code)]

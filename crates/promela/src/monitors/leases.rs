@@ -8,7 +8,7 @@ use std::ops::Range;
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::observation::{ClearedBy, Observation};
-use fencepost_semantics::property::{Property, can_be_late};
+use fencepost_semantics::property::{CheckId, Property, can_be_late};
 
 use super::grants::Grants;
 use super::shared::{Context, follow_message};
@@ -59,7 +59,7 @@ impl Leases {
             forever: u32::from(cx.uses.longest_promise(cx.program, id)) + 1,
             ..Leases::default()
         };
-        if !cx.asked.iter().any(Property::reads_ledger) {
+        if !cx.asked.iter().any(CheckId::reads_ledger) {
             return leases;
         }
         let service = &cx.program.services[usize::from(lock.service)];

@@ -19,12 +19,12 @@ mod tokens;
 use std::collections::BTreeMap;
 
 use fencepost_compiler::ir::{Event, Expr, System};
-use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
+use fencepost_language::program::{ClientId, LockId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::SlotType;
-use fencepost_semantics::property::{Property, PropertyId, Uses, carrier};
+use fencepost_semantics::property::{CheckId, Property, Uses};
 
 use self::attempts::Attempts;
 use self::beliefs::Beliefs;
@@ -36,13 +36,6 @@ use self::shared::Context;
 use self::tokens::Tokens;
 use crate::syntax::{Block, all, any, not, set, sum, ternary, when};
 use crate::variables::Variables;
-
-/// The name of a property, or of the selected one that it carries.
-pub(crate) fn property_name(program: &Program, property: Property) -> String {
-    let selected =
-        PropertyId::selected_in(program).filter(|_| carrier::of(program) == Some(property));
-    selected.unwrap_or(property.into()).to_string()
-}
 
 pub(crate) struct Monitors<'a> {
     cx: Context<'a>,
@@ -66,7 +59,7 @@ impl<'a> Monitors<'a> {
         let mut flags = BTreeMap::new();
         if let Some((slot, safety)) = &system.violated {
             for (bit, property) in safety.iter().enumerate() {
-                let name = format!("violated {}", property_name(program, *property));
+                let name = format!("violated {}", property.id(program).name());
                 let initial = system.initial[usize::from(*slot)] >> bit & 1;
                 flags.insert(
                     *property,
@@ -74,7 +67,7 @@ impl<'a> Monitors<'a> {
                 );
             }
         }
-        let asked = carrier::built_in(program, system.asked);
+        let asked = system.asked;
         let cx = Context {
             program,
             uses: Uses::of(program),
@@ -106,12 +99,12 @@ impl<'a> Monitors<'a> {
     }
 
     /// The variable of each safety property that is set if the last transition violated it.
-    pub(crate) fn flags(&self) -> impl Iterator<Item = (&Property, &String)> {
+    pub(crate) fn flags(&self) -> impl Iterator<Item = (&CheckId, &String)> {
         self.cx.flags.iter()
     }
 
-    pub(crate) fn violate_user_property(&self, carrier: Property) -> Block {
-        Vec::from_iter(self.cx.flags.get(&carrier).map(|it| set(it, 1)))
+    pub(crate) fn violate_user_property(&self, check: CheckId) -> Block {
+        Vec::from_iter(self.cx.flags.get(&check).map(|it| set(it, 1)))
     }
 
     /// Advances time by one tick.

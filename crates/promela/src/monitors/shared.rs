@@ -4,25 +4,21 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, Link, Machine, Program, ThreadId};
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::property::{Property, PropertySet, Uses};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, Uses};
 
 use crate::syntax::{Block, any, clear, set};
 
 pub(super) struct Context<'a> {
     pub(super) program: &'a Program,
     pub(super) uses: Uses<'a>,
-    pub(super) asked: PropertySet,
-    pub(super) flags: BTreeMap<Property, String>,
+    pub(super) asked: CheckSet,
+    pub(super) flags: BTreeMap<CheckId, String>,
 }
 
 impl Context<'_> {
-    pub(super) fn asks_any(&self, properties: &[Property]) -> bool {
-        properties.iter().any(|it| self.asked.contains(*it))
-    }
-
     /// Flags a property, if it is asked and the condition holds.
     pub(super) fn violate(&self, property: Property, condition: &str) -> Block {
-        match self.flags.get(&property) {
+        match self.flags.get(&property.into()) {
             Some(flag) if condition != "0" && self.asked.contains(property) => {
                 vec![set(flag, any([flag.clone(), condition.to_owned()]))]
             }

@@ -8,7 +8,7 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::driver::run_pass;
 use fencepost_search::{Abort, Cause, Engine, Limits, Pass, Restart, Task};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{Property, PropertySet, carrier};
 use tempfile::TempDir;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -80,9 +80,8 @@ fn summarise(output: &str, program: &Program) -> Summary {
         line.split_whitespace().next().unwrap().parse().unwrap()
     };
     let is_violated = |it: &Property| {
-        let selected =
-            PropertyId::selected_in(program).filter(|_| carrier::of(program) == Some(*it));
-        output.contains(&format!("violated: {}\n", selected.unwrap_or((*it).into())))
+        let id = carrier::resolve(program, *it).id(program);
+        output.contains(&format!("violated: {id}\n"))
     };
     Summary::Complete {
         states: number("states, stored"),
@@ -110,7 +109,7 @@ pub(crate) fn compare(
         Ok(findings) if findings.limit().is_some() => return Ok(None),
         Ok(findings) => {
             let fatal = [Cutoff::InstantRange, Cutoff::NoticeQueue, Cutoff::Jobs];
-            let violated = findings.violations.into_keys();
+            let violated = carrier::table(&findings.violations).into_keys();
             let summary = match fatal.iter().any(|it| findings.cutoffs.contains(it)) {
                 true => Summary::Error,
                 false => Summary::Complete {

@@ -10,7 +10,7 @@ use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
 use fencepost_search::{Engine, Fast, Reference};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
 use fencepost_test_support::effort::sample;
 use fencepost_test_support::rng::{each_seed, seeds};
 use fencepost_test_support::{
@@ -356,7 +356,12 @@ fn spin_agrees_on_random_user_properties() {
         let name =
             ["assertions", "always", "reachable", "deadline"][usize::try_from(seed % 4).unwrap()];
         let program = PropertyId::from_name(name).select(&program).unwrap();
-        compare(&program, carrier::asked(&program), &Reference, 5_000)
+        compare(
+            &program,
+            CheckSet::selected_in(&program).into(),
+            &Reference,
+            5_000,
+        )
     }));
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::{Pc, Program};
 use fencepost_semantics::coverage::Coverage;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::proofs::Proofs;
 use super::{Driver, in_flight};
@@ -25,7 +25,7 @@ impl Driver<'_> {
     /// needs times, or the processes of a cluster would not know which pass is next.
     pub(super) fn search_with_repeated_handlers(
         &mut self,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Result<Option<Findings>, Abort> {
         let applies = self.task.program.timing.is_none()
             && self.task.until != Until::Complete
@@ -84,7 +84,7 @@ impl Driver<'_> {
     /// Confirms the proofs that rest on the merged program, with repeated handlers.
     pub(super) fn confirm_merged_notices(&self, mut findings: Findings) -> Result<Findings, Abort> {
         let is_doubtful = |it: &_| findings.obstacle(*it) == Some(Undecided::MergedNotices);
-        let doubtful: PropertySet = findings.asked.iter().filter(is_doubtful).collect();
+        let doubtful: CheckSet = findings.asked.iter().filter(is_doubtful).collect();
         if !doubtful.is_empty() && findings.limit().is_none() {
             let wider = self.task.program.with_repeated_handlers();
             let pass = Pass {

@@ -21,7 +21,7 @@ use std::time::Instant;
 use fencepost_language::program::properties::PropertyKind;
 use fencepost_language::program::{ClassId, Program};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Monitors, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
@@ -166,7 +166,7 @@ impl<'a> Driver<'a> {
     fn run(mut self) -> Result<Checked, Failure> {
         loop {
             let keyed = self.task.program.keyed_classes().next();
-            match self.all_stages() {
+            match self.all_properties() {
                 Ok(findings) => return Ok(self.finish(findings)),
                 Err(Abort::Restart(reason)) => self.restart(reason)?,
                 // The error may be a comparison of different keys. Any other is found again.
@@ -184,6 +184,37 @@ impl<'a> Driver<'a> {
                 Err(Abort::Failure(failure)) => return Err(failure),
             }
         }
+    }
+
+    /// Searches for leaks separately if their facts leave no room for those of the other liveness properties.
+    fn all_properties(&mut self) -> Result<Findings, Abort> {
+        let asked = self.task.asked;
+        let others = asked.filter(|it| it != CheckId::LeakedLock);
+        if others == asked
+            || others.is_empty()
+            || !Monitors::new(&self.task.program, asked.into()).lacks_loops()
+        {
+            return self.all_stages();
+        }
+        let mut search = |part| {
+            self.task.asked = part;
+            let findings = self.all_stages();
+            self.task.asked = asked;
+            findings
+        };
+        let mut all = search(others)?;
+        let mut leaks = search([CheckId::LeakedLock].into_iter().collect())?;
+        // A lack of room concerns only the properties of its own search.
+        for part in [&mut all, &mut leaks] {
+            if part.cutoffs.remove(&Cutoff::Progress) {
+                let liveness = part.asked.filter(CheckId::is_liveness).iter();
+                part.undecided
+                    .extend(liveness.map(|it| (it, Undecided::Cutoff(Cutoff::Progress))));
+            }
+        }
+        all.mark_finished();
+        all.merge(leaks.uncounted());
+        Ok(all)
     }
 
     /// A timed program's safety is decided before its progress, which takes a larger search. Its verdicts stand if a
@@ -209,7 +240,7 @@ impl<'a> Driver<'a> {
     }
 
     /// The confirmed findings about some of the properties.
-    fn stage(&mut self, asked: PropertySet) -> Result<Findings, Abort> {
+    fn stage(&mut self, asked: CheckSet) -> Result<Findings, Abort> {
         let findings = match self.search_with_repeated_handlers(asked)? {
             Some(findings) => findings,
             None => {
@@ -236,19 +267,9 @@ impl<'a> Driver<'a> {
                 builds_lassos: false,
                 ..task.clone()
             })?;
-            open = open
-                .iter()
-                .filter(|it| !first.unviolated.contains(*it))
-                .collect();
+            open = open.filter(|it| !first.unviolated.contains(it));
             // A cluster leaves every liveness property open, and a symbolic search may give up on one.
             are_suspected = first.statistics.is_reduced && !self.engine.is_distributed();
-            if task.program.annotations().includes_leaks && !self.engine.is_distributed() {
-                // Only a proof would say something about both properties.
-                open = open
-                    .iter()
-                    .filter(|it| *it != Property::StuckLock)
-                    .collect();
-            }
             all = Some(first);
         }
         for pass in lasso_passes(
@@ -257,7 +278,10 @@ impl<'a> Driver<'a> {
         ) {
             let next = self.search_or_split(&pass)?;
             match &mut all {
-                Some(all) => all.merge(next.uncounted()),
+                Some(all) => {
+                    all.mark_finished();
+                    all.merge(next.uncounted());
+                }
                 None => all = Some(next),
             }
         }
@@ -322,7 +346,7 @@ impl<'a> Driver<'a> {
                 // A token that was shown under a forgotten grant may have been compared with the wrong ones.
                 self.counterexamples
                     .violations
-                    .remove(&Property::TokenOrder);
+                    .remove(&Property::TokenOrder.into());
                 self.task.is_local = true;
                 self.task.program.with_kept_grants()
             }
@@ -372,7 +396,7 @@ impl<'a> Driver<'a> {
         if let Some(longest) = &mut findings.longest_pause
             && (merges_notices || program.with_clock_ranges().is_some())
         {
-            longest.proved = PropertySet::EMPTY;
+            longest.proved = CheckSet::EMPTY;
         }
         if merges_notices {
             let doubtful = findings.unviolated.iter();
@@ -398,7 +422,7 @@ impl<'a> Driver<'a> {
             findings.violations.clear();
             self.earlier.clear();
         }
-        let mut known: PropertySet = findings.violations.keys().copied().collect();
+        let mut known: CheckSet = findings.violations.keys().copied().collect();
         self.earlier.retain_mut(|Checked { findings, .. }| {
             findings.violations.retain(|it, _| !known.contains(*it));
             findings.asked = findings.violations.keys().copied().collect();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use crate::findings::{Bound, Statistics};
 use crate::{Abort, Cause, Findings, Limit, Stop};
@@ -13,16 +13,16 @@ use crate::{Abort, Cause, Findings, Limit, Stop};
 #[derive(Debug, Default)]
 pub(super) struct Proofs {
     /// The properties that hold, subject to the cutoffs and bounds.
-    pub(super) proved: PropertySet,
+    pub(super) proved: CheckSet,
     /// Those that only the program itself can decide. An incomplete search leaves others in neither set.
-    pub(super) suspected: PropertySet,
+    pub(super) suspected: CheckSet,
     pub(super) cutoffs: BTreeSet<Cutoff>,
     pub(super) bounds: Vec<Bound>,
     pub(super) stop: Stop,
     pub(super) coverage: Option<Coverage>,
     pub(super) statistics: Statistics,
-    asked: PropertySet,
-    without_subject: PropertySet,
+    asked: CheckSet,
+    without_subject: CheckSet,
 }
 
 impl Proofs {

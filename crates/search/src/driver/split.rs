@@ -9,7 +9,7 @@
 
 use std::cmp::Reverse;
 
-use fencepost_semantics::property::{Monitors, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Monitors};
 
 use super::Driver;
 use super::pauses::can_omit_pauses;
@@ -55,7 +55,7 @@ impl Driver<'_> {
     fn is_small(&mut self, pass: &Pass) -> Result<bool, Abort> {
         let bare = self.probe(
             &pass
-                .asking(PropertySet::EMPTY)
+                .asking(CheckSet::EMPTY)
                 .because("the size of the model without monitors"),
             FEW_STATES,
         )?;
@@ -109,17 +109,14 @@ fn has_monitors(pass: &Pass) -> bool {
 
 /// The safety properties in groups, each with the monitor state of just one of its members. Then all liveness
 /// properties, which share their monitors.
-fn groups(pass: &Pass) -> Vec<PropertySet> {
-    let slots = |asked| {
-        let asked = carrier::built_in(&pass.program, asked);
-        Monitors::new(&pass.program, asked).slots().len()
-    };
+fn groups(pass: &Pass) -> Vec<CheckSet> {
+    let slots = |asked: CheckSet| Monitors::new(&pass.program, asked.into()).slots().len();
     let alone = pass.safety().iter().map(|it| [it].into_iter().collect());
-    let mut alone: Vec<PropertySet> = alone.collect();
+    let mut alone: Vec<CheckSet> = alone.collect();
     alone.sort_by_cached_key(|it| Reverse(slots(*it)));
-    let mut groups: Vec<PropertySet> = Vec::new();
+    let mut groups: Vec<CheckSet> = Vec::new();
     for own in alone {
-        let covers = |it: &&mut PropertySet| slots(it.union(own)) == slots(**it);
+        let covers = |it: &&mut CheckSet| slots(it.union(own)) == slots(**it);
         match groups.iter_mut().find(covers) {
             Some(group) => *group = group.union(own),
             None => groups.push(own),

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use fencepost_loader::{ModelFile, Override};
-use fencepost_semantics::property::{Property, PropertyId, carrier};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
 use fencepost_test_support::catalogue;
 
 use super::*;
@@ -27,7 +27,7 @@ fn assertions(text: &str) -> Task {
         .select(&file.program(None, &[]).unwrap())
         .unwrap();
     Task {
-        asked: carrier::asked(&program),
+        asked: CheckSet::selected_in(&program).into(),
         program,
     }
 }
@@ -89,7 +89,7 @@ fn a_search_continues_while_any_property_has_no_counterexample() {
             let found = findings(engine, &task);
             assert_eq!(found.stop, Stop::Complete);
             assert_eq!(found.verdict(open, &[]), Verdict::Proved);
-            assert!(found.violations.contains_key(&Property::LostUpdate));
+            assert!(found.violations.contains_key(&Property::LostUpdate.into()));
         }
     }
 }
@@ -182,7 +182,7 @@ fn a_counterexample_survives_a_restart_that_a_limit_ends() {
     let engine = scripted(|number, pass| match number {
         0 => {
             let mut found = Reference.search(pass, &Limits::default()).unwrap();
-            found.unviolated = PropertySet::EMPTY;
+            found.unviolated = CheckSet::EMPTY;
             Some(Ok(found))
         }
         1 => Some(Err(Restart::InexactRanks(0).into())),
@@ -198,7 +198,7 @@ fn a_counterexample_survives_a_restart_that_a_limit_ends() {
         earlier
             .findings
             .violations
-            .contains_key(&Property::UnlockedWrite)
+            .contains_key(&Property::UnlockedWrite.into())
     );
 }
 
@@ -302,7 +302,10 @@ fn liveness_properties_with_the_same_monitors_share_a_pass_and_keep_their_lassos
     assert_eq!(searches, 1);
     for property in both {
         let alone = counted(&task(&[property])).0;
-        assert_eq!(together.violations[&property], alone.violations[&property]);
+        assert_eq!(
+            together.violations[&property.into()],
+            alone.violations[&property.into()]
+        );
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::{CheckId, CheckSet};
 
 use super::cycles::{CycleVerdict, Family};
 use super::edge_log::EdgeLog;
@@ -52,7 +52,7 @@ impl Job {
             false => summary.states,
         });
         Findings {
-            asked: self.system.asked(),
+            asked: self.system.checks().asked,
             stop: match summary.cut_off.or_else(|| self.budget.too_many(states)) {
                 Some(limit) => Stop::Limit(limit),
                 None if summary.is_answered => Stop::Answered,
@@ -90,7 +90,7 @@ impl Job {
         };
         let too_many = Limit::States(findings.statistics.states);
         let space = Space::new(self, store).map_or(Err(too_many), build);
-        let violated: PropertySet = first.keys().map(|bit| self.violable[*bit]).collect();
+        let violated: CheckSet = first.keys().map(|bit| self.violable[*bit]).collect();
         let space = space.map_err(|it| findings.stop = Stop::Limit(it)).ok();
         let space = space.transpose()?;
         for property in violated.iter() {
@@ -117,19 +117,14 @@ impl Job {
         findings: &mut Findings,
     ) -> Result<(), Failure> {
         let (threads, mode) = (self.threads, self.mode);
-        let mut families = Family::all(self.system.loops());
+        let checks = self.system.checks();
+        let mut families = Family::all(&checks.acceptance);
         if mode == LivenessMode::LeaveOpen {
-            findings.complete(
-                findings
-                    .asked
-                    .iter()
-                    .filter(|it| it.is_about_loops())
-                    .collect(),
-            );
+            findings.complete(findings.asked.filter(CheckId::is_liveness));
             return Ok(());
         }
         if families.is_empty() {
-            findings.complete(PropertySet::EMPTY);
+            findings.complete(CheckSet::EMPTY);
             return Ok(());
         }
         let recurrent = graph::recurrent_states(space, edges);
@@ -140,10 +135,10 @@ impl Job {
                 return Ok(());
             }
         };
-        let (mut lassos, mut open) = (Vec::new(), PropertySet::EMPTY);
+        let (mut lassos, mut open) = (Vec::new(), CheckSet::EMPTY);
         // The relaxed conditions are fewer, and unlike the exact ones they can be checked under client symmetry.
-        let relaxed = Family::all(self.system.relaxed_loops());
-        let mut suspected = PropertySet::EMPTY;
+        let relaxed = Family::all(&checks.relaxed);
+        let mut suspected = CheckSet::EMPTY;
         for family in &relaxed {
             if !suspected.contains(family.property()) {
                 match family.find(space, &recurrent, threads, LivenessMode::RuleOut) {

@@ -14,6 +14,7 @@
 //! in other fields is decided in the same way by its relaxed conditions.
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+use fencepost_semantics::property::CheckId;
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Expander;
@@ -24,7 +25,6 @@ use super::space::Space;
 use super::tree::Scratch;
 use crate::Limit;
 use crate::counterexample::Counterexample;
-use crate::result::Property;
 use crate::sequential::{Cost, cheapest_path};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +77,7 @@ impl<'a> Family<'a> {
         families
     }
 
-    pub(super) fn property(&self) -> Property {
+    pub(super) fn property(&self) -> CheckId {
         self.0[0].property
     }
 

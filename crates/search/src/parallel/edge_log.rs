@@ -73,7 +73,8 @@ pub(super) struct Recorder {
 impl Recorder {
     /// `None` if the search will not look for cycles.
     pub(super) fn new(job: &Job) -> Option<Recorder> {
-        let is_needed = job.mode != LivenessMode::LeaveOpen && !job.system.loops().is_empty();
+        let is_needed =
+            job.mode != LivenessMode::LeaveOpen && !job.system.checks().acceptance.is_empty();
         is_needed.then(|| Recorder {
             filter: Repeatable::new(job),
             blocks: Vec::new(),
@@ -178,7 +179,7 @@ impl Restriction {
 impl Repeatable {
     pub(super) fn new(job: &Job) -> Repeatable {
         let mut weakest: Vec<Restriction> = Vec::new();
-        for condition in job.system.loops() {
+        for condition in &job.system.checks().acceptance {
             let new = Restriction {
                 with: condition.with,
                 without: condition.without,

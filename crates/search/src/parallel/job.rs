@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use fencepost_semantics::next_state::NextState;
+use fencepost_semantics::property::CheckId;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
@@ -14,7 +15,6 @@ use super::renaming::Renamings;
 use super::transition_cache::TransitionCache;
 use crate::engine::Until;
 use crate::reductions::Reductions;
-use crate::result::Property;
 
 #[derive(Debug)]
 pub(crate) struct Job {
@@ -32,7 +32,7 @@ pub(crate) struct Job {
     pub(super) initial: Vec<u64>,
     /// The bit set of violated properties; `violable` names its bits.
     pub(super) violated: Option<Field>,
-    pub(super) violable: Vec<Property>,
+    pub(super) violable: Vec<CheckId>,
     /// Unless it must be complete, the search also ends with a level that refutes a speculation of the compiler.
     pub(super) until: Until,
     /// It ends with the first level after which more states are stored.

@@ -217,10 +217,10 @@ impl Job {
         packing
             .pack(&system.initial(), &mut initial)
             .map_err(invalid)?;
-        let (slot, violable) = match system.violated() {
-            Some((slot, violable)) => (Some(slot), violable),
-            None => (None, Vec::new()),
-        };
+        let (slot, violable) = (
+            system.violated().map(|it| it.0),
+            system.checks().safety.clone(),
+        );
         let (plan, tables) = Plan::new(&**system, &packing, &names);
         let budget = Arc::new(Budget::new(limits));
         let mut job = Job {

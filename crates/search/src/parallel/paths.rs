@@ -7,6 +7,7 @@
 //! The result is the lexicographically first cheapest path. Step 3 follows concrete states, so
 //! symmetry reduction does not change it.
 
+use fencepost_semantics::property::CheckId;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::expand::{Expander, after};
@@ -16,7 +17,6 @@ use super::space::Space;
 use super::stored_successors::StoredSuccessors;
 use super::tree::Scratch;
 use crate::counterexample::Counterexample;
-use crate::result::Property;
 use crate::sequential::Cost;
 use crate::{Cause, Failure, cancel, threads};
 
@@ -43,7 +43,7 @@ pub(super) fn to_violations(
     space: &Space,
     first: &BTreeMap<usize, Cost>,
     threads: usize,
-) -> BTreeMap<Property, Counterexample> {
+) -> BTreeMap<CheckId, Counterexample> {
     let violated = |number| {
         let state = space.job.violated.zip(space.state(number));
         state.map_or(0, |(field, state)| field.of(&state))

@@ -100,7 +100,7 @@ impl Plan {
             [] => std::slice::from_ref(system.tick_reads()),
             urgency_guards => urgency_guards,
         };
-        let fact_reads = match system.loops() {
+        let fact_reads = match system.checks().acceptance[..] {
             [] => Vec::new(),
             _ => system.fact_reads(),
         };

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use fencepost_semantics::next_state::{
     AcceptanceCondition, Group, Owner, Slot, SlotSet, SlotType, Slots, TickPart, TransitionLabel,
 };
+use fencepost_semantics::property::CheckSet;
 use fencepost_test_support::effort::scale;
 use petgraph::algo::kosaraju_scc;
 use petgraph::graph::{DiGraph, NodeIndex};
@@ -67,7 +68,7 @@ struct Random {
     parts: Vec<TickPart>,
     tick_reads: SlotSet,
     dues: Vec<SlotSet>,
-    loops: Vec<AcceptanceCondition>,
+    loops: Vec<AcceptanceCondition<Property>>,
     like_clients: Vec<Vec<u8>>,
     like_servers: Vec<u8>,
     derived: Vec<u16>,
@@ -454,7 +455,7 @@ impl NextState for Random {
         let members = u64::from(state[usize::from(MEMBERS)]);
         u64::from(state[usize::from(WORD)] == 0) | u64::from(members == 0) << 1 | members << 2
     }
-    fn loops(&self) -> &[AcceptanceCondition] {
+    fn loops(&self) -> &[AcceptanceCondition<Property>] {
         &self.loops
     }
     fn like_clients(&self) -> &[Vec<u8>] {
@@ -548,7 +549,7 @@ impl fencepost_semantics::space::StateSpace for Naive {
     fn facts(&self, state: &Vec<u16>) -> u64 {
         self.0.facts(state)
     }
-    fn loops(&self) -> Vec<AcceptanceCondition> {
+    fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
         self.0.loops().to_vec()
     }
     fn lagged(&self) -> Option<fencepost_language::program::ClassId> {
@@ -560,7 +561,7 @@ impl fencepost_semantics::space::StateSpace for Naive {
 fn has_accepting_cycle(
     naive: &Naive,
     space: &sequential::Explored<Vec<u16>>,
-    condition: &AcceptanceCondition,
+    condition: &AcceptanceCondition<Property>,
 ) -> bool {
     let mut graph = DiGraph::<(), u32, usize>::default();
     (0..space.len()).for_each(|_| _ = graph.add_node(()));
@@ -805,7 +806,7 @@ fn all_engines_agree_on_properties_with_several_loops() {
         let naive = Naive(Arc::clone(&system));
         let plain = crate::reference::search_space(
             &naive,
-            PropertySet::EMPTY,
+            CheckSet::EMPTY,
             crate::Until::Complete,
             &limits,
         )
@@ -813,13 +814,13 @@ fn all_engines_agree_on_properties_with_several_loops() {
         if plain.limit().is_some() {
             continue;
         }
-        let violated: PropertySet = plain.violations.keys().copied().collect();
+        let violated: CheckSet = plain.violations.keys().copied().collect();
         for found in [
             search(&system, 1, Reductions::NONE).unwrap(),
             reduced(&system, 2),
         ] {
             assert!(
-                found.violations.keys().eq(plain.violations.keys()),
+                found.violations.keys().copied().collect::<CheckSet>() == violated,
                 "seed {seed}"
             );
             for (fast, plain) in found.violations.values().zip(plain.violations.values()) {

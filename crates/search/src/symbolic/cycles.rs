@@ -7,7 +7,7 @@
 //! non-empty exactly if a fair cycle exists.
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::SymbolicSearch;
 use super::mdd::{NONE, Set};
@@ -28,11 +28,11 @@ struct Condition {
 
 impl SymbolicSearch<'_> {
     /// The liveness properties that are violated, or whose check exceeded a limit.
-    pub(super) fn open_properties(&mut self, all: Set) -> Option<PropertySet> {
+    pub(super) fn open_properties(&mut self, all: Set) -> Option<CheckSet> {
         let system = self.system;
         // The identity relation, labelled with the facts of each state.
         let mut facts = Relation::new(&self.blocks, &system.fact_reads(), &[]);
-        if !system.loops().is_empty() {
+        if !system.checks().acceptance.is_empty() {
             let mut label = |state: &[u16], visit: &mut dyn FnMut(u64, &[u16])| {
                 visit(system.facts(state), state);
                 Ok(())
@@ -42,8 +42,8 @@ impl SymbolicSearch<'_> {
                 .learn_image(all, &self.initial, both, &mut label)
                 .ok()?;
         }
-        let mut open = PropertySet::EMPTY;
-        for wanted in system.loops() {
+        let mut open = CheckSet::EMPTY;
+        for wanted in &system.checks().acceptance {
             if !open.contains(wanted.property)
                 && self.fair_hull(wanted, all, &mut facts) != Some(NONE)
             {

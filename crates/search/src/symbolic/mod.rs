@@ -67,7 +67,7 @@ pub(crate) fn explore(system: &dyn NextState, limits: &Limits, visited: u64) -> 
     let open = search.open_properties(all)?;
     let number = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
     let mut findings = Findings {
-        asked: system.asked(),
+        asked: system.checks().asked,
         statistics: Statistics {
             states: number(search.size(all)),
             transitions: number(transitions),

@@ -90,10 +90,10 @@ fn a_restart_chooses_volatile_values_again() {
         )
     };
     let (_, kept) = explored(&lock("state"));
-    assert!(!kept.violations.contains_key(&Property::StuckLock));
+    assert!(!kept.violations.contains_key(&Property::StuckLock.into()));
     let (model, lost) = explored(&lock("volatile state"));
-    let example = &lost.violations[&Property::StuckLock];
-    let checked = Product::new(&model.program, lost.asked);
+    let example = &lost.violations[&Property::StuckLock.into()];
+    let checked = Product::new(&model.program, lost.asked.into());
     let (mut node, mut restarts) = (checked.initial(), 0);
     for choice in &example.choices {
         let event = checked.events(&node).swap_remove(*choice);
@@ -112,6 +112,10 @@ fn a_leftover_lock_file_violates_stuck_lock() {
         .expect("it is there");
     let (sample, _) = sample.split_once("[[variant]]").expect("its end");
     let (_, found) = explored(&format!("name = \"left-over\"{sample}"));
-    let violated: Vec<Property> = found.violations.keys().copied().collect();
+    let violated: Vec<Property> = found
+        .violations
+        .keys()
+        .map(|it| it.built_in().unwrap())
+        .collect();
     assert_eq!(violated, [Property::StuckLock, Property::WorkDone]);
 }

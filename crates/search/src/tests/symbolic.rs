@@ -60,7 +60,7 @@ fn agrees(program: &Arc<Program>) -> Result<usize, String> {
     let system: Arc<dyn NextState> = Arc::new(system);
     let result = parallel.rule_out(&system, &Limits::default());
     let open = result.map_err(|failure| format!("{failure:?}"))?.open;
-    match open == found.open() {
+    match open == found.open().into() {
         true => Ok(summary.states),
         false => Err(format!("{:?} is open instead of {open:?}", found.open())),
     }

@@ -6,7 +6,7 @@ use fencepost_compiler::Compiled;
 use fencepost_compiler::lockstep::{lockstep, whole};
 use fencepost_language::program::Program;
 use fencepost_loader::ModelFile;
-use fencepost_semantics::property::{PropertyId, carrier};
+use fencepost_semantics::property::{CheckSet, PropertyId};
 use fencepost_test_support::random_property;
 use fencepost_test_support::rng::{each_seed, seeds};
 
@@ -15,17 +15,17 @@ use crate::{Fast, Limits, symbolic};
 
 /// Whether the program was small enough to compare.
 fn agree(program: &Arc<Program>) -> Result<bool, String> {
-    let (asked, limits) = (carrier::asked(program), Limits::default());
-    lockstep(program, asked, whole(), 100)?;
-    if agree_on(program, asked, 600)? <= 1 {
+    let (asked, limits) = (CheckSet::selected_in(program), Limits::default());
+    lockstep(program, asked.into(), whole(), 100)?;
+    if agree_on(program, asked.into(), 600)? <= 1 {
         return Ok(false);
     }
     if let Some(found) = symbolic::explore(
-        &Compiled::new(program, asked, whole())?,
+        &Compiled::new(program, asked.into(), whole())?,
         &limits,
         symbolic::AMPLE,
     ) {
-        let explicit = super::findings(&Fast::default(), program, asked, &limits).unwrap();
+        let explicit = super::findings(&Fast::default(), program, asked.into(), &limits).unwrap();
         if explicit.bounds.is_empty()
             && explicit.cutoffs.is_empty()
             && found.open().is_empty() != explicit.violations.is_empty()

@@ -56,7 +56,7 @@ fn check(program: &Arc<Program>) -> Result<Option<bool>, String> {
     let fast = driver::run_pass(&Fast::default(), &pass, &limits).err();
     let compiled = reference::search_space(
         &SlotSpace { rules: &system },
-        asked,
+        asked.checks(),
         Until::Complete,
         &limits,
     )

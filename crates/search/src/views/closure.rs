@@ -4,7 +4,7 @@
 //! Each view is expanded once, and joined once with each pair of effects.
 
 use fencepost_semantics::next_state::NextState;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::Unsupported;
 use super::effects::{Effects, Move};
@@ -19,7 +19,7 @@ pub(super) struct Closure {
     pub(super) pair: Pair,
     pub(super) views: Views,
     /// What some step of a view violates.
-    pub(super) violated: PropertySet,
+    pub(super) violated: CheckSet,
     pub(super) joins: u64,
     effects: Effects,
     joiner: Joiner,
@@ -40,7 +40,7 @@ impl Closure {
         views.all.insert(initial);
         Closure {
             views,
-            violated: PropertySet::EMPTY,
+            violated: CheckSet::EMPTY,
             joins: 0,
             effects: Effects::new(&codec.shape),
             joiner: Joiner::new(&codec.shape),

@@ -81,9 +81,8 @@ impl CrossCheck<'_> {
             .find(|it| !self.closure.violated.contains(*it))
         {
             return Err(format!(
-                "{} clients violate `{}`, but no view does",
-                self.clients,
-                it.name()
+                "{} clients violate {it:?}, but no view does",
+                self.clients
             ));
         }
         let values = real.codec.decode(&state);

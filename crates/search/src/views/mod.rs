@@ -37,7 +37,7 @@ use std::time::Instant;
 use fencepost_language::program::Program;
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use self::closure::Closure;
@@ -68,9 +68,9 @@ pub const PROPERTIES: [Property; 5] = [
 pub struct ViewFindings {
     /// The properties that hold for every number of clients from [`ViewFindings::from`] on, within the model's own bounds.
     /// Limits and cutoffs are already taken into account. Whether a proof is vacuous is left to an ordinary search.
-    pub proved: PropertySet,
+    pub proved: CheckSet,
     /// Those that hold, unless some number of clients keeps time from passing. It includes [`ViewFindings::proved`].
-    pub proved_if_time_passes: PropertySet,
+    pub proved_if_time_passes: CheckSet,
     /// The number of clients in a view. Fewer clients need an ordinary search.
     pub from: usize,
     /// Why the abstraction does not apply to the program.
@@ -121,14 +121,17 @@ impl Unsupported {
 /// spurious.
 pub fn prove(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
-    asked: PropertySet,
+    asked: CheckSet,
     limits: &Limits,
 ) -> Result<ViewFindings, Failure> {
     let mut findings = ViewFindings {
         from: 2,
         ..ViewFindings::default()
     };
-    let asked = asked.iter().filter(|it| PROPERTIES.contains(it)).collect();
+    let asked = PROPERTIES
+        .into_iter()
+        .filter(|it| asked.contains(*it))
+        .collect();
     let search = || guarded(|| search(with_clients, asked, &mut findings), Vec::new);
     let internal = |message| Failure::new(Cause::World, format!("view abstraction: {message}"));
     match Deadline::new(limits, Instant::now()).run(search) {
@@ -185,7 +188,7 @@ impl Family {
     }
 
     /// An empty closure, and the models of three and four real clients.
-    fn compile(&self, asked: PropertySet) -> Result<(Closure, [Instance; 2]), Unsupported> {
+    fn compile(&self, asked: CheckSet) -> Result<(Closure, [Instance; 2]), Unsupported> {
         let [two, three, four] = &self.programs;
         let pair = Pair::new(two, &self.scope, asked)?;
         let real = [
@@ -208,7 +211,7 @@ impl Family {
 /// that the last one could not prove, or with a weaker assumption.
 fn search(
     with_clients: &dyn Fn(usize) -> Option<Arc<Program>>,
-    mut asked: PropertySet,
+    mut asked: CheckSet,
     result: &mut ViewFindings,
 ) -> Result<(), Obstacle> {
     let mut given = Family::new(with_clients)?;
@@ -260,7 +263,7 @@ fn close(
     closure: &mut Closure,
     findings: &mut Findings,
     result: &mut ViewFindings,
-) -> Result<PropertySet, Unsupported> {
+) -> Result<CheckSet, Unsupported> {
     loop {
         let may_grow = closure.advance()?;
         (result.views, result.joins) = (closure.views.all.len() as u64, closure.joins);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use fencepost_compiler::{Compiled, Options};
 use fencepost_language::program::{ClientId, Instruction, Program, Type};
 use fencepost_semantics::next_state::{IDS_PER_POOL, NextState};
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::Unsupported;
 use super::codec::Codec;
@@ -31,7 +31,7 @@ impl Instance {
     pub(super) fn new(
         program: &Arc<Program>,
         scope: &Scope,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Result<Instance, Unsupported> {
         let clients = program.clients.len();
         let instance = Instance::of_first(clients, program, scope, asked)?;
@@ -45,14 +45,14 @@ impl Instance {
         clients: usize,
         program: &Arc<Program>,
         scope: &Scope,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Result<Instance, Unsupported> {
         // A derived promise would be a hidden client's, and make it a party to violations.
         let options = Options {
             derives_promises: false,
             ..Options::default()
         };
-        let model = Compiled::new(program, asked, options)
+        let model = Compiled::new(program, asked.into(), options)
             .map_err(|it| Unsupported::new(format!("a model that cannot be compiled ({it})")))?;
         let clients = ClientId::try_from(clients).expect("clients have 8-bit ids");
         let codec = Codec::new(&model, clients, scope.queue.as_ref())?;
@@ -75,9 +75,9 @@ impl Instance {
     }
 
     /// The properties that the transition into a state has violated.
-    pub(super) fn violated(&self, state: &[u16]) -> PropertySet {
+    pub(super) fn violated(&self, state: &[u16]) -> CheckSet {
         let Some((slot, properties)) = &self.model.system().violated else {
-            return PropertySet::EMPTY;
+            return CheckSet::EMPTY;
         };
         let bits = properties.iter().enumerate();
         let set = bits.filter(|(bit, _)| state[usize::from(*slot)] >> bit & 1 == 1);
@@ -100,7 +100,7 @@ pub(super) struct Step {
     pub(super) action: Option<usize>,
     /// The abstract successor, before normalisation.
     pub(super) target: Vec<u16>,
-    pub(super) violated: PropertySet,
+    pub(super) violated: CheckSet,
     /// Whether it is neither a fault nor the tick.
     pub(super) is_instant: bool,
     /// Whether it is possible whatever the hidden clients are.
@@ -124,7 +124,7 @@ impl Pair {
     pub(super) fn new(
         program: &Arc<Program>,
         scope: &Scope,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Result<Pair, Unsupported> {
         let shape = Instance::new(program, scope, asked)?.codec.shape;
         let mut stand_ins = 0;

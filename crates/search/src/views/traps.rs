@@ -33,7 +33,7 @@ pub(super) fn exclude(mut candidates: Vec<Candidate>) -> Result<(), Unsupported>
         crate::cancel::checkpoint();
         let steps = || candidates.iter().flat_map(|it| &it.steps);
         let edges = steps().flat_map(|it| it.edges);
-        let component = components(edges.map(|it| (it.0 as usize, it.1 as usize)));
+        let component = components(0, edges.map(|it| (it.0 as usize, it.1 as usize)));
         // A view does not count the hidden members, so emptying the queue would look like a cycle.
         let refills = steps().any(|it| it.queue.is_gt());
         let recurs = |step: &InstantStep| {

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::acceleration::Loops;
 use super::automaton::Automaton;
@@ -30,7 +30,7 @@ const MAX_ENTRIES: usize = 64;
 /// `reachable` is a complete search.
 pub(super) fn decide(
     automaton: &mut Automaton,
-    property: Property,
+    property: CheckId,
     reachable: &Reach,
     facts: &Facts,
 ) -> Answer<Counterexample> {
@@ -40,7 +40,7 @@ pub(super) fn decide(
 /// Makes the first attempt on an incomplete search. [`Answer::Impossible`] only means that it has no candidate so far.
 pub(super) fn probe(
     automaton: &mut Automaton,
-    property: Property,
+    property: CheckId,
     explored: &Reach,
     facts: &Facts,
 ) -> Answer<Counterexample> {
@@ -49,12 +49,12 @@ pub(super) fn probe(
 
 fn attempt(
     automaton: &mut Automaton,
-    property: Property,
+    property: CheckId,
     reachable: &Reach,
     facts: &Facts,
     attempts: &[(Loops, Join, usize)],
 ) -> Answer<Counterexample> {
-    let conditions = automaton.product.loops();
+    let conditions = automaton.product.acceptance();
     let mut candidates = Vec::new();
     for condition in conditions.iter().filter(|it| it.property == property) {
         let acceptance = Acceptance { condition, facts };

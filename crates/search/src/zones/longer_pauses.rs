@@ -9,7 +9,7 @@ use std::rc::Rc;
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::acceleration::Loops;
 use super::automaton::Automaton;
@@ -39,7 +39,7 @@ pub struct LongestPause {
     /// Its length.
     pub length: Nanos,
     /// The properties whose proofs cover it. For others it is only a guess.
-    pub proved: PropertySet,
+    pub proved: CheckSet,
     /// A slightly longer pause, which is probably violated.
     pub next: Nanos,
 }
@@ -109,12 +109,12 @@ pub(super) fn longest(
 }
 
 /// The properties that a complete search without suspects proves with no bound.
-fn proved(automaton: &Automaton) -> PropertySet {
+fn proved(automaton: &Automaton) -> CheckSet {
     let product = &automaton.product;
     let is_exact = automaton.inexact_ranks.is_none() && product.cutoffs.met().next().is_none();
     match is_exact {
-        true => product.asked,
-        false => PropertySet::EMPTY,
+        true => product.asked.checks(),
+        false => CheckSet::EMPTY,
     }
 }
 
@@ -206,7 +206,7 @@ impl<'a> Search<'a> {
         // The trials of `shorten` end at their first suspect, which can need more faults than others.
         let trial = self.run(length, None)?;
         let states = &self.automaton.states;
-        let violated = |at: LocationId| states.remainder(at).violated;
+        let violated = |at: LocationId| states.remainder(at).violated.checks();
         let property = violated(trial.suspects[0]).iter().next()?;
         let suspects = trial.suspects.iter().copied();
         let suspects = Vec::from_iter(suspects.filter(|it| violated(*it).contains(property)));

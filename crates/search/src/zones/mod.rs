@@ -100,7 +100,7 @@ impl Engine for Zones {
         };
         let mut strategy = Strategy::new(pass);
         loop {
-            let product = Product::new(program, findings.open());
+            let product = Product::new(program, findings.open().into());
             let mut round = Round::new(product, &mut strategy, &mut findings);
             let result = deadline.run(|| round.run());
             let Round {
@@ -129,7 +129,7 @@ impl Engine for Zones {
             if findings.open().is_empty() || findings.limit().is_some() || is_answered {
                 findings.cutoffs.extend(automaton.product.cutoffs.met());
                 if !pass.builds_lassos {
-                    findings.violations.retain(|it, _| !it.is_about_loops());
+                    findings.violations.retain(|it, _| !it.is_liveness());
                 }
                 let is_safe =
                     is_complete && findings.unviolated == pass.asked && pass.liveness().is_empty();

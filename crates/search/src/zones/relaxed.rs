@@ -6,7 +6,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::PropertySet;
+use fencepost_semantics::property::CheckSet;
 
 use super::acceleration::Loops;
 use super::automaton::Automaton;
@@ -41,7 +41,7 @@ impl Relaxation {
     pub(super) fn start(
         self,
         program: &Arc<Program>,
-        asked: PropertySet,
+        asked: CheckSet,
         symmetric: &Interchangeable,
     ) -> Option<Relaxed> {
         // User properties can read timers, and beliefs in either polarity.
@@ -49,7 +49,7 @@ impl Relaxation {
             return None;
         }
         // The monitors are those of the original program.
-        let mut product = Product::new(program, asked);
+        let mut product = Product::new(program, asked.into());
         product.world.program = Arc::new(self.apply(program)?);
         let mut automaton = Automaton::new(product, symmetric);
         automaton.is_relaxed = true;
@@ -67,11 +67,7 @@ pub(super) struct Relaxed {
 impl Relaxed {
     /// Continues up to a number of zones, and returns whether the search is complete, and so a proof. At a violation,
     /// an error or a cutoff other than the `expected` ones, it returns the properties that it fails on.
-    pub(super) fn advance(
-        &mut self,
-        zones: usize,
-        expected: &[Cutoff],
-    ) -> Result<bool, PropertySet> {
+    pub(super) fn advance(&mut self, zones: usize, expected: &[Cutoff]) -> Result<bool, CheckSet> {
         let Relaxed { automaton, reach } = self;
         while reach.zones < zones {
             let Some(at) = reach.next(automaton, &|_, _| true) else {
@@ -79,7 +75,7 @@ impl Relaxed {
             };
             let violated = automaton.states.remainder(at).violated;
             if !violated.is_empty() {
-                return Err(violated);
+                return Err(violated.checks());
             }
             let is_cut = automaton
                 .product
@@ -87,7 +83,7 @@ impl Relaxed {
                 .met()
                 .any(|it| !expected.contains(&it));
             if is_cut || automaton.inexact_ranks.is_some() || is_error(automaton, at) {
-                return Err(automaton.product.asked);
+                return Err(automaton.product.asked.checks());
             }
         }
         Ok(false)
@@ -97,7 +93,7 @@ impl Relaxed {
 #[cfg(test)]
 mod tests {
     use fencepost_loader::ModelFile;
-    use fencepost_semantics::property::Property;
+    use fencepost_semantics::property::{CheckId, Property};
     use fencepost_test_support::rng::{each_seed, seeds};
     use fencepost_test_support::{catalogue, random_model};
 
@@ -161,10 +157,10 @@ mod tests {
                 return Ok(0);
             };
             let deadline = Deadline::new(&limits, std::time::Instant::now());
-            let is_proved = |property: &&Property| {
-                [Untimed, Unpaced]
-                    .iter()
-                    .any(|it| deadline.run(|| proves(*it, &program, **property)) == Ok(true))
+            let is_proved = |property: &&CheckId| {
+                [Untimed, Unpaced].iter().any(|it| {
+                    deadline.run(|| proves(*it, &program, property.built_in().unwrap())) == Ok(true)
+                })
             };
             match findings.violations.keys().find(is_proved) {
                 Some(property) => Err(format!("{property:?}\n{text}")),

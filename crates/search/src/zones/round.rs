@@ -9,7 +9,7 @@ use fencepost_semantics::coverage::Coverage;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::trap;
 
 use super::acceleration::Loops;
@@ -48,7 +48,7 @@ pub(super) struct Strategy {
     /// Whether the automaton is reduced, by symmetry and by merging wake-ups with steps.
     reduces: bool,
     /// The properties that each relaxation has failed on.
-    failures: BTreeMap<Relaxation, PropertySet>,
+    failures: BTreeMap<Relaxation, CheckSet>,
     /// Whether a round has left out executions with too many messages in flight.
     pub(super) fills_links: bool,
     /// Whether one violation is answer enough.
@@ -92,7 +92,7 @@ pub(super) struct Round<'a> {
     facts: Facts,
     scout: Option<Scout>,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
-    suspects: BTreeMap<Option<Property>, Vec<LocationId>>,
+    suspects: BTreeMap<Option<CheckId>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
     findings: &'a mut Findings,
 }
@@ -133,7 +133,7 @@ impl<'a> Round<'a> {
             return Ok(());
         }
         self.record_coverage();
-        self.findings.complete(PropertySet::EMPTY);
+        self.findings.complete(CheckSet::EMPTY);
         Ok(())
     }
 
@@ -148,8 +148,8 @@ impl<'a> Round<'a> {
     }
 
     /// The properties of this round that have a counterexample.
-    fn violated(&self) -> PropertySet {
-        let asked = self.automaton.product.asked.iter();
+    fn violated(&self) -> CheckSet {
+        let asked = self.automaton.product.asked.checks().iter();
         asked
             .filter(|it| self.findings.violations.contains_key(it))
             .collect()
@@ -163,11 +163,16 @@ impl<'a> Round<'a> {
     fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
         if let Some(sketch) = self.strategy.sketch.take()
-            && self.automaton.product.asked.contains(sketch.property)
+            && self
+                .automaton
+                .product
+                .asked
+                .checks()
+                .contains(sketch.property)
             && let Some(witness) = sketch.witness(&self.automaton.product)
         {
             let is_cheapest = witness.faults <= faults;
-            self.record_path(sketch.property, witness, is_cheapest);
+            self.record_path(sketch.property.into(), witness, is_cheapest);
         }
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             self.decide_safety(property, &|goal, automaton, _| {
@@ -188,29 +193,30 @@ impl<'a> Round<'a> {
                 return Ok(Break(()));
             }
         }
-        let (asked, violated) = (self.automaton.product.asked, self.violated());
+        let (asked, violated) = (self.automaton.product.asked.checks(), self.violated());
         // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
-        let ends_round =
-            |it| it != Property::BeliefOverlap || violated == asked || self.strategy.needs_one;
+        let ends_round = |it| {
+            it != Property::BeliefOverlap.into() || violated == asked || self.strategy.needs_one
+        };
         if violated.iter().any(ends_round) {
             return Ok(Break(()));
         }
         let open = asked
             .iter()
-            .filter(|it| !it.is_about_loops() && !violated.contains(*it));
-        let safety: PropertySet = open.collect();
+            .filter(|it| !it.is_liveness() && !violated.contains(*it));
+        let safety: CheckSet = open.collect();
         if !(self.suspects.is_empty() && self.prove_relaxed(safety, faults)) {
             return Ok(Continue(()));
         }
-        let liveness = asked.iter().filter(|it| it.is_about_loops());
+        let liveness = asked.iter().filter(|it| it.is_liveness());
         self.findings.complete(liveness.collect());
         Ok(Break(()))
     }
 
     /// Looks for lassos among what has been explored. A reduced automaton has none, so a candidate ends its round.
     fn probe_liveness(&mut self) -> ControlFlow<()> {
-        let asked = self.automaton.product.asked;
-        for property in asked.iter().filter(|it| it.is_about_loops()) {
+        let asked = self.automaton.product.asked.checks();
+        for property in asked.iter().filter(|it| it.is_liveness()) {
             match liveness::probe(&mut self.automaton, property, &self.reach, &self.facts) {
                 Answer::Found(lasso, _) => {
                     self.record(property, lasso, false);
@@ -232,12 +238,7 @@ impl<'a> Round<'a> {
     fn look_ahead(&mut self, faults: u32) {
         let mut steps = self.reach.zones.max(LARGE);
         loop {
-            let open = Vec::from_iter(
-                self.findings
-                    .open()
-                    .iter()
-                    .filter(|it| !it.is_about_loops()),
-            );
+            let open = Vec::from_iter(self.findings.open().iter().filter(|it| !it.is_liveness()));
             if open.is_empty() {
                 return;
             }
@@ -251,7 +252,10 @@ impl<'a> Round<'a> {
             let found = Vec::from_iter(found);
             let is_done = found.is_empty() || self.strategy.needs_one;
             // Any other violation ends the round, and the next one is smaller.
-            steps = match found.iter().all(|it| it.0 == Property::BeliefOverlap) {
+            steps = match found
+                .iter()
+                .all(|it| it.0 == Property::BeliefOverlap.into())
+            {
                 true => 2 * steps,
                 false => steps / 4,
             };
@@ -266,7 +270,7 @@ impl<'a> Round<'a> {
     }
 
     /// Tries the relaxations that promise a smaller search. One that succeeds replaces the round's own search.
-    fn prove_relaxed(&mut self, safety: PropertySet, faults: u32) -> bool {
+    fn prove_relaxed(&mut self, safety: CheckSet, faults: u32) -> bool {
         let program = self.automaton.product.world.program.clone();
         let has_failed = !self.findings.violations.is_empty();
         // What pauses break, the first one usually does. After one violation, this round is likely to find more.
@@ -293,7 +297,7 @@ impl<'a> Round<'a> {
                 .strategy
                 .failures
                 .entry(relaxation)
-                .or_insert(PropertySet::EMPTY);
+                .or_insert(CheckSet::EMPTY);
             let Some(budget) = budget.filter(|_| !failures.iter().any(|it| safety.contains(it)))
             else {
                 continue;
@@ -369,7 +373,7 @@ impl<'a> Round<'a> {
     /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round without
     /// reductions.
     fn decide(&mut self) -> Result<bool, Failure> {
-        let asked = self.automaton.product.asked;
+        let asked = self.automaton.product.asked.checks();
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             if !self.decide_safety(property, &|goal, automaton, reach| {
                 goal.decide(automaton, reach)
@@ -385,7 +389,7 @@ impl<'a> Round<'a> {
                 self.findings.undecided.extend(affected);
             }
         }
-        for property in asked.iter().filter(|it| it.is_about_loops()) {
+        for property in asked.iter().filter(|it| it.is_liveness()) {
             match liveness::decide(&mut self.automaton, property, &self.reach, &self.facts) {
                 Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
                 Answer::Undecided if self.automaton.is_reduced() => return Ok(false),
@@ -414,12 +418,12 @@ impl<'a> Round<'a> {
             return;
         };
         let product = &self.automaton.product;
-        let facts = match product.asked.iter().any(Property::is_about_loops) {
+        let facts = match product.asked.checks().iter().any(CheckId::is_liveness) {
             true => product.facts(&self.automaton.state(at)),
             false => 0,
         };
         entry.insert(Known { facts, faults });
-        let violated = self.automaton.states.remainder(at).violated;
+        let violated = self.automaton.states.remainder(at).violated.checks();
         for property in violated
             .iter()
             .filter(|it| !self.findings.violations.contains_key(it))
@@ -433,7 +437,7 @@ impl<'a> Round<'a> {
     /// Looks for an execution that reaches a property's suspects, and returns whether the property is decided.
     fn decide_safety(
         &mut self,
-        property: Option<Property>,
+        property: Option<CheckId>,
         search: &dyn Fn(&Goal<'_>, &mut Automaton, &mut Reach) -> Answer<Witness>,
     ) -> Result<bool, Failure> {
         if self.strategy.needs_one && !self.is_complete && !self.violated().is_empty() {
@@ -444,7 +448,14 @@ impl<'a> Round<'a> {
             contains: &|automaton, at| {
                 property.map_or_else(
                     || is_error(automaton, at),
-                    |it| automaton.states.remainder(at).violated.contains(it),
+                    |it| {
+                        automaton
+                            .states
+                            .remainder(at)
+                            .violated
+                            .checks()
+                            .contains(it)
+                    },
                 )
             },
             distances: Distances::to(&self.automaton, self.reach.taken(), suspects),
@@ -470,7 +481,7 @@ impl<'a> Round<'a> {
         }
     }
 
-    fn record_path(&mut self, property: Property, mut witness: Witness, is_cheapest: bool) {
+    fn record_path(&mut self, property: CheckId, mut witness: Witness, is_cheapest: bool) {
         let sketch = Sketch::of(
             &mut witness,
             property,
@@ -481,7 +492,7 @@ impl<'a> Round<'a> {
         self.record(property, witness.into(), is_cheapest);
     }
 
-    fn record(&mut self, property: Property, counterexample: Counterexample, is_cheapest: bool) {
+    fn record(&mut self, property: CheckId, counterexample: Counterexample, is_cheapest: bool) {
         self.suspects.remove(&Some(property));
         self.findings.violations.insert(property, counterexample);
         self.findings.may_be_suboptimal |= !is_cheapest;

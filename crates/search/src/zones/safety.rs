@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::Answer;
 use super::acceleration::Loops;
@@ -34,13 +34,20 @@ pub(super) struct Goal<'a> {
 /// An execution that violates a property, if one is easy to find along the distances. `faults` is a lower bound.
 pub(super) fn refute(
     automaton: &mut Automaton,
-    property: Property,
+    property: CheckId,
     distances: Distances,
     faults: u32,
     levels: &[Loops],
 ) -> Option<Witness> {
     let goal = Goal {
-        contains: &|automaton, at| automaton.states.remainder(at).violated.contains(property),
+        contains: &|automaton, at| {
+            automaton
+                .states
+                .remainder(at)
+                .violated
+                .checks()
+                .contains(property)
+        },
         distances,
         faults,
     };

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::acceleration::Loops;
 use super::automaton::Automaton;
@@ -18,7 +18,7 @@ use super::witness::Witness;
 
 pub(super) struct Scout {
     reach: Reach,
-    suspects: BTreeMap<Property, BTreeSet<LocationId>>,
+    suspects: BTreeMap<CheckId, BTreeSet<LocationId>>,
 }
 
 impl Scout {
@@ -37,14 +37,14 @@ impl Scout {
             let Some(at) = self.reach.next(automaton, &|_, _| true) else {
                 return;
             };
-            for property in automaton.states.remainder(at).violated.iter() {
+            for property in automaton.states.remainder(at).violated.checks().iter() {
                 self.suspects.entry(property).or_default().insert(at);
             }
         }
     }
 
     /// An execution that violates a property, among what has been explored.
-    pub(super) fn refute(&self, automaton: &mut Automaton, property: Property) -> Option<Witness> {
+    pub(super) fn refute(&self, automaton: &mut Automaton, property: CheckId) -> Option<Witness> {
         let suspects = Vec::from_iter(self.suspects.get(&property)?.iter().copied());
         let distances = Distances::to(automaton, self.reach.taken(), &suspects);
         safety::refute(automaton, property, distances, 0, &[Loops::All])

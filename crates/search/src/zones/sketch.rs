@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 
 use super::automaton::{Automaton, INITIAL};
 use super::edge::{EdgeId, LocationId};
@@ -18,7 +18,7 @@ pub struct Sketch {
     /// The property that it violates.
     pub property: Property,
     /// Some events end a timer of their monitors.
-    asked: PropertySet,
+    asked: CheckSet,
     origin: Origin,
     pub(super) is_from_large_search: bool,
 }
@@ -27,15 +27,14 @@ impl Sketch {
     /// Takes the sketch from a counterexample to a built-in property.
     pub(super) fn of(
         witness: &mut Witness,
-        property: Property,
+        property: CheckId,
         product: &Product,
         is_from_large_search: bool,
     ) -> Option<Sketch> {
         let origin = witness.origin.take()?;
-        let is_built_in = product.world.program.properties.selected.is_none();
-        is_built_in.then_some(Sketch {
-            property,
-            asked: product.asked,
+        Some(Sketch {
+            property: property.built_in()?,
+            asked: product.asked.checks(),
             origin,
             is_from_large_search,
         })
@@ -73,7 +72,8 @@ impl Sketch {
     /// Whether a program has an execution with this outline that violates the property.
     #[must_use]
     pub fn replays(&self, program: &Arc<Program>) -> bool {
-        self.witness(&Product::new(program, self.asked)).is_some()
+        self.witness(&Product::new(program, self.asked.into()))
+            .is_some()
     }
 
     /// An execution of a product with this outline that violates the property.
@@ -93,11 +93,12 @@ impl Sketch {
             .states
             .remainder(at)
             .violated
+            .checks()
             .contains(self.property)
     }
 
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {
-        let product = Product::new(program, self.asked);
+        let product = Product::new(program, self.asked.into());
         let mut automaton = Automaton::new(product, &Interchangeable::default());
         let (mut at, mut path) = (INITIAL, Vec::new());
         for event in &self.origin.events {

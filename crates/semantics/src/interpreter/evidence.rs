@@ -11,7 +11,7 @@ use super::event::Event;
 use super::product::{Product, ProductState};
 use super::signal::Signal;
 use super::user_monitor::UserMonitor;
-use crate::property::carrier;
+use crate::property::{CheckId, CheckSet};
 
 /// The condition that decided a user property on one path.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,8 +34,8 @@ impl Evidence {
     /// a deadline, the path must be a counterexample.
     #[must_use]
     pub fn of(program: &Arc<Program>, choices: &[usize]) -> Option<Evidence> {
-        let carrier = carrier::of_user_property(program)?;
-        let product = Product::new(program, carrier::asked(program));
+        let check = CheckId::selected_in(program).filter(|it| it.is_user())?;
+        let product = Product::new(program, CheckSet::from_iter([check]).into());
         let mut nodes = vec![product.initial()];
         for choice in choices {
             let node = nodes.last()?;
@@ -52,7 +52,7 @@ impl Evidence {
             }
             nodes.push(next);
         }
-        if nodes.last()?.violated.is_empty() && !carrier.is_about_loops() {
+        if nodes.last()?.violated.is_empty() && !check.is_liveness() {
             return None;
         }
         of_condition(&product, &nodes)

@@ -12,7 +12,9 @@ use super::signal::Signal;
 use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
 use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
-use crate::property::{Monitors, Property, PropertySet, carrier, marks};
+use crate::property::{
+    CheckId, Monitors, Property, PropertySet, carrier, marks, response_conditions,
+};
 
 /// An interpreter composed with the monitors of some properties.
 #[derive(Clone, Debug)]
@@ -62,7 +64,8 @@ impl Product {
     /// The product for a program and a set of properties.
     #[must_use]
     pub fn new(program: &Arc<Program>, asked: PropertySet) -> Product {
-        let monitors = Monitors::new(program, carrier::built_in(program, asked));
+        let asked = carrier::resolve_all(program, asked).into();
+        let monitors = Monitors::new(program, asked);
         let meanings = monitors.slots().iter().map(|slot| slot.meaning).collect();
         Product {
             world: Interpreter::new(program),
@@ -114,14 +117,15 @@ impl Product {
     }
 
     fn user_violation(&self) -> PropertySet {
-        carrier::of(&self.world.program)
-            .into_iter()
-            .filter(|it| self.asked.contains(*it))
-            .collect()
+        self.asked.checks().filter(CheckId::is_user).into()
     }
 
     fn response_loops(&self) -> Vec<AcceptanceCondition> {
-        carrier::response_loops(&self.world.program, self.asked, self.monitors.facts_used())
+        response_conditions(
+            &self.world.program,
+            self.asked.checks(),
+            self.monitors.facts_used(),
+        )
     }
 
     /// The coverage entry of the selected property's trigger, if that holds in a state.
@@ -390,8 +394,8 @@ impl Product {
 
     /// The acceptance conditions, with weak fairness for `pace = "any"` threads.
     #[must_use]
-    pub fn loops(&self) -> Vec<AcceptanceCondition> {
-        let mut loops = self.monitors.loops();
+    pub fn acceptance(&self) -> Vec<AcceptanceCondition> {
+        let mut loops = self.monitors.acceptance();
         loops.extend(self.response_loops());
         for endless in &mut loops {
             let fair = self.slow().map(|(_, mark, fact)| (mark, fact));

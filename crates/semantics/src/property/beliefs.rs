@@ -6,7 +6,7 @@ use super::client_flags::ClientFlags;
 use super::context::Input;
 use super::layout::{Footprint, Layout};
 use super::uses::Uses;
-use super::{Property, PropertySet};
+use super::{CheckId, CheckSet, Property};
 use crate::interpreter::observation::Observation;
 
 /// A belief lasts from `hold` until `drop` or the expiry of its timer.
@@ -18,15 +18,11 @@ impl Beliefs {
         layout: &mut Layout,
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Beliefs {
-        let readers = [
-            Property::BeliefOverlap,
-            Property::BeliefWithoutEnd,
-            Property::StuckLock,
-            Property::WorkDone,
-        ];
-        let is_read = readers.into_iter().any(|property| asked.contains(property));
+        let is_read = asked.contains(Property::BeliefOverlap)
+            || asked.contains(Property::BeliefWithoutEnd)
+            || asked.iter().any(CheckId::is_progress);
         let can_be = |client, lock| is_read && uses.can_hold(client, lock);
         Beliefs(ClientFlags::new(
             layout,

@@ -12,7 +12,7 @@ use super::layout::{Footprint, Layout, set};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
 use super::uses::Uses;
-use super::{Property, PropertySet};
+use super::{CheckId, CheckSet};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
@@ -38,13 +38,12 @@ impl GhostState {
         layout: &mut Layout,
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> GhostState {
         let mut ledger = Ledger::new(layout, program, uses, asked);
         let beliefs = Beliefs::new(layout, program, uses, asked);
         ledger.implicit = program.sharing.is_implicit().then(|| beliefs.clone());
-        let checks_progress =
-            asked.contains(Property::StuckLock) || asked.contains(Property::WorkDone);
+        let checks_progress = asked.iter().any(CheckId::is_progress);
         let mut attempts = Attempts::new(layout, program, uses, |client, lock| {
             checks_progress
                 || ledger

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::Program;
 
-use super::{Property, PropertyId, carrier};
+use super::{CheckId, Property, PropertyId, carrier};
 
 /// A property of a particular program.
 #[derive(Clone, Copy, Debug)]
@@ -18,11 +18,9 @@ impl<'a> PropertyInfo<'a> {
         PropertyInfo { id, program }
     }
 
-    /// What `property` stands for in a search or trace of the program; see [`carrier`].
-    pub fn of(program: &'a Program, property: Property) -> PropertyInfo<'a> {
-        let selected =
-            PropertyId::selected_in(program).filter(|_| carrier::of(program) == Some(property));
-        PropertyInfo::new(program, selected.unwrap_or(property.into()))
+    /// The property that has this key, or this [`carrier`], in a search or trace of the program.
+    pub fn of(program: &'a Program, check: impl Into<CheckId>) -> PropertyInfo<'a> {
+        PropertyInfo::new(program, carrier::resolve(program, check).id(program))
     }
 
     /// Its name.

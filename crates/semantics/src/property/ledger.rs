@@ -13,7 +13,7 @@ use super::grant_order::{GrantOrder, GrantTracking};
 use super::late_calls::LateCalls;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, server_name, set};
 use super::uses::Uses;
-use super::{Property, PropertySet};
+use super::{CheckId, CheckSet};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::next_state::{Owner, TickPart};
 
@@ -58,9 +58,9 @@ impl Ledger {
         layout: &mut Layout,
         program: &Program,
         uses: &Uses,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Ledger {
-        if !asked.iter().any(Property::reads_ledger) {
+        if !asked.iter().any(CheckId::reads_ledger) {
             return Ledger::default();
         }
         let locks = (0..program.locks.len())
@@ -513,7 +513,7 @@ impl LockLedger {
         program: &Program,
         uses: &Uses,
         id: LockId,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> LockLedger {
         let lock = &program.locks[usize::from(id)];
         let servers = if lock.shared {

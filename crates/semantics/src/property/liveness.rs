@@ -17,7 +17,7 @@ use super::facts::{Fact, MOST_FACTS, ThreadCode, View, Work, work};
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
 use super::uses::Uses;
-use super::{Property, PropertySet, marks};
+use super::{CheckId, CheckSet, Property, marks};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::AcceptanceCondition;
@@ -53,12 +53,35 @@ fn assign_bits<T: Copy + Ord, B: Copy>(
     Some(bits)
 }
 
+/// The acceptance conditions of a selected response property without a deadline: time passes while
+/// an instance stays pending. Instance `i` is pending in the states with fact `first_fact + i`.
+pub fn response_conditions(
+    program: &Program,
+    asked: CheckSet,
+    first_fact: usize,
+) -> Vec<AcceptanceCondition> {
+    let selected = program
+        .selected_property()
+        .filter(|_| asked.contains(CheckId::UserLiveness));
+    (first_fact..)
+        .take(selected.map_or(0, |it| it.instances.len()))
+        .map(|bit| AcceptanceCondition {
+            property: CheckId::UserLiveness,
+            with: 1 << bit,
+            without: 0,
+            never: 0,
+            each: vec![marks::TICK],
+            fair: Vec::new(),
+        })
+        .collect()
+}
+
 impl Liveness {
     pub(super) fn new(
         program: &Program,
         uses: &Uses<'_>,
         ghost: &GhostState,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Liveness {
         let threads = || (0..).take(program.threads.len());
         let work = match asked.contains(Property::WorkDone) {
@@ -90,7 +113,7 @@ impl Liveness {
         };
         liveness.is_incomplete =
             !(fits(true) || program.annotations().assumes_beliefs_without_gaps && fits(false));
-        liveness.names_clients = program.checks_starvation() && !liveness.loops.is_empty();
+        liveness.names_clients = asked.contains(CheckId::Starvation) && !liveness.loops.is_empty();
         liveness
     }
 

@@ -16,6 +16,7 @@ pub mod basis;
 mod beliefs;
 
 pub mod carrier;
+mod check;
 mod client_flags;
 mod context;
 mod control_flow;
@@ -55,6 +56,8 @@ mod unlocked_write;
 mod uses;
 
 pub use beliefs::belief_change;
+pub use carrier::PropertySet;
+pub use check::{CheckId, CheckSet};
 pub use control_flow::can_execute_twice;
 pub use facts::MOST_FACTS;
 pub use grant_order::{DeadGrant, GrantOrderSlots, GrantTracking, TrackedAgent, TrackedClient};
@@ -63,8 +66,9 @@ pub use info::PropertyInfo;
 pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
+pub use liveness::response_conditions;
 pub use monitors::{MonitorOutput, Monitors, SignalOutput};
-pub use name::{Level, Property, PropertySet};
+pub use name::{Level, Property};
 pub use rivals::Rivals;
 pub use subjects::Subjects;
 pub use uses::Uses;

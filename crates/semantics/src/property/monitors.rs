@@ -29,7 +29,7 @@ use super::subjects::Subjects;
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
-use super::{Monitor, MonitorResult, Property, PropertySet, ledger};
+use super::{CheckId, CheckSet, Monitor, MonitorResult, Property, PropertySet, carrier, ledger};
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
@@ -40,10 +40,10 @@ use crate::next_state::{AcceptanceCondition, Slot, TickPart};
 /// Other properties cost no slots. Callers should omit those that [`Property::not_asked`] rejects.
 #[derive(Clone, Debug)]
 pub struct Monitors {
-    asked: PropertySet,
+    asked: CheckSet,
     slots: Vec<Slot>,
     pub(super) ghost: GhostState,
-    monitors: Vec<(Property, Arc<dyn Monitor>)>,
+    monitors: Vec<(CheckId, Arc<dyn Monitor>)>,
     liveness: Liveness,
     subjects: Arc<Subjects>,
 
@@ -97,6 +97,7 @@ impl Monitors {
     /// Monitors of these properties, for this program.
     #[must_use]
     pub fn new(program: &Program, asked: PropertySet) -> Monitors {
+        let asked = carrier::resolve_all(program, asked).filter(|it| !it.is_user());
         let uses = Uses::of(program);
         let mut layout = Layout::default();
         let ghost = GhostState::new(&mut layout, program, &uses, asked);
@@ -131,7 +132,7 @@ impl Monitors {
     /// The properties to check.
     #[must_use]
     pub fn asked(&self) -> PropertySet {
-        self.asked
+        self.asked.into()
     }
 
     /// What these monitors and their clones have observed, in any state.
@@ -325,13 +326,15 @@ impl Monitors {
             grant,
             ..MonitorOutput::default()
         };
+        let mut violated = CheckSet::EMPTY;
         for (property, monitor) in &self.monitors {
             match monitor.check(&self.ghost, memory, &input) {
                 MonitorResult::Holds => {}
-                MonitorResult::Violated => output.violated.insert(*property),
+                MonitorResult::Violated => violated.insert(*property),
                 MonitorResult::Full => output.is_full = true,
             }
         }
+        output.violated = violated.into();
         self.subjects.record(&self.ghost, memory, &input);
         self.ghost.record(memory, &input);
         output.marks |= self.fulfil(memory, Acquisition::of(seen));
@@ -464,13 +467,13 @@ impl Monitors {
 
     /// The acceptance conditions. The caller adds thread fairness to [`AcceptanceCondition::fair`].
     #[must_use]
-    pub fn loops(&self) -> Vec<AcceptanceCondition> {
+    pub fn acceptance(&self) -> Vec<AcceptanceCondition> {
         self.liveness.loops.clone()
     }
 
-    /// See [`NextState::relaxed_loops`](crate::next_state::NextState::relaxed_loops).
+    /// See [`Checks::relaxed`](crate::next_state::Checks::relaxed).
     #[must_use]
-    pub fn relaxed_loops(&self) -> Vec<AcceptanceCondition> {
+    pub fn relaxed_acceptance(&self) -> Vec<AcceptanceCondition> {
         self.liveness.relaxed_loops.clone()
     }
 }
@@ -480,9 +483,9 @@ fn monitor(
     layout: &mut Layout,
     program: &Program,
     uses: &Uses<'_>,
-    property: Property,
+    check: CheckId,
 ) -> Option<Arc<dyn Monitor>> {
-    Some(match property {
+    Some(match check.built_in()? {
         Property::GrantOverlap => Arc::new(GrantOverlap),
         Property::DoubleGrant => Arc::new(DoubleGrant),
         Property::TokenOrder => Arc::new(TokenOrder::new(layout, program, uses)),

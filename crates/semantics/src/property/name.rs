@@ -1,4 +1,4 @@
-//! The list of built-in properties with their names, levels and report sentences, and sets of them.
+//! The list of built-in properties with their names, levels and report sentences.
 
 /// A built-in property.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
@@ -213,58 +213,5 @@ impl Property {
                 | Property::StaleRead
                 | Property::DuplicateEffect
         )
-    }
-}
-
-/// A set of properties.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub struct PropertySet(u16);
-
-impl PropertySet {
-    /// The empty set.
-    pub const EMPTY: PropertySet = PropertySet(0);
-
-    /// Adds a property.
-    #[inline]
-    pub fn insert(&mut self, property: Property) {
-        self.0 |= 1 << property as u16;
-    }
-
-    /// Whether the property is in the set.
-    #[must_use]
-    #[inline]
-    pub fn contains(self, property: Property) -> bool {
-        self.0 >> (property as u16) & 1 == 1
-    }
-
-    /// The union of two sets.
-    #[must_use]
-    #[inline]
-    pub fn union(self, other: PropertySet) -> PropertySet {
-        PropertySet(self.0 | other.0)
-    }
-
-    /// Whether there is no property in the set.
-    #[must_use]
-    #[inline]
-    pub fn is_empty(self) -> bool {
-        self.0 == 0
-    }
-
-    /// The properties in the set, in the order of reports.
-    pub fn iter(self) -> impl Iterator<Item = Property> {
-        Property::ALL
-            .into_iter()
-            .filter(move |property| self.contains(*property))
-    }
-}
-
-impl FromIterator<Property> for PropertySet {
-    fn from_iter<I: IntoIterator<Item = Property>>(properties: I) -> PropertySet {
-        let mut set = PropertySet::EMPTY;
-        properties
-            .into_iter()
-            .for_each(|property| set.insert(property));
-        set
     }
 }

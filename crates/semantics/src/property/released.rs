@@ -1,13 +1,35 @@
-//! The methods of [`Monitors`] that only earlier releases call.
+//! The methods of [`Monitors`] and [`Product`] that only earlier releases call.
 
 use fencepost_language::program::{DataId, ThreadId};
 
-use super::Monitors;
 use super::layout::Footprint;
+use super::{Monitors, Property, carrier};
+use crate::interpreter::Product;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
+use crate::next_state::AcceptanceCondition;
+
+impl Product {
+    /// [`Product::acceptance`], with carriers.
+    #[must_use]
+    pub fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
+        carrier::loops(&self.acceptance())
+    }
+}
 
 impl Monitors {
+    /// [`Monitors::acceptance`], with carriers.
+    #[must_use]
+    pub fn loops(&self) -> Vec<AcceptanceCondition<Property>> {
+        carrier::loops(&self.acceptance())
+    }
+
+    /// [`Monitors::relaxed_acceptance`], with carriers.
+    #[must_use]
+    pub fn relaxed_loops(&self) -> Vec<AcceptanceCondition<Property>> {
+        carrier::loops(&self.relaxed_acceptance())
+    }
+
     /// Records a signal in `memory`.
     pub fn signal(&self, memory: &mut [u16], signal: &Signal) {
         self.observe_signal(memory, signal);

@@ -8,7 +8,7 @@ use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, Serv
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{Footprint, SlotIndex, get, of_lock, server_name};
-use super::{Property, PropertySet, Uses};
+use super::{CheckSet, Property, Uses};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -73,13 +73,13 @@ impl Rivals {
     pub fn new(
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        asked: CheckSet,
         allocate: &mut Allocate<'_>,
     ) -> Rivals {
         let mut rivals = Rivals::default();
         if !asked
             .iter()
-            .any(|it| it.reads_ledger() || it == Property::BeliefOverlap)
+            .any(|it| it.reads_ledger() || it == Property::BeliefOverlap.into())
         {
             return rivals;
         }

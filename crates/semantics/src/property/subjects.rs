@@ -10,7 +10,7 @@ use super::beliefs::belief_change;
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Property, PropertySet};
+use super::{CheckSet, Property};
 use crate::interpreter::observation::Observation;
 
 /// The properties whose subjects are recorded, each with the sentence that reports the absence of its subject.
@@ -41,7 +41,7 @@ const PROPERTIES: [(Property, &str); 6] = [
 /// For each property and lock, the clients that have taken part in its subject. All search threads share it.
 #[derive(Debug)]
 pub struct Subjects {
-    asked: PropertySet,
+    asked: CheckSet,
     sharing: Sharing,
     locks: usize,
     /// One bit per client.
@@ -51,7 +51,7 @@ pub struct Subjects {
 }
 
 impl Subjects {
-    pub(super) fn new(program: &Program, asked: PropertySet) -> Subjects {
+    pub(super) fn new(program: &Program, asked: CheckSet) -> Subjects {
         let locks = program.locks.len();
         Subjects {
             asked,
@@ -161,7 +161,7 @@ impl Subjects {
     /// The asked properties whose subject has never occurred. What one of a set of `symmetric` clients does, all
     /// can do, although a reduced search sees it only once.
     #[must_use]
-    pub fn absent(&self, symmetric: &[Vec<ClientId>]) -> PropertySet {
+    pub fn absent(&self, symmetric: &[Vec<ClientId>]) -> CheckSet {
         let sets = symmetric
             .iter()
             .map(|set| set.iter().fold(0, |all, it| all | 1_u64 << it));

@@ -1,7 +1,7 @@
 //! Explains the violation of a user property, or the path to a goal, with the values that its condition read.
 
 use fencepost_semantics::interpreter::Evidence;
-use fencepost_semantics::property::carrier;
+use fencepost_semantics::property::CheckId;
 
 use crate::slice::{Criteria, Slice};
 use crate::{Trace, time};
@@ -10,7 +10,7 @@ impl Trace {
     /// What decided the user property that the trace monitors, if anything did.
     #[must_use]
     pub fn evidence(&self) -> Option<Evidence> {
-        carrier::of_user_property(self.program())?;
+        CheckId::selected_in(self.program()).filter(|it| it.is_user())?;
         let choices =
             self.steps.iter().enumerate().map(|(position, step)| {
                 self.model.choice(&self.before(position).node, &step.event)

@@ -70,7 +70,7 @@ fn violated(clock: &str) -> Vec<(Property, u64)> {
     let faults = |choices: &[usize]| Trace::of_choices(&checked, choices, None).faults().total();
     let violations = found.violations.iter();
     violations
-        .map(|(property, example)| (*property, faults(&example.choices)))
+        .map(|(property, example)| (property.built_in().unwrap(), faults(&example.choices)))
         .collect()
 }
 

@@ -27,7 +27,7 @@ fn violation(text: &str, property: Property) -> Trace {
     };
     let found = fencepost_search::check(&Fast::default(), &task, &Limits::default());
     let found = found.expect("no error").findings;
-    let example = &found.violations[&property];
+    let example = &found.violations[&property.into()];
     let trace = Trace::of_choices(
         &Product::new(&model.program, asked),
         &example.choices,

@@ -182,8 +182,7 @@ fn compare_with_dead_reads(text: &str, seed: u64, max_states: usize) -> Result<b
         let [before, after] = verdicts.map(|it| if it.is_proof() { "proved" } else { it.word() });
         if before != after {
             return Err(with_text(format!(
-                "{} changes from {before} to {after}",
-                property.name()
+                "{property:?} changes from {before} to {after}"
             )));
         }
         is_compared = true;

@@ -13,7 +13,7 @@ use std::sync::{Arc, LazyLock};
 use fencepost_language::program::Program;
 use fencepost_loader::{ModelFile, Override};
 use fencepost_search::{Fast, Limits};
-use fencepost_semantics::property::{Property, PropertyId, PropertySet, carrier};
+use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertySet};
 use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model, random_sharing};
@@ -79,7 +79,11 @@ fn verdicts(program: &Arc<Program>, max_states: usize) -> Result<Option<Verdicts
     let mut verdicts = Verdicts::new();
     let starvation = PropertyId::Starvation.select(program);
     let searches = [(program, asked(program))].into_iter();
-    for (program, asked) in searches.chain(starvation.iter().map(|it| (it, carrier::asked(it)))) {
+    for (program, asked) in searches.chain(
+        starvation
+            .iter()
+            .map(|it| (it, CheckSet::selected_in(it).into())),
+    ) {
         let Some(findings) = search_with(&Fast::default(), program, asked, max_states)? else {
             return Ok(None);
         };
@@ -87,13 +91,9 @@ fn verdicts(program: &Arc<Program>, max_states: usize) -> Result<Option<Verdicts
         if findings.obstacle(Property::GrantOverlap).is_some() {
             return Ok(None);
         }
-        for property in asked.iter() {
+        for property in asked.checks().iter() {
             let verdict = findings.verdict(property, &[]);
-            let name = if program.checks_starvation() {
-                "starvation"
-            } else {
-                property.name()
-            };
+            let name = property.id(program).name();
             verdicts.extend((!verdict.is_proof()).then_some((name, verdict.word())));
         }
     }
@@ -273,7 +273,8 @@ fn a_label_or_delay_before_a_write_hides_no_race_under_unlimited_pauses() {
             let found: PropertySet = before
                 .into_iter()
                 .flat_map(|it| it.violations.into_keys())
-                .collect();
+                .collect::<CheckSet>()
+                .into();
             let Some(after) = (!found.is_empty())
                 .then(|| search(changed, found, 10 * max_states()))
                 .flatten()

@@ -22,7 +22,7 @@ fn is_violated(text: &str, property: Property) -> Result<bool, String> {
     )?;
     let findings = findings.ok_or_else(|| format!("a model error\n{text}"))?;
     confirm_all(&program, &findings).map_err(|why| format!("{why}\n{text}"))?;
-    Ok(findings.violations.contains_key(&property))
+    Ok(findings.violations.contains_key(&property.into()))
 }
 
 #[test]

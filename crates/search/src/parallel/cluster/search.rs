@@ -107,7 +107,8 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Option<Explored>, Fai
         system.execute(&executed);
     }
     let is_complete = all.cut_off.is_none() && !all.is_answered && all.failed_states.is_empty();
-    if is_complete && job.mode != LivenessMode::LeaveOpen && !system.loops().is_empty() {
+    if is_complete && job.mode != LivenessMode::LeaveOpen && !system.checks().acceptance.is_empty()
+    {
         return Ok(None);
     }
     if !job.is_void() {
@@ -128,8 +129,8 @@ fn digest(job: &Job) -> u64 {
         system.slots(),
         system.groups(),
         system.parts(),
-        system.loops(),
-        system.asked(),
+        &system.checks().acceptance,
+        system.checks().asked,
         job.reductions
     );
     let mut hasher = FixedState::with_seed(0).build_hasher();

@@ -183,7 +183,7 @@ impl<'scope, 'env> Leader<'scope, 'env> {
         let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
         let violated = violated.map(|(_, property)| *property).collect();
         self.summary.is_answered = status.is_void
-            || job.until.is_met(job.system.asked(), violated)
+            || job.until.is_met(job.system.checks().asked, violated)
             || job
                 .enough_states
                 .is_some_and(|it| status.states > it as u64);

@@ -308,13 +308,15 @@ pub(super) fn merges_clients(system: &dyn NextState) -> bool {
     // A permutation may swap two fairness conditions of one loop, which a family's union does not cover.
     let is_relaxed = |property| {
         system
-            .relaxed_loops()
+            .checks()
+            .relaxed
             .iter()
             .any(|it| it.property == property)
     };
     are_several
         && system
-            .loops()
+            .checks()
+            .acceptance
             .iter()
             .all(|it| it.fair.len() <= 1 || is_relaxed(it.property))
 }

@@ -54,7 +54,7 @@ fn the_study_guide_needs_fenced_reads_for_any_number_of_clients() {
             .with("resource.fencing", fencing)
             .with("lock.ttl", scale("3", "10"));
         let findings = subject.prove(set(&asked));
-        assert_eq!(findings.proved, set(&asked[..proved]), "{fencing}");
+        assert_eq!(findings.proved, set(&asked[..proved]).checks(), "{fencing}");
         assert_eq!((findings.from, findings.unsupported), (2, None));
     }
 }
@@ -66,7 +66,7 @@ fn the_proofs_of_each_covered_system_hold_for_any_number_of_clients() {
         let subject = subject(name, Some(variant));
         let findings = subject.prove(expected(&subject));
         assert!(!findings.proved.is_empty(), "{name}: {findings:?}");
-        assert_eq!(findings.proved, expected(&subject), "{name}");
+        assert_eq!(findings.proved, expected(&subject).checks(), "{name}");
     }
 }
 
@@ -79,7 +79,7 @@ fn an_election_that_a_third_client_breaks_is_not_proved() {
     let findings = subject.prove(subject.properties());
     assert_eq!(
         findings.proved,
-        set(&[GrantOverlap, DoubleGrant, StaleOverwrite])
+        set(&[GrantOverlap, DoubleGrant, StaleOverwrite]).checks()
     );
     assert_eq!(
         findings.assumptions,

@@ -99,7 +99,7 @@ loop
     let subject = Subject::new(text).unwrap();
     let asked = subject.properties();
     assert_eq!(asked.iter().count(), 5);
-    assert_eq!(subject.prove(asked).proved, asked);
+    assert_eq!(subject.prove(asked).proved, asked.checks());
     assert_eq!(
         subject.compare(asked, usize::MAX, usize::MAX),
         Ok(EXHAUSTIVE)

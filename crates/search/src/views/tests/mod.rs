@@ -11,7 +11,7 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::{CLIENT_COUNT, ModelFile, Override};
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckSet, Property, PropertySet};
 
 use super::cross_check::cross_check;
 use super::{Family, PROPERTIES, ViewFindings, prove};
@@ -67,7 +67,7 @@ impl Subject {
     }
 
     fn prove(&self, asked: PropertySet) -> ViewFindings {
-        prove(&|it| self.program(it), asked, &Limits::default()).unwrap()
+        prove(&|it| self.program(it), asked.checks(), &Limits::default()).unwrap()
     }
 
     /// What an ordinary search finds violated.
@@ -77,7 +77,12 @@ impl Subject {
             asked: self.properties(),
         };
         let checked = crate::check(&Fast::default(), &task, &Limits::default()).unwrap();
-        checked.findings.violations.into_keys().collect()
+        checked
+            .findings
+            .violations
+            .into_keys()
+            .collect::<CheckSet>()
+            .into()
     }
 
     /// Completes the closure whatever it violates, and checks it against three and four clients.
@@ -88,7 +93,8 @@ impl Subject {
         states: usize,
     ) -> Result<Comparison, String> {
         let family = Family::new(&|it| self.program(it));
-        let Ok((mut closure, [three, four])) = family.and_then(|it| it.compile(asked)) else {
+        let Ok((mut closure, [three, four])) = family.and_then(|it| it.compile(asked.checks()))
+        else {
             return Ok(Comparison::OutOfScope);
         };
         loop {

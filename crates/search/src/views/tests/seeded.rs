@@ -56,7 +56,11 @@ fn assert_never_proved(code: impl Fn(usize) -> String, is_in_scope: bool) {
         assert!(findings.proved.is_empty(), "{clients}: {findings:?}");
     }
     let findings = lock(&code(4), 4, false).prove(asked);
-    assert_eq!(findings.proved == asked, is_in_scope, "{findings:?}");
+    assert_eq!(
+        findings.proved == asked.checks(),
+        is_in_scope,
+        "{findings:?}"
+    );
     assert_eq!(findings.unsupported.is_none(), is_in_scope);
 }
 

@@ -20,7 +20,7 @@ use self::repeats::Repeats;
 use self::rows::{Version, put_number};
 use self::table::{Party, Table};
 use super::layout::Footprint;
-use super::{Property, PropertySet, Uses};
+use super::{CheckSet, Property, Uses};
 use crate::interpreter::observation::{Observation, Provenance};
 use crate::interpreter::signal::{Agent, Signal, SnapshotOf};
 
@@ -36,7 +36,7 @@ impl Bases {
     pub fn new(
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        asked: CheckSet,
         allocate: &mut Allocate<'_>,
     ) -> Bases {
         let values = (0..).take(program.data.len());

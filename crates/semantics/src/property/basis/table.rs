@@ -12,7 +12,7 @@ use fencepost_language::program::{
 
 use crate::next_state::Owner;
 use crate::property::layout::{SlotIndex, message_name, message_owner};
-use crate::property::{Property, PropertySet, Uses};
+use crate::property::{CheckSet, Property, Uses};
 
 /// The values of [`Row::current`]. At 0 the version is the initial one, so the answer is whether the replica still is.
 pub(super) const INCLUDES: u16 = 1;
@@ -210,7 +210,7 @@ impl Table {
     pub(super) fn new(
         program: &Program,
         uses: &Uses<'_>,
-        asked: PropertySet,
+        asked: CheckSet,
         data: DataId,
         allocate: &mut Allocate<'_>,
     ) -> Option<Table> {

@@ -8,7 +8,7 @@ use fencepost_language::program::{
 
 use crate::interpreter::signal::Agent;
 use crate::property::uses::Uses;
-use crate::property::{Property, PropertySet};
+use crate::property::{CheckId, CheckSet, Property};
 
 /// What the checked properties need to know about the grants of one lock.
 #[derive(Clone, Debug)]
@@ -80,11 +80,11 @@ impl GrantTracking {
         program: &Program,
         uses: &Uses<'_>,
         lock: LockId,
-        asked: PropertySet,
+        asked: CheckSet,
     ) -> Option<GrantTracking> {
         let checks_writes = checks_writes(asked);
         let checks_releases =
-            asked.iter().any(Property::reads_ledger) && uses.can_release_newer_grant(lock);
+            asked.iter().any(CheckId::reads_ledger) && uses.can_release_newer_grant(lock);
         if !(checks_writes || checks_releases || asked.contains(Property::TokenOrder)) {
             return None;
         }
@@ -137,7 +137,7 @@ impl TrackedClient {
         uses: &Uses<'_>,
         id: ClientId,
         lock: LockId,
-        asked: PropertySet,
+        asked: CheckSet,
         can_be_late: bool,
     ) -> TrackedClient {
         let needs_grant = |code| {
@@ -182,7 +182,7 @@ impl TrackedClient {
     }
 }
 
-fn checks_writes(asked: PropertySet) -> bool {
+fn checks_writes(asked: CheckSet) -> bool {
     asked.contains(Property::StaleOverwrite) || asked.contains(Property::FalseRejection)
 }
 

@@ -8,7 +8,7 @@ use crate::property::attempts::Party;
 use crate::property::facts::{Fact, ThreadCode, work_data};
 use crate::property::ghost_state::GhostState;
 use crate::property::uses::Uses;
-use crate::property::{Property, PropertySet};
+use crate::property::{CheckId, CheckSet, Property};
 
 /// More conditions than this make the liveness properties *unknown*.
 const MAX_CONDITIONS: usize = 2048;
@@ -50,16 +50,16 @@ impl Any {
 /// A violation, as what is true of a cycle in which time passes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Condition {
-    pub(super) property: Property,
+    pub(super) property: CheckId,
     pub(super) always: Option<(Fact, Party, LockId)>,
     pub(super) never: Any,
     pub(super) again_and_again: Vec<Any>,
 }
 
 impl Condition {
-    fn new(property: Property) -> Condition {
+    fn new(property: impl Into<CheckId>) -> Condition {
         Condition {
-            property,
+            property: property.into(),
             always: None,
             never: Any::default(),
             again_and_again: Vec::new(),
@@ -90,7 +90,7 @@ impl Condition {
 #[derive(Default)]
 pub(super) struct Conditions {
     pub(super) exact: Vec<Condition>,
-    /// See [`NextState::relaxed_loops`](crate::next_state::NextState::relaxed_loops).
+    /// See [`Checks::relaxed`](crate::next_state::Checks::relaxed).
     pub(super) relaxed: Vec<Condition>,
 }
 
@@ -188,7 +188,7 @@ impl<'a> Builder<'a> {
     }
 
     /// `None` if there are too many conditions. Beliefs `with_gaps` take twice as many facts.
-    pub(super) fn conditions(&self, asked: PropertySet, with_gaps: bool) -> Option<Conditions> {
+    pub(super) fn conditions(&self, asked: CheckSet, with_gaps: bool) -> Option<Conditions> {
         let mut all = Conditions::default();
         for &(party, lock) in self
             .holders
@@ -209,26 +209,19 @@ impl<'a> Builder<'a> {
                 false => any.always(Fact::BelievesWithoutQuorum, party, lock),
             });
         }
-        if self.program.checks_starvation() {
-            let askers = self
-                .askers
-                .iter()
-                .filter(|_| asked.contains(Property::StuckLock));
+        if asked.contains(CheckId::Starvation) {
+            let askers = self.askers.iter();
             all.exact
                 .extend(askers.flat_map(|it| self.starvation(it.0, it.1)));
-            return Some(all);
         }
-        let only_leaks = self.program.checks_leaks();
         let mut names_clients = !self.marked.is_empty();
-        if asked.contains(Property::StuckLock)
-            && (only_leaks || self.program.annotations().includes_leaks)
-        {
+        if asked.contains(CheckId::LeakedLock) {
             for &(party, lock) in &self.grantees {
                 self.add_leak(&mut all, party, lock)?;
                 names_clients |= self.program.sharing.is_shared(lock);
             }
         }
-        let wanted = self.askers.iter().filter(|_| !only_leaks).map(|it| it.1);
+        let wanted = self.askers.iter().map(|it| it.1);
         for lock in wanted.collect::<BTreeSet<_>>() {
             if asked.contains(Property::StuckLock) {
                 let gets = events(Event::Gets, &self.in_family(&self.askers, lock));
@@ -269,8 +262,7 @@ impl<'a> Builder<'a> {
 
     /// Adds the ways in which a client keeps one grant without being a healthy holder.
     fn add_leak(&self, all: &mut Conditions, party: Party, lock: LockId) -> Option<()> {
-        // The carrier of `leaked-lock`.
-        let mut keeps = Condition::new(Property::StuckLock).always(Fact::HasQuorum, party, lock);
+        let mut keeps = Condition::new(CheckId::LeakedLock).always(Fact::HasQuorum, party, lock);
         if !self.program.sharing.is_shared(lock) {
             keeps = keeps.never(events(
                 Event::IsGranted,
@@ -375,8 +367,7 @@ impl<'a> Builder<'a> {
     fn starvation(&self, party: Party, lock: LockId) -> Vec<Condition> {
         let own = [(party, lock)];
         let others = select(&self.in_family(&self.askers, lock), |it, _| it != party);
-        // The carrier of `starvation`.
-        let starved = Condition::new(Property::StuckLock).never(events(Event::Gets, &own));
+        let starved = Condition::new(CheckId::Starvation).never(events(Event::Gets, &own));
         let starved = starved.again_and_again(events(Event::Gets, &others));
         if !self.program.sharing.fair_polling {
             return vec![starved.again_and_again(asks(&own))];

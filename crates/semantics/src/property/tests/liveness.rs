@@ -17,11 +17,11 @@ fn could_be_in(
     property: Property,
     history: &[Observation],
     is_running: &dyn Fn(ClientId) -> bool,
-) -> Vec<AcceptanceCondition> {
+) -> Vec<AcceptanceCondition<Property>> {
     let mut harness = Harness::new(&Small::default().program());
     harness.watch(history);
     let facts = harness.monitors.facts(&harness.memory, is_running);
-    let fits = |one: &AcceptanceCondition| {
+    let fits = |one: &AcceptanceCondition<Property>| {
         facts & one.with == one.with
             && facts & one.without == 0
             && one.fair.iter().all(|(_, fact)| facts & fact != 0)
@@ -180,7 +180,7 @@ fn accepts(
         assert_eq!(facts >> harness.monitors.facts_used(), 0);
         (always, ever) = (always & facts, ever | facts);
     }
-    let is_met = |it: &AcceptanceCondition| {
+    let is_met = |it: &AcceptanceCondition<Property>| {
         it.property == property
             && always & it.with == it.with
             && ever & it.without == 0

@@ -1,0 +1,179 @@
+//! [`WAIVERS`]: every reason for which a verdict passes although its strict status does not.
+
+use fencepost_loader::ExpectedVerdict;
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::{Property, PropertyId};
+
+use super::annotations::may_lack_annotation;
+use super::plan::CheckPlan;
+use super::search::Search;
+use super::status::Status;
+
+/// Why a verdict does not fail the check.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Waiver {
+    /// The format of the file does not require the property.
+    NewerProperty,
+    /// Likewise for a leak, beside a stuck lock that is reported anyway.
+    LeakBesideStuckLock,
+    /// The file expects `work-done` beside a stuck lock, as format 2 allowed.
+    OlderWorkDone,
+    /// The file only lacks an annotation that its format did not need.
+    MissingAnnotation,
+    /// The file expects no belief without end, and the belief that was found ends in each round.
+    BeliefWithGaps,
+    /// The property is unknown, but only a note.
+    UndecidedNote,
+    /// The proof for any number of clients fails on a condition that came with format 5.
+    OlderProofForAnyClients,
+}
+
+impl Waiver {
+    /// Whether reports warn of it.
+    pub(crate) fn is_warning(self) -> bool {
+        !matches!(self, Waiver::LeakBesideStuckLock | Waiver::UndecidedNote)
+    }
+}
+
+type Condition = fn(&Evidence<'_>) -> bool;
+
+/// Each waiver, the last model format that gets it, and its condition. The first match applies.
+const WAIVERS: [(Waiver, u16, Condition); 8] = [
+    (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
+    (Waiver::NewerProperty, 4, is_optional_leak),
+    (Waiver::NewerProperty, 3, is_newer_property),
+    (Waiver::OlderWorkDone, 2, expects_older_work_done),
+    (Waiver::MissingAnnotation, 4, only_lacks_annotation),
+    (Waiver::BeliefWithGaps, 4, expects_older_belief),
+    (Waiver::UndecidedNote, u16::MAX, is_undecided_note),
+    (Waiver::OlderProofForAnyClients, 4, |it| it.has_older_proof),
+];
+
+/// What the status of one property depends on.
+#[derive(Clone, Copy)]
+pub(super) struct Evidence<'a> {
+    pub plan: &'a CheckPlan,
+    pub search: &'a Search,
+    pub id: PropertyId,
+    pub verdict: &'a Verdict,
+    /// The verdict with the annotations that an older file is assumed to mean, if it may differ.
+    pub assumed: Option<&'a Verdict>,
+    /// Whether the rules before format 5 accept it as proved for any number of clients.
+    pub has_older_proof: bool,
+}
+
+impl<'a> Evidence<'a> {
+    /// The status, and the waiver that it rests on.
+    pub(super) fn decide(&self) -> (Status, Option<Waiver>) {
+        let strict = self.strict();
+        if strict.passes() {
+            return (strict, None);
+        }
+        let format = self.plan.model.format.number;
+        let mut waivers = WAIVERS.iter();
+        match waivers.find(|(_, last, applies)| format <= *last && applies(self)) {
+            Some((waiver, ..)) => (Status::Note, Some(*waiver)),
+            None if strict == Status::Unknown
+                && self
+                    .as_assumed()
+                    .is_some_and(|it| it.decide().0.is_failure()) =>
+            {
+                (Status::Violated, None)
+            }
+            None => (strict, None),
+        }
+    }
+
+    fn strict(&self) -> Status {
+        self.plan.strict_status(self.id, self.verdict)
+    }
+
+    fn is_violated(&self) -> bool {
+        matches!(self.verdict, Verdict::Violated(_))
+    }
+
+    fn as_assumed(&self) -> Option<Evidence<'a>> {
+        Some(Evidence {
+            verdict: self.assumed?,
+            assumed: None,
+            ..*self
+        })
+    }
+}
+
+fn is_optional_leak(it: &Evidence<'_>) -> bool {
+    it.is_violated()
+        && it.plan.is_optional_leak(it.id)
+        && it.plan.model.listed_requirements().is_empty()
+}
+
+fn is_leak_beside_stuck_lock(it: &Evidence<'_>) -> bool {
+    is_optional_leak(it)
+        && matches!(
+            it.search.verdict(Property::StuckLock.into()),
+            Verdict::Violated(_)
+        )
+}
+
+fn is_newer_property(it: &Evidence<'_>) -> bool {
+    let (plan, model) = (it.plan, &it.plan.model);
+    let is_requested = match it.strict() {
+        Status::NoExpectation => false,
+        Status::Unexpected(_) => true,
+        _ => plan.asked_by_name || plan.expected.contains(&it.id),
+    };
+    // Since format 3 every violation counts, and so has a foreign release since format 2.
+    let counts_since = match it.id.built_in() {
+        Some(Property::ForeignRelease) => 2,
+        _ => 3,
+    };
+    let is_failure = match it.verdict {
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant)) => model.has_unclear_request(),
+        _ => it.is_violated(),
+    };
+    let counts = is_failure && model.format.number >= counts_since;
+    it.id.built_in().is_some_and(|it| !model.format_asks(it))
+        && !is_requested
+        && !counts
+        && !plan.expected_unknown.contains(&it.id)
+}
+
+/// In format 2, `work-done` ignores an attempt that stays open.
+fn expects_older_work_done(it: &Evidence<'_>) -> bool {
+    let stuck = it.plan.expectation(Property::StuckLock.into());
+    it.plan.model.format.number == 2
+        && it.id == Property::WorkDone.into()
+        && it.is_violated()
+        && matches!(it.strict(), Status::Unexpected(_))
+        && stuck.is_some_and(|it| it.verdict == ExpectedVerdict::Violated)
+}
+
+fn only_lacks_annotation(it: &Evidence<'_>) -> bool {
+    let model = &it.plan.model;
+    let passes_as_assumed = || match it.assumed.unwrap_or(it.verdict) {
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingWant)) => !model.has_unclear_request(),
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::MissingUnder)) => true,
+        Verdict::Unknown(Undecided::Cutoff(cutoff)) if cutoff.is_about_unseen_section() => true,
+        _ => it
+            .as_assumed()
+            .is_some_and(|it| it.verdict.is_proof() || it.decide().0.passes()),
+    };
+    may_lack_annotation(model, it.id, it.verdict) && (is_undecided_note(it) || passes_as_assumed())
+}
+
+fn expects_older_belief(it: &Evidence<'_>) -> bool {
+    it.id == Property::BeliefWithoutEnd.into()
+        && matches!(it.strict(), Status::Unexpected(_))
+        && it.search.has_belief_with_gaps()
+}
+
+/// Before format 4, every property but `leaked-lock` needs a verdict.
+fn is_undecided_note(it: &Evidence<'_>) -> bool {
+    let (plan, Verdict::Unknown(why)) = (it.plan, it.verdict) else {
+        return false;
+    };
+    let needs_verdict =
+        plan.checks_expectations() || plan.asked_by_name || plan.model.format.predates_require();
+    plan.is_optional_leak(it.id) || plan.model.is_note(it.id) && !needs_verdict && !why.is_limit()
+}
