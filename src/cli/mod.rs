@@ -55,8 +55,8 @@ use result::{CliError, CliResult};
   fencepost check my-lock.toml     check your own model
 
 Exit codes: 0 every required property holds, or every expectation is met; 1 a property is \
-                  violated or an expectation is not met; 2 invalid arguments or a model error; 3 unknown, because a limit, \
-                  Ctrl-C or the loss of another process stopped the search first."
+                  violated or an expectation is not met; 2 invalid arguments or a model error; 3 a property is unknown, \
+                  for the reason that the report gives."
 )]
 struct Cli {
     #[command(subcommand)]
