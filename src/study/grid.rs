@@ -1,4 +1,11 @@
-//! The study guide's grid of pause length against lease length, by single runs, by search and in closed form.
+//! A grid of pause length against lease length: does a paused holder corrupt the protected value?
+//!
+//! Two clients each acquire, read, write and release, one step per tick. A acquires in tick 0 and pauses before its
+//! write, which moves from tick 2 to tick `pause + 2`. B gets the lock once it has arrived and A's lease has expired,
+//! in tick `max(arrival, ttl)`. It reads one tick later and writes two ticks later.
+//!
+//! The grid is computed in three ways: from that one schedule ([`written`]), by a search of all schedules
+//! ([`searched`]), and by comparing those ticks ([`is_corrupt`], [`can_be_stale`], [`can_lose_update`]).
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
@@ -8,10 +15,10 @@ use super::experiment::{B, Experiment};
 use super::search::{Query, SearchOptions};
 use crate::schedule::Execution;
 
-/// The lengths of a lease in the guide's grid, in ticks.
+/// The lengths of a lease, in ticks: one for each row.
 pub const TTLS: [u16; 10] = [1, 3, 5, 10, 13, 15, 17, 25, 40, 1000];
 
-/// The lengths of A's pause in the guide's grid, in ticks.
+/// The lengths of A's pause, in ticks: one for each column.
 pub const PAUSES: [u16; 14] = [2, 5, 8, 11, 14, 17, 20, 23, 26, 29, 32, 35, 38, 41];
 
 /// The effect on the protected value.
@@ -19,9 +26,9 @@ pub const PAUSES: [u16; 14] = [2, 5, 8, 11, 14, 17, 20, 23, 26, 29, 32, 35, 38, 
 pub enum Outcome {
     /// Nothing is lost.
     Clean,
-    /// An update is lost without a stale overwrite. The guide counts this as clean.
+    /// An update is lost without a stale overwrite. B has read before A's write, and writes after it.
     LostUpdate,
-    /// A write overwrites that of a newer grant. The guide counts this as corrupt.
+    /// A write overwrites that of a newer grant. Only this outcome is called corrupt.
     StaleOverwrite,
 }
 
@@ -36,7 +43,7 @@ pub struct Cell {
     pub outcome: Outcome,
 }
 
-/// The guide's run with this lease and this pause, A first within a tick.
+/// Runs the schedule with this lease and this pause. A goes first within a tick.
 ///
 /// # Errors
 /// If the built-in schedule does not work.
@@ -50,7 +57,7 @@ pub fn run(ttl: u16, pause: u16, fencing: Fencing) -> Result<Execution, StudyErr
         .run()
 }
 
-/// The guide's grid in row-major order, from one scheduled run per cell.
+/// The grid in row-major order, from one scheduled run per cell.
 ///
 /// # Errors
 /// As [`run`].
@@ -63,7 +70,7 @@ pub fn written(fencing: Fencing) -> Result<Vec<Cell>, StudyError> {
 }
 
 /// The grid by exhaustive search. A pauses once, anywhere, for up to the cell's length, and either
-/// client may go first in a tick. B arrives as in the guide and never pauses.
+/// client may go first in a tick. B arrives as in the schedule and never pauses.
 ///
 /// # Errors
 /// If the built-in model fails, or a search is cut off.
@@ -96,7 +103,7 @@ pub(super) fn query(ttl: u16, pause: u16, fencing: Fencing) -> Query {
         .with("client.B.pausable", false)
 }
 
-/// The tick in which B comes.
+/// The tick in which B arrives and first asks for the lock.
 ///
 /// # Errors
 /// If the built-in schedule does not work.
@@ -105,7 +112,7 @@ pub fn b_comes() -> Result<u64, StudyError> {
     asked.ok_or_else(|| StudyError::defect("B does not come"))
 }
 
-/// The guide's inequality (section 6.5): the pause outlasts both the lease and B's arrival time.
+/// Whether A writes in a later tick than B: the pause outlasts both the lease and B's arrival time.
 #[must_use]
 pub fn is_corrupt(ttl: u16, pause: u16, b_comes: u64) -> bool {
     u64::from(pause) > b_comes.max(u64::from(ttl))
@@ -137,18 +144,18 @@ fn outcome(violated: impl Fn(Property) -> bool) -> Outcome {
 fn cells(
     outcome: impl Fn(u16, u16) -> Result<Outcome, StudyError>,
 ) -> Result<Vec<Cell>, StudyError> {
-    let all = TTLS
-        .into_iter()
-        .flat_map(|ttl| PAUSES.into_iter().map(move |pause| (ttl, pause)));
-    all.map(|(ttl, pause)| {
-        let outcome = outcome(ttl, pause)?;
-        Ok(Cell {
-            ttl,
-            pause,
-            outcome,
-        })
-    })
-    .collect()
+    let mut cells = Vec::new();
+    for ttl in TTLS {
+        for pause in PAUSES {
+            let outcome = outcome(ttl, pause)?;
+            cells.push(Cell {
+                ttl,
+                pause,
+                outcome,
+            });
+        }
+    }
+    Ok(cells)
 }
 
 /// How many cells have this outcome.

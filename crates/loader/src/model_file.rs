@@ -343,7 +343,11 @@ impl ModelFile {
         }
     }
 
-    fn changed(&self, variant: Option<&str>, overrides: &[Override]) -> Result<Node, SpecError> {
+    pub(crate) fn changed(
+        &self,
+        variant: Option<&str>,
+        overrides: &[Override],
+    ) -> Result<Node, SpecError> {
         let mut document = self.document.clone();
         if let Some(name) = variant {
             self.variant(name)?.apply(&mut document)?;

@@ -33,34 +33,38 @@ impl fmt::Display for Change {
     }
 }
 
+/// The values of a model's document, each with its `--set` key.
+pub(super) fn leaves(root: &Node) -> Vec<(String, &Node)> {
+    let mut leaves = Vec::new();
+    let entries = root.table().into_iter().flat_map(|table| &table.entries);
+    // `require` and `limit` change no verdict.
+    for entry in entries.filter(|entry| !["require", "limit"].contains(&&*entry.key)) {
+        collect(vec![&entry.key], &entry.node, &mut leaves);
+    }
+    leaves
+}
+
+fn collect<'a>(path: Vec<&'a str>, node: &'a Node, leaves: &mut Vec<(String, &'a Node)>) {
+    let below = |key: &'a str| [&path[..], &[key]].concat();
+    match &node.value {
+        Value::Table(table) => {
+            for entry in &table.entries {
+                collect(below(&entry.key), &entry.node, leaves);
+            }
+        }
+        Value::List(list) if list.iter().any(|item| name(item).is_some()) => {
+            for item in list {
+                collect(below(name(item).unwrap_or_default()), item, leaves);
+            }
+        }
+        _ => leaves.push((dotted_key(&path), node)),
+    }
+}
+
 impl Settings {
     pub(super) fn of(root: &Node) -> Settings {
-        let mut settings = Settings::default();
-        let entries = root.table().into_iter().flat_map(|table| &table.entries);
-        // `require` changes no verdict.
-        for entry in entries.filter(|entry| entry.key != "require") {
-            settings.collect(vec![&entry.key], &entry.node);
-        }
-        settings
-    }
-
-    fn collect<'a>(&mut self, path: Vec<&'a str>, node: &'a Node) {
-        let below = |key: &'a str| [&path[..], &[key]].concat();
-        match &node.value {
-            Value::Table(table) => {
-                for entry in &table.entries {
-                    self.collect(below(&entry.key), &entry.node);
-                }
-            }
-            Value::List(list) if list.iter().any(|item| name(item).is_some()) => {
-                for item in list {
-                    self.collect(below(name(item).unwrap_or_default()), item);
-                }
-            }
-            value => {
-                self.0.insert(dotted_key(&path), value.written());
-            }
-        }
+        let written = |(key, node): (String, &Node)| (key, node.value.written());
+        Settings(leaves(root).into_iter().map(written).collect())
     }
 
     /// Overrides that each make the model smaller: half of a number, one client or server less, or no pauses. The

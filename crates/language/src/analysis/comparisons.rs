@@ -3,8 +3,11 @@
 //! Old instants, outdated versions and outdated snapshots are merged by default. That is exact only while they are
 //! compared with current values alone.
 
+use super::protected_values::{is_snapshot, is_write};
 use crate::program::control_flow::reach;
-use crate::program::{Call, CodeId, Expr, Instruction, Program, ReplyMode, Type};
+use crate::program::{
+    Basis, Call, ClassId, CodeId, Expr, Instruction, Operation, Program, ReplyMode, Snapshot, Type,
+};
 
 impl Type {
     /// How many scalars of a kind a value of this type can contain.
@@ -46,6 +49,12 @@ impl Program {
         }
     }
 
+    fn any_expression(&self, test: impl Fn(CodeId, &Expr) -> bool) -> bool {
+        let mut is_found = false;
+        self.each_expression(&mut |code, expr| is_found |= test(code, expr));
+        is_found
+    }
+
     /// Whether the value of an expression can contain a stored scalar of a kind.
     pub(crate) fn loads(&self, expr: &Expr, is_kind: fn(&Type) -> bool) -> bool {
         match expr {
@@ -67,108 +76,94 @@ impl Program {
         is_current: &dyn Fn(CodeId, &Expr) -> bool,
     ) -> bool {
         let has_kind = |ty: &Type| ty.count(is_kind, self) > 0;
-        let mut compares = false;
-        self.each_expression(&mut |code, expr| {
-            let is_stored = |expr: &Expr| self.loads(expr, is_kind) && !is_current(code, expr);
-            compares |= match expr {
-                Expr::Is(a, b) | Expr::Less(a, b) => is_stored(a) && is_stored(b),
-                Expr::In(member, _) => is_stored(member),
-                _ => false,
-            };
+        let is_stored = |code, expr: &Expr| self.loads(expr, is_kind) && !is_current(code, expr);
+        let by_operator = self.any_expression(|code, expr| match expr {
+            Expr::Is(a, b) | Expr::Less(a, b) => is_stored(code, a) && is_stored(code, b),
+            Expr::In(member, _) => is_stored(code, member),
+            _ => false,
         });
-        compares
-            || self
-                .codes
-                .iter()
-                .flat_map(|code| &code.lines)
-                .any(|line| match line {
-                    Instruction::Push(place, _) => {
-                        matches!(place.ty, Type::Set(..)) && has_kind(&place.ty)
-                    }
-                    Instruction::Remove(place, member) => {
-                        has_kind(&place.ty) && *member != Expr::First(place.clone(), None)
-                    }
-                    Instruction::Call(call) => {
-                        call.answer == ReplyMode::Same
-                            && call.into.iter().any(|it| has_kind(&it.ty))
-                    }
-                    _ => false,
-                })
+        let compares_implicitly = |line: &Instruction| match line {
+            Instruction::Push(place, _) => matches!(place.ty, Type::Set(..)) && has_kind(&place.ty),
+            Instruction::Remove(place, member) => {
+                has_kind(&place.ty) && *member != Expr::First(place.clone(), None)
+            }
+            Instruction::Call(call) => {
+                call.answer == ReplyMode::Same && call.into.iter().any(|it| has_kind(&it.ty))
+            }
+            _ => false,
+        };
+        let mut lines = self.codes.iter().flat_map(|code| &code.lines);
+        by_operator || lines.any(compares_implicitly)
     }
 
     /// Whether one bit, current or outdated, is too little for the versions of this program.
     pub(crate) fn needs_version_counters(&self) -> bool {
-        let mut has_several = false;
-        self.each_expression(&mut |_, expr| {
-            has_several |=
-                matches!(expr, Expr::VersionOf(data) if data.values(&self.data).len() > 1);
-        });
+        let has_several = self.any_expression(
+            |_, expr| matches!(expr, Expr::VersionOf(data) if data.values(&self.data).len() > 1),
+        );
         has_several || self.compares_stored(|ty| matches!(ty, Type::Version(_)), &|_, _| false)
     }
 
     /// Whether two snapshots can be compared, as parts of records or members of collections.
     pub fn compares_snapshots(&self) -> bool {
-        self.compares_stored(|ty| matches!(ty, Type::Copy(_)), &|_, _| false)
+        self.compares_stored(is_snapshot, &|_, _| false)
     }
 
     /// Whether a write can happen while a snapshot or version is in an operation's deferred `send` or pending
     /// reply, where the write does not outdate it.
     pub fn has_buffered_snapshots(&self) -> bool {
-        let has_snapshot =
-            |ty: &Type| ty.count(|it| matches!(it, Type::Copy(_) | Type::Version(_)), self) > 0;
-        let code = |id: CodeId| &self.codes[usize::from(id)];
-        let is_write = |line: &Instruction| matches!(line, Instruction::Write(..));
+        let mut operations = self.services.iter().flat_map(|it| &it.operations);
+        let mut broadcasts = self.instant_broadcasts();
+        broadcasts.any(|call| self.buffers_during_call(call))
+            || operations.any(|operation| self.buffers_during_sends(operation))
+    }
+
+    /// The arguments and earlier replies of a call wait while it runs at each server in turn.
+    fn buffers_during_call(&self, call: &Call) -> bool {
+        let operation = self.callee(call);
+        let gets_snapshot =
+            !call.results().is_empty() && self.has_snapshot_or_version(&operation.answers);
+        let mut written = operation.can_write.iter();
+        let writes_shared = written.any(|data| self.data[usize::from(*data)].server.is_none());
+        writes_shared && (gets_snapshot || self.passes_snapshot_or_version(call))
+    }
+
+    /// The sends of an operation run in order after its own writes, and its reply waits for them.
+    fn buffers_during_sends(&self, operation: &Operation) -> bool {
+        let lines_of = |code: CodeId| &self.codes[usize::from(code)].lines;
         let sends_write = |line: &Instruction| match line {
             Instruction::Send(call) if self.network.delay(call.service).is_none() => {
                 let codes = self.with_callees([self.callee(call).code].into());
-                codes.iter().flat_map(|it| &code(*it).lines).any(is_write)
+                codes.into_iter().flat_map(lines_of).any(is_write)
             }
             _ => false,
         };
-        let passes_snapshot = |call: &Call| {
-            let parameters = &code(self.callee(call).code).locals[..call.args.len()];
-            parameters.iter().any(|it| has_snapshot(&it.ty))
+        let sends_snapshot = |line: &Instruction| match line {
+            Instruction::Send(call) => self.passes_snapshot_or_version(call),
+            _ => false,
         };
-        let sends_snapshot =
-            |line: &Instruction| matches!(line, Instruction::Send(call) if passes_snapshot(call));
-        // The arguments and earlier replies of a call wait while it runs at each server in turn.
-        let writes_during_call = self.instant_broadcasts().any(|call| {
-            let operation = self.callee(call);
-            (passes_snapshot(call)
-                || !call.results().is_empty() && operation.answers.iter().any(has_snapshot))
-                && operation
-                    .can_write
-                    .iter()
-                    .any(|it| self.data[usize::from(*it)].server.is_none())
-        });
-        let mut operations = self.services.iter().flat_map(|it| &it.operations);
-        writes_during_call
-            || operations.any(|operation| {
-                let lines = &code(operation.code).lines;
-                let can_follow =
-                    |first: &dyn Fn(&Instruction) -> bool,
-                     second: &dyn Fn(&Instruction) -> bool| {
-                        let reached = reach(lines, first, &|_| false);
-                        lines
-                            .iter()
-                            .zip(reached)
-                            .any(|(line, is_reached)| is_reached && second(line))
-                    };
-                operation.answers.iter().any(has_snapshot) && lines.iter().any(sends_write)
-                    || can_follow(&sends_snapshot, &is_write)
-                    || can_follow(&sends_write, &sends_snapshot)
-            })
+        let lines = lines_of(operation.code);
+        self.has_snapshot_or_version(&operation.answers) && lines.iter().any(sends_write)
+            || can_precede(lines, sends_snapshot, is_write)
+            || can_precede(lines, sends_write, sends_snapshot)
+    }
+
+    fn passes_snapshot_or_version(&self, call: &Call) -> bool {
+        let locals = &self.codes[usize::from(self.callee(call).code)].locals;
+        self.has_snapshot_or_version(locals[..call.args.len()].iter().map(|it| &it.ty))
+    }
+
+    fn has_snapshot_or_version<'a>(&self, types: impl IntoIterator<Item = &'a Type>) -> bool {
+        let is_either = |ty: &Type| matches!(ty, Type::Copy(_) | Type::Version(_));
+        types.into_iter().any(|ty| ty.count(is_either, self) > 0)
     }
 
     /// Whether a kept snapshot that is served, written from or taken as a basis can be of one of several values: the
     /// entries of a table, or the replicas on several servers.
     pub fn has_ambiguous_snapshots(&self) -> bool {
-        use crate::program::{Basis, Snapshot};
-        let mut has_several = false;
-        self.each_expression(&mut |_, expr| {
-            has_several |=
-                matches!(expr, Expr::SnapshotOf(data) if data.values(&self.data).len() > 1);
-        });
+        let has_several = self.any_expression(
+            |_, expr| matches!(expr, Expr::SnapshotOf(data) if data.values(&self.data).len() > 1),
+        );
         has_several
             && self.reachable_lines().any(|line| match line {
                 Instruction::Serve(Snapshot::Copy(_)) | Instruction::Write(_, Basis::Copy(_)) => {
@@ -181,9 +176,19 @@ impl Program {
     }
 }
 
+/// Whether a path leads from a line of the first kind to one of the second.
+fn can_precede(
+    lines: &[Instruction],
+    first: impl Fn(&Instruction) -> bool,
+    second: impl Fn(&Instruction) -> bool,
+) -> bool {
+    let after_first = reach(lines, &first, &|_| false);
+    (0..lines.len()).any(|at| after_first[at] && second(&lines[at]))
+}
+
 impl Expr {
     /// The class of the counter that this evaluates to, if it is one.
-    pub fn counter_class(&self) -> Option<crate::program::ClassId> {
+    pub fn counter_class(&self) -> Option<ClassId> {
         let ty = match self {
             Expr::Choose(_, a, b) => return a.counter_class().or(b.counter_class()),
             Expr::Load(place) | Expr::First(place, _) | Expr::Pick(place, _) => match &place.ty {

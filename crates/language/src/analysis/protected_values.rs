@@ -1,44 +1,48 @@
 //! Which protected values are replicas of each other, and which operations pass them on.
+//!
+//! A protected value is a `data` field of a service. A snapshot is what a read of it returns.
 
 use std::collections::BTreeMap;
 
-use crate::program::control_flow::{reach_from, successors};
-use crate::program::{
-    Basis, CallTarget, DataId, DataPlace, Instruction, Operation, Program, ServiceId, Type,
-};
+use crate::program::control_flow::reach_from;
+use crate::program::{Basis, CallTarget, DataId, Instruction, Operation, Program, ServiceId, Type};
 
-fn is_snapshot(ty: &Type) -> bool {
+pub(super) fn is_snapshot(ty: &Type) -> bool {
     matches!(ty, Type::Copy(_))
+}
+
+pub(super) fn is_write(line: &Instruction) -> bool {
+    matches!(line, Instruction::Write(..))
 }
 
 impl Program {
     /// Whether an instant call to several replicas can read at one and write without reading at another. The replicas
     /// share one record of what the call has read.
     pub fn reads_at_some_replicas(&self) -> bool {
-        let is_replicated = |place: &DataPlace| {
-            let values = place.values(&self.data);
-            values.into_iter().any(|it| self.replicas(it).len() > 1)
-        };
         let mut calls = self.reachable_lines().filter_map(Instruction::request);
         calls.any(|call| {
             let lines = &self.codes[usize::from(self.callee(call).code)].lines;
-            let writes_unread = |place: &DataPlace| {
-                let is_read = |at: usize| matches!(&lines[at], Instruction::Read(it) if it == place);
-                let values = place.values(&self.data);
-                let mut unread = lines.iter().zip(reach_from(lines, vec![0], &is_read));
-                let mut reads = lines.iter().filter_map(|line| match line {
-                    Instruction::Read(it) => Some(it.values(&self.data)),
-                    _ => None,
-                });
-                reads.any(|read| read.iter().any(|it| values.contains(it)))
-                    && unread.any(|it| it.1 && matches!(it.0, Instruction::Write(to, Basis::LastRead) if to == place))
-            };
             !matches!(call.to, CallTarget::One(_) | CallTarget::AnyOne)
                 && self.network.delay(call.service).is_none()
-                && lines.iter().any(|line| {
-                    matches!(line, Instruction::Write(place, _) if is_replicated(place) && writes_unread(place))
-                })
+                && (0..lines.len()).any(|at| self.can_skip_read_before_write(lines, at))
         })
+    }
+
+    /// Whether a line writes a replicated value that the code also reads, but not on every path to that line.
+    fn can_skip_read_before_write(&self, lines: &[Instruction], at: usize) -> bool {
+        let Instruction::Write(place, Basis::LastRead) = &lines[at] else {
+            return false;
+        };
+        let written = place.values(&self.data);
+        let mut read = lines.iter().flat_map(|line| match line {
+            Instruction::Read(from) => from.values(&self.data),
+            _ => Vec::new(),
+        });
+        let reads_place =
+            |at: usize| matches!(&lines[at], Instruction::Read(from) if from == place);
+        written.iter().any(|data| self.replicas(*data).len() > 1)
+            && read.any(|data| written.contains(&data))
+            && reach_from(lines, vec![0], &reads_place)[at]
     }
 
     /// The copies of a value on all servers of its service, in their order. A `shared` value has only itself.
@@ -73,7 +77,7 @@ impl Program {
                             && place.values(&self.data).contains(&data)
                         {
                             reads |= matches!(line, Instruction::Read(_));
-                            writes |= matches!(line, Instruction::Write(..));
+                            writes |= is_write(line);
                         }
                     }
                 }
@@ -96,29 +100,28 @@ impl Program {
 
     /// Whether an operation can return a snapshot from a variable. Any other is read where it is returned.
     pub fn returns_stored_snapshot(&self, operation: &Operation) -> bool {
+        let lines = &self.codes[usize::from(operation.code)].lines;
+        let mut returned = lines.iter().flat_map(|line| match line {
+            Instruction::Return(values) => &values[..],
+            _ => &[],
+        });
         let mut answers = operation.answers.iter();
-        let mut lines = self.codes[usize::from(operation.code)].lines.iter();
-        answers.any(|it| it.count(is_snapshot, self) > 0)
-            && lines.any(|line| matches!(line, Instruction::Return(values) if values.iter().any(|it| self.loads(it, is_snapshot))))
+        answers.any(|ty| ty.count(is_snapshot, self) > 0)
+            && returned.any(|value| self.loads(value, is_snapshot))
     }
 
     /// Whether an operation that can write has a path to a positive answer on which it does not.
     pub fn can_answer_without_writing(&self) -> bool {
-        let is_write = |line: &Instruction| matches!(line, Instruction::Write(..));
-        self.reachable_codes().into_iter().any(|code| {
-            let lines = &self.codes[usize::from(code)].lines;
-            let (mut reached, mut todo) = (vec![false; lines.len()], vec![0]);
-            while let Some(at) = todo.pop() {
-                if lines.get(at).is_some_and(|it| !is_write(it))
-                    && !std::mem::replace(&mut reached[at], true)
-                {
-                    todo.extend(successors(lines, at));
-                }
-            }
-            let mut unwritten = lines.iter().zip(reached).filter(|it| it.1);
-            lines.iter().any(is_write)
-                && unwritten.any(|it| matches!(it.0, Instruction::Return(_) | Instruction::End))
-        })
+        let is_answer =
+            |line: &Instruction| matches!(line, Instruction::Return(_) | Instruction::End);
+        let codes = self.reachable_codes().into_iter();
+        codes
+            .map(|code| &self.codes[usize::from(code)].lines)
+            .filter(|lines| lines.iter().any(is_write))
+            .any(|lines| {
+                let without_write = reach_from(lines, vec![0], &|at| is_write(&lines[at]));
+                (0..lines.len()).any(|at| without_write[at] && is_answer(&lines[at]))
+            })
     }
 
     /// Whether a reply or notice can carry a snapshot that has been stored.

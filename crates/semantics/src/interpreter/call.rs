@@ -235,16 +235,17 @@ impl Run<'_> {
             rule.service == service
                 && rule.operation.is_none_or(|of| of == operation)
                 && rule.what == what
-                && (self.lost.contains(number) || self.state.losses_left[*number] != Some(0))
+                && (self.scratch.charged_losses.contains(number)
+                    || self.state.losses_left[*number] != Some(0))
         };
         let Some(number) = (0..rules.len()).find(applies).filter(|_| count > 0) else {
             return Ok(vec![true; count]);
         };
         let subsets = subsets(count);
         let choice = self.choose(subsets.len())?;
-        if choice > 0 && !self.lost.contains(&number) {
-            self.lost.push(number);
-            self.faults += 1;
+        if choice > 0 && !self.scratch.charged_losses.contains(&number) {
+            self.scratch.charged_losses.push(number);
+            self.output.faults += 1;
             let left = &mut self.state.losses_left[number];
             *left = left.map(|left| left - 1);
         }

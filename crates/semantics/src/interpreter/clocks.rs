@@ -97,7 +97,7 @@ impl Run<'_> {
             });
         }
         // Discard incompatible combinations of offsets.
-        self.is_pruned |= !clocks.go_together(&all_ahead);
+        self.output.is_pruned |= !clocks.go_together(&all_ahead);
         Ok(())
     }
 
@@ -117,7 +117,7 @@ impl Run<'_> {
         let by = distances[self.choose(distances.len())?];
         let left = &mut self.state.clocks.jumps_left[usize::from(rule)];
         *left = left.map(|left| left - 1);
-        self.faults += 1;
+        self.output.faults += 1;
         self.emit(Observation::Jumped { clock, by });
         let it = &clocks.all[usize::from(clock)];
         if it.is_read && timing.is_none() {

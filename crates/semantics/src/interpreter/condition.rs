@@ -55,7 +55,7 @@ way_out: Some("a condition is evaluated in every state; guard the value, as in `
             };
         }
         let mut run = Run::for_condition(program, self);
-        run.at = Some((condition.code, 0));
+        run.scratch.at = Some((condition.code, 0));
         evaluate(&mut run, &mut frame)
     }
 }

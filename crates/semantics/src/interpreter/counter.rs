@@ -52,7 +52,7 @@ impl Run<'_> {
         );
         let highest = self.highest.get(maximum_index(program, class, before));
         if known.ranks && highest.is_some_and(|it| before < *it) {
-            self.inexact_class = Some(class);
+            self.output.inexact_class = Some(class);
         } else if !known.ranks && next > known.bound {
             self.cut(Cutoff::CounterBound);
         }

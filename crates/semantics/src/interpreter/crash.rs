@@ -62,7 +62,7 @@ impl<'a> Run<'a> {
             let left = &mut self.state.crashes_left[rule];
             *left = left.map(|left| left - 1);
         }
-        self.faults += 1;
+        self.output.faults += 1;
     }
 
     /// Clears volatile state.

@@ -196,10 +196,10 @@ impl<'a> Run<'a> {
             .client_of(executor)
             .unwrap_or_else(|| self.pool_of_nobody());
         // An id created in this event may not be stored anywhere yet.
-        self.latest_id = self.before.highest_id(pool).max(self.latest_id) + 1;
+        self.scratch.latest_id = self.before.highest_id(pool).max(self.scratch.latest_id) + 1;
         Value::Id {
             pool,
-            number: self.latest_id,
+            number: self.scratch.latest_id,
         }
     }
 
@@ -279,7 +279,7 @@ impl<'a> Run<'a> {
             self.program(),
             self.declared(frame, place.base).map(|it| &it.ty),
         );
-        let is_recorded = self.journal.is_some();
+        let is_recorded = self.output.journal.is_some();
         let mut stored = self.base_mut(frame, place.base);
         for step in &path {
             // A record that matched nothing gets its initial fields.
@@ -303,7 +303,7 @@ impl<'a> Run<'a> {
                 location: run.location(frame, place.base, &path),
                 old,
                 new,
-                at: run.at,
+                at: run.scratch.at,
             });
         }
         Ok(())

@@ -59,13 +59,16 @@ impl Interpreter {
                 run.state.0 = Cow::Owned(copy);
             }
             run.dead_when_stopped = &workspace.dead_when_stopped;
-            run.seen.reserve(16);
+            run.output.observations.reserve(16);
             let result = run.dispatch(event);
-            run.cutoff.into_iter().for_each(|it| cutoffs.note(it));
-            is_cut |= run.is_pruned && run.faults == 0;
+            if let Some(cutoff) = run.output.cutoff {
+                cutoffs.note(cutoff);
+            }
+            is_cut |= run.output.is_pruned && run.output.faults == 0;
             script = run.chooser.next();
-            if !run.is_pruned {
-                let (chosen, seen) = (take(&mut run.chooser.chosen), take(&mut run.seen));
+            if !run.output.is_pruned {
+                let chosen = take(&mut run.chooser.chosen);
+                let seen = take(&mut run.output.observations);
                 visit(
                     event.clone().with(chosen),
                     result.map(|()| run.finish()),
@@ -102,11 +105,11 @@ impl Interpreter {
     ) -> Fallible<Executed> {
         let script = event.choices().cloned().unwrap_or_default();
         let mut run = Run::new(self, state, script, highest);
-        (run.latest_id, run.seen) = (*latest_id, take(seen));
+        (run.scratch.latest_id, run.output.observations) = (*latest_id, take(seen));
         let result = run.dispatch(event);
-        *seen = take(&mut run.seen);
+        *seen = take(&mut run.output.observations);
         result?;
-        *latest_id = run.latest_id;
+        *latest_id = run.scratch.latest_id;
         Ok(run.finish())
     }
 }
@@ -115,11 +118,11 @@ impl Run<'_> {
     fn finish(self) -> Executed {
         let successor = Successor {
             state: self.state.0.into_owned(),
-            faults: self.faults,
-            lagged: self.inexact_class,
-            taken: self.taken,
+            faults: self.output.faults,
+            lagged: self.output.inexact_class,
+            taken: self.output.executed,
         };
-        (successor, self.signals)
+        (successor, self.output.signals)
     }
 
     pub(super) fn dispatch(&mut self, event: &Event) -> Fallible<()> {

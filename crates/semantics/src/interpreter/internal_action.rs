@@ -71,7 +71,7 @@ impl Run<'_> {
             .stamps()
             .is_some_and(|it| !it.sources.is_empty())
         {
-            self.at = Some((frame.code, 0));
+            self.scratch.at = Some((frame.code, 0));
             return self.is_true(frame, guard).map(|_| ());
         }
         self.record_guard(frame, guard);
@@ -104,7 +104,7 @@ impl Run<'_> {
         let state = &mut self.state.services[usize::from(instance.service)];
         let left = &mut state.faults_left[usize::from(instance.number)];
         *left = left.map(|left| left - 1);
-        self.faults += 1;
+        self.output.faults += 1;
         self.emit(Observation::Faulted {
             service: instance.service,
             server: instance.server,

@@ -8,6 +8,7 @@
 //! Start reading at `state`, `event`, `event_list` and `step`.
 
 mod call;
+mod chooser;
 mod clock_state;
 mod clocks;
 pub mod concrete;

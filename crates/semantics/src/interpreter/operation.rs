@@ -53,9 +53,9 @@ impl Run<'_> {
             locals,
             executor,
         };
-        let call = self.at;
+        let call = self.scratch.at;
         let outcome = self.run_server_code(&mut frame, Some(operation), 0, false)?;
-        self.at = call;
+        self.scratch.at = call;
         Ok(outcome)
     }
 
@@ -119,12 +119,12 @@ impl Run<'_> {
         if self.is_delayed(call) {
             return self.send_requests(executor.0, call, args, servers, false);
         }
-        if self.depth >= MAX_SEND_DEPTH {
+        if self.scratch.send_depth >= MAX_SEND_DEPTH {
             return Err(self.error("servers send to one another without end"));
         }
-        self.depth += 1;
+        self.scratch.send_depth += 1;
         self.at_servers(executor, call, args, servers, true)?;
-        self.depth -= 1;
+        self.scratch.send_depth -= 1;
         Ok(())
     }
 
@@ -216,7 +216,10 @@ impl Run<'_> {
         otherwise: Pc,
     ) -> Fallible<Pc> {
         let is_true = self.is_true(frame, condition)?;
-        self.taken.branches.push((frame.code, pc, is_true));
+        self.output
+            .executed
+            .branches
+            .push((frame.code, pc, is_true));
         if let Some((service, server)) = frame.executor.server() {
             self.record(|_| Entry::Branch(service, server, frame.code));
         }
@@ -282,7 +285,7 @@ impl Run<'_> {
                     .map(|it| Observation::WriteRefused(thread, it)),
             )
             .collect();
-        self.seen.extend(refusals);
+        self.output.observations.extend(refusals);
     }
 }
 

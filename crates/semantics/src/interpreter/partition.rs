@@ -57,7 +57,7 @@ impl Run<'_> {
             cut_off,
             left: rule.length,
         });
-        self.faults += 1;
+        self.output.faults += 1;
         Ok(())
     }
 

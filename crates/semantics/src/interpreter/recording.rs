@@ -17,23 +17,23 @@ impl Product {
         let script = event.choices().cloned().unwrap_or_default();
         let highest = self.highest(node);
         let mut run = Run::new(&self.world, &node.state, script, &highest);
-        run.journal = Some(Vec::new());
+        run.output.journal = Some(Vec::new());
         run.perform(event)?;
-        Ok(run.journal.unwrap_or_default())
+        Ok(run.output.journal.unwrap_or_default())
     }
 }
 
 impl Run<'_> {
     pub(super) fn record(&mut self, entry: impl FnOnce(&Self) -> Entry) {
-        if self.journal.is_some() {
+        if self.output.journal.is_some() {
             let entry = entry(self);
-            self.journal.get_or_insert_default().push(entry);
+            self.output.journal.get_or_insert_default().push(entry);
         }
     }
 
     /// Records the reads of a condition that was evaluated when the event became enabled.
     pub(super) fn record_guard(&mut self, frame: &mut Frame, guard: &Expr) {
-        if self.journal.is_some() {
+        if self.output.journal.is_some() {
             let chooser = std::mem::take(&mut self.chooser);
             drop(self.is_true(frame, guard));
             self.chooser = chooser;

@@ -1,12 +1,17 @@
-//! The execution context of one event: the state being changed, scripted nondeterministic choices,
-//! emitted observations, and run-time errors.
+//! The execution context of one event, and its run-time errors.
+//!
+//! `execute` creates a [`Run`], dispatches the event, and reads the new state and the [`Output`]. The other modules of
+//! the interpreter implement instructions and faults as methods of `Run`.
 
 use std::borrow::Cow;
 use std::ops::{Deref, DerefMut};
 
-use fencepost_language::program::{ClassId, CodeId, DeadVariables, LockId, Pc, Program, ThreadId};
+use fencepost_language::program::{
+    ClassId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ThreadId,
+};
 use fencepost_language::syntax::ast::Span;
 
+use super::chooser::Chooser;
 use super::cutoff::Cutoff;
 use super::journal::Entry;
 use super::signal::{Agent, Signal};
@@ -55,40 +60,6 @@ pub struct ExecutedCode {
 
 pub(super) type Fallible<T> = Result<T, ModelError>;
 
-/// Replays a script of choices and records the alternatives, for depth-first enumeration.
-#[derive(Debug, Default)]
-pub(super) struct Chooser {
-    /// The choices to make; 0 beyond its end.
-    pub(super) script: Choices,
-    /// What was chosen.
-    pub(super) chosen: Choices,
-    /// The number of alternatives at each choice.
-    pub(super) among: Choices,
-}
-
-impl Chooser {
-    /// Chooses an index. A single alternative is not recorded.
-    fn choose(&mut self, among: usize) -> usize {
-        if among <= 1 {
-            return 0;
-        }
-        let choice = self.script.get(self.chosen.len()).copied().unwrap_or(0);
-        self.chosen.push(choice);
-        self.among.push(u8::try_from(among).unwrap_or(u8::MAX));
-        usize::from(choice)
-    }
-
-    /// The choices that come next, depth first; `None` after the last.
-    pub(super) fn next(&self) -> Option<Choices> {
-        let last = (0..self.chosen.len())
-            .rev()
-            .find(|at| self.chosen[*at] + 1 < self.among[*at])?;
-        let mut script: Choices = self.chosen[..=last].into();
-        script[last] += 1;
-        Some(script)
-    }
-}
-
 /// A state that is copied when it is first changed, so that a condition needs no copy.
 pub(super) struct CopyOnWrite<'a>(pub(super) Cow<'a, State>);
 
@@ -110,39 +81,57 @@ impl DerefMut for CopyOnWrite<'_> {
     }
 }
 
+/// One execution of one event.
 pub(super) struct Run<'a> {
     program: &'a Program,
+    /// Disables the reset of dead variables.
     pub(super) keeps_everything: bool,
+    /// A cache of [`Program::forget_when_stopped`] for each thread, or empty.
+    pub(super) dead_when_stopped: &'a [DeadVariables],
     /// The state when the event began.
     pub(super) before: &'a State,
-    pub(super) state: CopyOnWrite<'a>,
-    pub(super) seen: Vec<Observation>,
-    pub(super) chooser: Chooser,
-    /// The highest number of each class when the event began.
+    /// The highest counter of each class when the event began.
     pub(super) highest: &'a [u16],
-    /// [`Program::forget_when_stopped`] for each thread, or empty if the caller has not kept that.
-    pub(super) dead_when_stopped: &'a [DeadVariables],
+    /// The state so far.
+    pub(super) state: CopyOnWrite<'a>,
+    pub(super) chooser: Chooser,
+    pub(super) output: Output,
+    pub(super) scratch: Scratch,
+}
+
+/// What an event produces besides the next state.
+#[derive(Default)]
+pub(super) struct Output {
+    /// The input of the property monitors.
+    pub(super) observations: Vec<Observation>,
+    /// Their further input, each with the number of observations before it.
+    pub(super) signals: Vec<(usize, Signal)>,
+    /// The number of faults that happened.
     pub(super) faults: u32,
+    /// A class in which a counter below the highest was raised, so that ranks cannot replace its values.
     pub(super) inexact_class: Option<ClassId>,
     /// Whether the event exceeded a bound and must be discarded.
     pub(super) is_pruned: bool,
-    pub(super) taken: ExecutedCode,
-    /// The line at which an error is reported.
+    /// The first such bound that a verdict has to report.
+    pub(super) cutoff: Option<Cutoff>,
+    pub(super) executed: ExecutedCode,
+    /// The reads and writes of variables, if the caller has asked for them.
+    pub(super) journal: Option<Vec<Entry>>,
+}
+
+/// What the instructions of an event keep for its later instructions.
+#[derive(Default)]
+pub(super) struct Scratch {
+    /// The instruction at which an error is reported.
     pub(super) at: Option<(CodeId, Pc)>,
     /// The current nesting of sends.
-    pub(super) depth: u32,
-    /// The loss rules already charged in this event.
-    pub(super) lost: Vec<usize>,
-    /// The number of the latest id that was made in this event.
+    pub(super) send_depth: u32,
+    /// The loss rules whose budget this event has used.
+    pub(super) charged_losses: Vec<usize>,
+    /// The number of the latest id that was created.
     pub(super) latest_id: u16,
-    /// The guard that has removed the event, if one has.
-    pub(super) cutoff: Option<Cutoff>,
-    /// Values that were written since the snapshots in the caller's locals were last marked outdated.
-    pub(super) written: Vec<fencepost_language::program::DataId>,
-    /// Signals, each with the number of observations before it.
-    pub(super) signals: Vec<(usize, Signal)>,
-    /// `None` unless accesses are recorded.
-    pub(super) journal: Option<Vec<Entry>>,
+    /// Protected values that were written since the snapshots in the caller's locals were last marked outdated.
+    pub(super) written: Vec<DataId>,
 }
 
 /// An activation record.
@@ -188,22 +177,11 @@ impl<'a> Run<'a> {
             keeps_everything: false,
             before,
             state: CopyOnWrite(Cow::Borrowed(before)),
-            seen: Vec::new(),
             chooser: Chooser::default(),
             highest: &[],
             dead_when_stopped: &[],
-            faults: 0,
-            inexact_class: None,
-            is_pruned: false,
-            taken: ExecutedCode::default(),
-            depth: 0,
-            lost: Vec::new(),
-            latest_id: 0,
-            cutoff: None,
-            written: Vec::new(),
-            signals: Vec::new(),
-            journal: None,
-            at: None,
+            output: Output::default(),
+            scratch: Scratch::default(),
         }
     }
 
@@ -222,17 +200,19 @@ impl<'a> Run<'a> {
     }
 
     pub(super) fn emit(&mut self, observation: Observation) {
-        self.seen.push(observation);
+        self.output.observations.push(observation);
     }
 
     /// Removes the event from the search.
     pub(super) fn cut(&mut self, cutoff: Cutoff) {
-        self.is_pruned = true;
-        self.cutoff.get_or_insert(cutoff);
+        self.output.is_pruned = true;
+        self.output.cutoff.get_or_insert(cutoff);
     }
 
     pub(super) fn signal(&mut self, signal: Signal) {
-        self.signals.push((self.seen.len(), signal));
+        self.output
+            .signals
+            .push((self.output.observations.len(), signal));
     }
 
     pub(super) fn signal_all(&mut self, signals: impl IntoIterator<Item = Signal>) {
@@ -251,10 +231,11 @@ impl<'a> Run<'a> {
         })
     }
 
+    /// Records that an instruction is about to execute. Fails if the step seems not to end.
     pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Fallible<()> {
-        self.at = Some((code, pc));
-        self.taken.lines.push((code, pc));
-        if self.taken.lines.len() > MAX_INSTRUCTIONS {
+        self.scratch.at = Some((code, pc));
+        self.output.executed.lines.push((code, pc));
+        if self.output.executed.lines.len() > MAX_INSTRUCTIONS {
             return Err(self.error(format!(
                 "a step that does not end: more than {MAX_INSTRUCTIONS} lines"
             )));
@@ -264,7 +245,7 @@ impl<'a> Run<'a> {
 
     /// A model error at the current instruction.
     pub(super) fn error(&self, message: impl Into<String>) -> ModelError {
-        let at = self.at;
+        let at = self.scratch.at;
         let place = at.map(|(code, _)| &self.program().codes[usize::from(code)].name);
         let message = message.into();
         ModelError {

@@ -28,7 +28,7 @@ impl Run<'_> {
             .binary_search(&paused)
             .unwrap_or_else(|at| at);
         self.state.paused.insert(at, paused);
-        self.faults += 1;
+        self.output.faults += 1;
         self.emit(Observation::Paused(of));
     }
 

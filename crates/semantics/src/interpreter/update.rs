@@ -312,7 +312,7 @@ impl Run<'_> {
             }
         };
         super::snapshots::outdate(&mut self.state, frame, data);
-        self.written.push(data);
+        self.scratch.written.push(data);
         if let Some(thread) = thread_of(frame.executor) {
             self.emit(Observation::Wrote { thread, data, from });
         }
@@ -321,7 +321,7 @@ impl Run<'_> {
 
     /// Marks the snapshots in a caller's locals as outdated, if its call has written their value.
     pub(super) fn outdate_locals(&mut self, frame: &mut Frame) {
-        for data in self.written.drain(..) {
+        for data in self.scratch.written.drain(..) {
             frame
                 .locals
                 .iter_mut()

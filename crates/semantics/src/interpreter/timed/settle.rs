@@ -95,7 +95,8 @@ impl Run<'_> {
         timers.extend(self.settle_stamps(timing, &old)?);
         timers.extend(remainders);
         self.state.timers = timers;
-        let continuing = self.signals.iter().find_map(|(_, signal)| match signal {
+        let mut signals = self.output.signals.iter();
+        let continuing = signals.find_map(|(_, signal)| match signal {
             Signal::Continues(thread) => Some(Site::Step(*thread)),
             _ => None,
         });
@@ -138,7 +139,8 @@ impl Run<'_> {
             for handler in &program.kinds[usize::from(client.kind)].handlers {
                 if self.state.can_handle(program, id, handler.notice) {
                     let has_stepped = self
-                        .seen
+                        .output
+                        .observations
                         .contains(&Observation::TookNotice(id, handler.notice));
                     ready.push((Site::Handler(id, handler.notice), has_stepped));
                 }
