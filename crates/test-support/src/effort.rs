@@ -2,9 +2,12 @@
 
 use proptest::test_runner::{Config, FileFailurePersistence, RngSeed};
 
-/// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise.
+/// Returns `exhaustive` if ignored tests were requested, and `quick` otherwise. cargo-nextest does not pass that
+/// request on to the other tests, so the variable `FENCEPOST_EXHAUSTIVE` also makes it.
 pub fn scale<T>(quick: T, exhaustive: T) -> T {
-    if std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored") {
+    if std::env::var_os("FENCEPOST_EXHAUSTIVE").is_some()
+        || std::env::args_os().any(|flag| flag == "--include-ignored" || flag == "--ignored")
+    {
         exhaustive
     } else {
         quick

@@ -1,6 +1,7 @@
 //! Generates small models without a lock, whose clients read, write and serve one value in every way: replicated or
 //! not, through caches, snapshots and notices, in several threads and in handlers.
 
+use crate::FORMAT;
 use crate::rng::Rng;
 
 const STORE: &str = "
@@ -85,7 +86,7 @@ pub fn text(seed: u64) -> String {
         ""
     };
     let mut text = format!(
-        "name = 'data-{seed}'\n[service.store]\nservers = {servers}\ncode = '''\n{block}\n  value: data{STORE}{snapshots}'''\n"
+        "{FORMAT}name = 'data-{seed}'\n[service.store]\nservers = {servers}\ncode = '''\n{block}\n  value: data{STORE}{snapshots}'''\n"
     );
     for name in ["A", "B"].iter().take(generator.rng.one(&[1, 2, 2])) {
         text += &format!("[client.{name}]\ncode = '''\n{}'''\n", generator.client());

@@ -1,5 +1,6 @@
 //! Generates nearly correct read-write locks, semaphores, lock tables and locks without a grant.
 
+use crate::FORMAT;
 use crate::rng::Rng;
 
 /// A valid model file. Consecutive seeds cycle through the four kinds.
@@ -40,7 +41,8 @@ pub fn text(seed: u64) -> String {
     let is_polling_fair = rng.once_in(2);
     let (format, work) = match rng.below(6) {
         0 => ("", work.to_owned()),
-        1 | 2 => ("format = 4\n", work.to_owned()),
+        1 | 2 => (FORMAT, work.to_owned()),
+        // Only in format 4 can one mark stand for several locks.
         3 => (
             "format = 4\n",
             format!(

@@ -1,6 +1,7 @@
 //! Generates small timed locks whose verdicts depend on instants, `left of`, clock offsets and jumps, pause gaps and
 //! the number of messages in flight. All durations are whole seconds.
 
+use crate::FORMAT;
 use crate::rng::Rng;
 
 /// When the service considers the lock free. `time` is its own reading or the caller's.
@@ -130,8 +131,7 @@ pub fn text(seed: u64) -> String {
         ],
     };
     format!(
-        "format = 4
-name = \"stamps-{seed}\"
+        "{FORMAT}name = \"stamps-{seed}\"
 
 [time]
 step = \"1s\"

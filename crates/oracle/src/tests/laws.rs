@@ -8,17 +8,27 @@ use std::sync::Arc;
 
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
-use fencepost_search::{Engine, Fast, Findings, Limits, Reference, Verdict};
+use fencepost_search::{Cause, Engine, Failure, Fast, Findings, Limits, Reference, Verdict};
 use fencepost_semantics::property::{Level, Property, PropertySet};
-use fencepost_test_support::effort::scale;
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
 use super::explore::asked;
 use super::protocols::Protocol;
 use super::{assert_most_were_compared, check_program, effort, model};
 
-/// The findings for all properties that apply. `None` if the model is too large or has an error.
-fn search(model: &Model, max_states: usize) -> Result<Option<Findings>, String> {
+/// `None` if the model is too large.
+type Searched<T> = Result<Option<T>, Failure>;
+
+/// Leaves out a generated model that has a model error. An equivalent rewrite of any other model must not have one.
+fn unless_invalid<T>(searched: Searched<T>) -> Result<Option<T>, String> {
+    match searched {
+        Err(failure) if failure.cause == Cause::Model => Ok(None),
+        searched => searched.map_err(|it| it.message),
+    }
+}
+
+/// The findings for all properties that apply.
+fn search(model: &Model, max_states: usize) -> Searched<Findings> {
     let program = &model.program;
     search_with(&Fast::default(), program, asked(program), max_states)
 }
@@ -28,24 +38,26 @@ fn search_with(
     program: &Arc<Program>,
     asked: PropertySet,
     max_states: usize,
-) -> Result<Option<Findings>, String> {
+) -> Searched<Findings> {
     let limits = Limits {
         states: Some(max_states),
         ..Limits::default()
     };
-    match check_program(engine, program, asked, &limits) {
-        Ok((findings, _)) => Ok(findings.limit().is_none().then_some(findings)),
-        Err(failure) if failure.cause == fencepost_search::Cause::Model => Ok(None),
-        Err(failure) => Err(failure.to_string()),
-    }
+    let (findings, _) = check_program(engine, program, asked, &limits)?;
+    Ok(findings.limit().is_none().then_some(findings))
 }
 
-fn findings(text: &str) -> Result<Option<Findings>, String> {
-    search(&model(text)?, effort().states).map_err(|why| format!("{why}\n{text}"))
+/// What a change does to the executions of a model.
+#[derive(Clone, Copy)]
+enum Executions {
+    Same,
+    /// The new ones may end in a model error.
+    More,
 }
 
 /// Checks a relation between the verdicts of random protocols and those of their changed texts.
 fn law(
+    executions: Executions,
     change: impl Fn(Protocol, &mut Rng) -> String,
     holds: impl Fn(Property, &Verdict, &Verdict) -> bool,
 ) {
@@ -53,10 +65,17 @@ fn law(
         let protocol = Protocol::new(seed);
         let (old, new) = (protocol.text(), change(protocol, &mut Rng::new(!seed)));
         assert_ne!(old, new);
-        let Some(before) = findings(&old)? else {
+        let with_texts = |why| format!("{why}\n{old}\n{new}");
+        let before = unless_invalid(search(&model(&old)?, effort().states));
+        let Some(before) = before.map_err(with_texts)? else {
             return Ok(false);
         };
-        let Some(after) = findings(&new)? else {
+        let after = search(&model(&new)?, effort().states);
+        let after = match executions {
+            Executions::Same => after.map_err(|it| it.message),
+            Executions::More => unless_invalid(after),
+        };
+        let Some(after) = after.map_err(with_texts)? else {
             return Ok(false);
         };
         match before.asked.iter().find(|it| {
@@ -85,7 +104,7 @@ fn more_faults_wider_delays_or_any_pace_never_turn_violated_into_proved() {
         }
         protocol.text()
     };
-    law(widen, |_, before, after| {
+    law(Executions::More, widen, |_, before, after| {
         before.counterexample().is_none() || !after.is_proof()
     });
 }
@@ -104,7 +123,9 @@ fn dead_code_renaming_and_split_constants_change_no_verdict() {
             .replace("now + 2", "now + 1 + 1")
             .replace("for 3", "for 1 + 2")
     };
-    law(rewrite, |_, before, after| before.word() == after.word());
+    law(Executions::Same, rewrite, |_, before, after| {
+        before.word() == after.word()
+    });
 }
 
 #[test]
@@ -120,24 +141,26 @@ fn moving_drop_changes_no_verdict_about_data() {
         }
         text
     };
-    law(early, |property, before, after| {
+    law(Executions::Same, early, |property, before, after| {
         property.level() != Level::Effects || before.word() == after.word()
     });
 }
 
 /// Compares the findings for random protocols with those of another search, which may have more states.
 fn same_findings(
-    other: impl Fn(&Arc<Program>, usize) -> Result<Option<Findings>, String>,
+    other: impl Fn(&Arc<Program>, usize) -> Searched<Findings>,
     are_same: impl Fn(&Verdict, &Verdict) -> bool,
 ) {
-    assert_most_were_compared(&each_seed(seeds(4, 40), |seed| {
+    assert_most_were_compared(&each_seed(seeds(8, 40), |seed| {
         let text = Protocol::new(seed).text();
         let with_text = |why| format!("{why}\n{text}");
-        let (model, max_states) = (model(&text)?, scale(700, 1_500));
-        let Some(reduced) = search(&model, max_states).map_err(with_text)? else {
+        let (model, max_states) = (model(&text)?, 1_500);
+        let Some(reduced) = unless_invalid(search(&model, max_states)).map_err(with_text)? else {
             return Ok(false);
         };
-        let Some(full) = other(&model.program, 5 * max_states).map_err(with_text)? else {
+        let Some(full) =
+            other(&model.program, 5 * max_states).map_err(|it| with_text(it.message))?
+        else {
             return Ok(false);
         };
         for property in reduced.asked.iter() {

@@ -279,9 +279,32 @@ fn no_concrete_execution_violates_what_the_catalogue_expects_to_be_proved() {
     assert!(proofs >= scale(20, 1_500), "{proofs}");
 }
 
+#[test]
+fn every_generator_writes_valid_models_in_the_current_format() {
+    use fencepost_test_support::*;
+    let generators: [fn(u64) -> String; 9] = [
+        |seed| Protocol::new(seed).text(),
+        random_clients::text,
+        random_data::text,
+        random_durations::timed,
+        random_model::text,
+        random_model::timed,
+        random_sharing::text,
+        random_stamps::text,
+        random_threads::text,
+    ];
+    for generator in generators {
+        let formats = each_seed(seeds(8, 100), |seed| {
+            Ok(model(&generator(seed))?.format.number)
+        });
+        assert!(formats.contains(&fencepost_loader::FileFormat::CURRENT));
+    }
+}
+
+#[track_caller]
 fn assert_most_were_compared(compared: &[bool]) {
     let count = compared.iter().filter(|it| **it).count();
-    assert!(3 * count >= compared.len(), "{count} of {}", compared.len());
+    assert!(2 * count > compared.len(), "{count} of {}", compared.len());
     println!("{count} of {} programs compared", compared.len());
 }
 

@@ -2,6 +2,7 @@
 
 mod clients;
 
+use fencepost_test_support::FORMAT;
 use fencepost_test_support::rng::Rng;
 
 /// Each is a table and one of its lines.
@@ -46,10 +47,15 @@ impl Protocol {
         let is_older = dice.once_in(8);
         let (lock, store) = (lock(dice), store(dice));
         let clients = clients::tables(dice, servers, far, is_older);
+        let format = match is_older {
+            true => "",
+            // Only in format 4 can one mark stand for several locks.
+            false if clients.contains("hold store.door") => "format = 4\n",
+            false => FORMAT,
+        };
         let code = format!(
-            "{}name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{lock}\"\"\"\n\
+            "{format}name = \"random\"\n[service.lock]\nservers = {servers}\nquorum = \"majority\"\ncode = \"\"\"\n{lock}\"\"\"\n\
              [service.store]\ncode = \"\"\"\n{store}\"\"\"\n{clients}",
-            if is_older { "" } else { "format = 4\n" },
         );
         let mut protocol = Protocol {
             code,

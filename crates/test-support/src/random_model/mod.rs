@@ -18,6 +18,7 @@ use std::ops::Range;
 use faults::Faults;
 use fragments::Fragment;
 
+use crate::FORMAT;
 use crate::rng::{Rng, each_seed};
 
 /// A tick model.
@@ -154,7 +155,11 @@ impl Generator {
         // The other files have an older format, without annotations.
         let mut rng = Rng::new(!self.seed);
         if !rng.once_in(6) {
-            text += "format = 4\n";
+            text += if self.seed % 5 == 4 {
+                "format = 4\n"
+            } else {
+                FORMAT
+            };
             for item in &mut worker {
                 *item = annotations::annotated(item, &mut rng);
             }

@@ -12,7 +12,7 @@ use fencepost_test_support::effort::scale;
 use fencepost_test_support::random_model::{self, text, timed};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 
-use super::search;
+use super::{search, unless_invalid};
 use crate::tests::explore::asked;
 use crate::tests::{assert_most_were_compared, model};
 
@@ -161,11 +161,11 @@ fn compare_with_dead_reads(text: &str, seed: u64, max_states: usize) -> Result<b
         "the reads are optimised away"
     );
     let with_text = |why| format!("{why}\n{text}");
-    let Some(before) = search(&original, max_states).map_err(with_text)? else {
+    let Some(before) = unless_invalid(search(&original, max_states)).map_err(with_text)? else {
         return Ok(false);
     };
     // Live variables add states.
-    let Some(after) = search(&changed, 3 * max_states).map_err(with_text)? else {
+    let Some(after) = search(&changed, 3 * max_states).map_err(|it| with_text(it.message))? else {
         return Ok(false);
     };
     let mut is_compared = false;
@@ -196,7 +196,7 @@ fn dead_reads_change_no_verdict_of_a_tick_model() {
     assert_most_were_compared(&each_seed(seeds(12, 100), |seed| {
         // The quick run then has models whose verdict depends on the timer of a `hold while`.
         let seed = seed + 24;
-        compare_with_dead_reads(&text(seed), seed, scale(1_000, 2_000))
+        compare_with_dead_reads(&text(seed), seed, scale(1_000, 10_000))
     }));
 }
 

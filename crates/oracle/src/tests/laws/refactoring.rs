@@ -18,7 +18,7 @@ use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::{Rng, each_seed, seeds};
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
-use super::search_with;
+use super::{Searched, search_with, unless_invalid};
 use crate::tests::explore::asked;
 use crate::tests::protocols::Protocol;
 use crate::tests::{check_program, model};
@@ -74,8 +74,8 @@ fn program(text: &str, overrides: &[Override]) -> Result<Arc<Program>, String> {
     program.map_err(|errors| format!("{}\n{text}", errors[0]))
 }
 
-/// `None` if the program is too large, has an error, or reaches a cutoff that leaves nothing proved.
-fn verdicts(program: &Arc<Program>, max_states: usize) -> Result<Option<Verdicts>, String> {
+/// `None` if the program is too large, or reaches a cutoff that leaves nothing proved.
+fn verdicts(program: &Arc<Program>, max_states: usize) -> Searched<Verdicts> {
     let mut verdicts = Verdicts::new();
     let starvation = PropertyId::Starvation.select(program);
     let searches = [(program, asked(program))].into_iter();
@@ -132,7 +132,8 @@ fn subject(text: &str, origin: Origin) -> Result<Option<Subject>, String> {
         if has_format { "" } else { "format = 4\n" }
     ));
     let program = program(&source.to_string(), &[])?;
-    let verdicts = verdicts(&program, max_states()).map_err(|why| format!("{why}\n{source}"))?;
+    let verdicts = unless_invalid(verdicts(&program, max_states()))
+        .map_err(|why| format!("{why}\n{source}"))?;
     Ok(verdicts.map(|verdicts| Subject {
         origin,
         source,
@@ -192,7 +193,7 @@ fn law(
 
 fn changes_no_verdict(least: [usize; 2], change: impl Fn(&mut Source, &mut Rng)) {
     law(least, change, |subject, changed| {
-        match verdicts(&program(changed, &[])?, 10 * max_states())? {
+        match verdicts(&program(changed, &[])?, 10 * max_states()).map_err(|it| it.message)? {
             Some(after) if after != subject.verdicts => {
                 Err(format!("{:?} becomes {after:?}", subject.verdicts))
             }
@@ -295,7 +296,8 @@ fn a_label_or_delay_between_a_test_and_a_write_is_a_race() {
         let texts = races::without_and_with_gap(seed);
         for (text, expected) in texts.iter().zip(["proved", "violated"]) {
             let asked = [Property::LostUpdate].into_iter().collect();
-            let findings = search_with(&Fast::default(), &model(text)?.program, asked, 100_000)?;
+            let findings =
+                search_with(&Fast::default(), &model(text)?.program, asked, 100_000).unwrap();
             let verdict = findings.map(|it| it.verdict(Property::LostUpdate, &[]).word());
             if verdict != Some(expected) {
                 return Err(format!("{verdict:?} instead of {expected}\n{text}"));

@@ -19,8 +19,8 @@ fn is_violated(text: &str, property: Property) -> Result<bool, String> {
         &program,
         [property].into_iter().collect(),
         usize::MAX,
-    )?;
-    let findings = findings.ok_or_else(|| format!("a model error\n{text}"))?;
+    );
+    let findings = findings.map_err(|why| format!("{why}\n{text}"))?.unwrap();
     confirm_all(&program, &findings).map_err(|why| format!("{why}\n{text}"))?;
     Ok(findings.violations.contains_key(&property.into()))
 }
