@@ -59,6 +59,14 @@ fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
 }
 
 #[test]
+fn a_summary_says_when_a_proof_has_bounds() {
+    // Every variant of Patroni bounds the time of a demotion.
+    let bounded = summary("patroni");
+    assert!(bounded.contains("| proved within bounds |") && !bounded.contains("| proved |"));
+    assert!(summary("study-guide").contains("| proved |"));
+}
+
+#[test]
 fn a_summary_leaves_out_historical_and_hypothetical_variants() {
     let kafka = summary("kafka-leader");
     assert!(kafka.contains("--variant unclean-election") && !kafka.contains("before-kip-101"));

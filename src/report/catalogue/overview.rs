@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Settings, Variant, VariantKind};
+use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::cell::{cell, violated};
@@ -103,12 +103,14 @@ fn verdict(
     property: PropertyId,
 ) -> String {
     let of_kind = || group.iter().filter(|it| it.variant.kind == kind);
-    let with = |holds| of_kind().find(|it| it.known().holds(property) == Some(holds));
-    let Some(broken) = with(false) else {
+    let with = |holds| of_kind().filter(move |it| it.known().holds(property) == Some(holds));
+    let Some(broken) = with(false).next() else {
         if of_kind().any(|it| it.depends_on_speed(property)) {
             return "depends on speed".to_string();
         }
-        return with(true).map_or("–", |_| "proved").to_string();
+        let proofs = with(true).filter_map(|it| it.variant.expectations[&property].expected);
+        let weakest = proofs.max_by_key(|it| it.verdict == ExpectedVerdict::ProvedWithinBounds);
+        return weakest.map_or("–", |it| it.verdict.word()).to_string();
     };
     let violated = violated(model, broken.variant, property);
     let candidates = group.iter().filter(|it| !it.depends_on_speed(property));

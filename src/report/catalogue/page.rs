@@ -29,7 +29,8 @@ const LEGEND: &str = "\n## Reading the verdicts\n\n\
     | historical | An earlier release |\n\
     | hypothetical | A repair or a defect that no release has |\n\n\
     Each system starts with a summary of the first two kinds: the worst verdict among the variants with the same \
-    faults and kind, and any single setting that another of them shows to prevent the violation. Where an \
+    faults and kind, and any single setting that another of them shows to prevent the violation within its own \
+    bounds. It says *proved* only if none of these variants has bounds. Where an \
     update is lost and nothing fences the writes, a proof of `stale-overwrite` holds only for clients with the \
     model's speed, so the summary says *depends on speed*.\n";
 
