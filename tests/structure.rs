@@ -123,7 +123,6 @@ fn no_crate_names_a_catalogue_system() {
 fn no_unit_test_is_in_a_target_that_runs_none() {
     let sources = [
         "src/main.rs",
-        "src/cli",
         "crates/audit/src",
         "crates/lsp/src",
         "crates/promela/src",

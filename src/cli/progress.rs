@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
+use fencepost_search::memory::resident;
 use fencepost_search::{Limits, ProgressHandle};
 use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 
@@ -70,7 +71,7 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
         / u64::try_from(elapsed.as_millis())
             .unwrap_or(u64::MAX)
             .max(1);
-    let memory = memory().map(|mib| format!(", {} MiB", HumanCount(mib)));
+    let memory = resident().map(|bytes| format!(", {} MiB", HumanCount(bytes as u64 >> 20)));
     let count = |number: &AtomicUsize| HumanCount(number.load(Ordering::Relaxed) as u64);
     format!(
         "{} states, {}/s, depth {}, {} queued{}, {} s; Ctrl-C reports partial results",
@@ -81,14 +82,4 @@ fn line(watch: &ProgressHandle, elapsed: Duration) -> String {
         memory.unwrap_or_default(),
         elapsed.as_secs()
     )
-}
-
-/// Resident memory in MiB, where `/proc` provides it.
-fn memory() -> Option<u64> {
-    let status = std::fs::read_to_string("/proc/self/status").ok()?;
-    let line = status
-        .lines()
-        .find_map(|line| line.strip_prefix("VmRSS:"))?;
-    let kib: u64 = line.split_whitespace().next()?.parse().ok()?;
-    Some(kib / 1024)
 }

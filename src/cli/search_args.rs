@@ -212,6 +212,12 @@ impl SearchArgs {
     }
 
     fn limits(&self, interrupt: &Arc<AtomicBool>) -> Limits {
+        if self.max_memory.is_some() && fencepost_search::memory::resident().is_none() {
+            emit_stderr(
+                "warning: this system does not report memory use, so a search can exceed --max-memory; \
+                 mount /proc, or add --max-states",
+            );
+        }
         let max = |max: Option<u64>| max.and_then(|max| usize::try_from(max).ok());
         Limits {
             states: max(self.max_states),

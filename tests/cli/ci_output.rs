@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::fs;
+use std::path::MAIN_SEPARATOR;
 use std::process::Output;
 
 use tempfile::TempDir;
@@ -41,7 +42,7 @@ fn cases(directory: &TempDir) -> Vec<[String; 3]> {
         let error = case.children().find(|it| it.has_tag_name("error"));
         let message = error.and_then(|it| it.attribute("message"));
         [case.attribute("classname"), case.attribute("name"), message]
-            .map(|it| it.unwrap_or_default().to_string())
+            .map(|it| it.unwrap_or_default().replace(MAIN_SEPARATOR, "/"))
     };
     all.filter(|it| it.has_tag_name("testcase"))
         .map(case)

@@ -421,7 +421,7 @@ fn paths_resolve_to_models_or_errors() {
             .into_iter()
             .flat_map(|name| resolved(name).unwrap_err()),
     );
-    let reports = reports.replace(directory.path().to_str().unwrap(), "DIR");
+    let reports = reports.replace(path("").to_str().unwrap(), "DIR/");
     snapshot!(reports);
     assert!(ModelFile::read(&path("empty")).is_err());
 }

@@ -222,10 +222,13 @@ fn built_in_models_are_annotated_at_their_repository_path() {
     );
 }
 
+#[cfg(unix)] // Windows allows no colon in a name.
 #[test]
 fn file_names_are_escaped_in_annotations() {
     let workspace = Workspace::new();
-    let file = workspace.path().join("a,b:100%.toml");
+    // On macOS, the temporary directory is behind a symbolic link.
+    let directory = workspace.path().canonicalize().unwrap();
+    let file = directory.join("a,b:100%.toml");
     fs::write(&file, HOSTILE).unwrap();
     let lines = workspace.stdout(&["check", file.to_str().unwrap(), "--format", "github"]);
     // The path is absolute and is shown as seen from the working directory.
@@ -482,7 +485,8 @@ fn a_runtime_error_in_one_model_does_not_stop_the_others() {
     assert_eq!(output.status.code(), Some(2));
     let text = String::from_utf8(output.stdout).unwrap();
     assert!(text.contains("as-it-is: MODEL ERROR"), "{text}");
-    assert!(text.contains(&format!("locks/a.toml:{line}:3")), "{text}");
+    let place = format!("locks{}a.toml:{line}:3", std::path::MAIN_SEPARATOR);
+    assert!(text.contains(&place), "{text}");
     assert!(
         text.contains("the next step of worker: this step fails"),
         "{text}"

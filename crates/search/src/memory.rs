@@ -17,6 +17,14 @@ const RESERVE: usize = 64 << 20;
 const HEADROOM_DIVISOR: usize = 4;
 
 /// Resident set size in bytes, if the system reports it.
+#[cfg(not(target_os = "linux"))]
+#[must_use]
+pub fn resident() -> Option<usize> {
+    memory_stats::memory_stats().map(|it| it.physical_mem)
+}
+
+/// Resident set size in bytes, if `/proc` is mounted.
+#[cfg(target_os = "linux")]
 #[must_use]
 pub fn resident() -> Option<usize> {
     let status = fs::read_to_string("/proc/self/status").ok()?;
@@ -102,7 +110,6 @@ mod tests {
         assert!(!can_allocate(1 << 60), "no machine has that");
     }
 
-    #[cfg(target_os = "linux")]
     #[test]
     fn touched_memory_is_resident() {
         // Other tests free memory concurrently, so only the total has a reliable lower bound.

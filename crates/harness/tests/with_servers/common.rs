@@ -72,7 +72,7 @@ pub(crate) fn verdict(report: &Report, name: &str) -> &'static str {
 /// `FENCEPOST_LIBRARIES` has a directory for each pinned release.
 pub(crate) fn library_directory(release: &str) -> String {
     let libraries =
-        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/clients` sets FENCEPOST_LIBRARIES");
+        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/common` sets FENCEPOST_LIBRARIES");
     format!("{libraries}/{release}")
 }
 

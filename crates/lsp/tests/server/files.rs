@@ -85,7 +85,9 @@ fn a_model_and_its_code_file_see_each_other_unsaved() {
     fs::create_dir(directory.path().join("é code")).unwrap();
     fs::write(directory.path().join("é code/lock.lock"), code).unwrap();
     fs::write(directory.path().join("m.toml"), &model).unwrap();
-    let uri = |name: &str| format!("file://{}/{name}", directory.path().display());
+    let root = directory.path().display().to_string().replace('\\', "/");
+    let root = root.replace(':', "%3A").replace('~', "%7E");
+    let uri = |name: &str| format!("file:///{}/{name}", root.trim_start_matches('/'));
     let (model_uri, code_uri) = (uri("m.toml"), uri("%C3%A9%20code/lock.lock"));
 
     // The model is found on disk.
