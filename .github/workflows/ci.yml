@@ -13,26 +13,27 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  everything:
+  linux:
     name: Everything that must pass
     runs-on: ubuntu-latest
-    container: rust:1-bookworm
-    timeout-minutes: 45
+    container: rust:1.95-bookworm
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-node@v6 # Debian's is too old for the tools of .ci/editors
-        with:
-          node-version: 24
-      - uses: actions/setup-go@v6 # Debian's is too old for the libraries of .ci/clients
-        with:
-          go-version-file: examples/libraries/go/go.mod
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes and MinIO
-        with:
-          init-shell: none
-      - run: rustup component add rustfmt clippy
-      - name: Lints, tests, and real clients and servers
-        run: bash .ci/run
+      - uses: ./.github/setup
+      - run: .ci/run
+
+  quick:
+    name: Quick tests on ${{ matrix.runner }}
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - run: cargo test --locked --no-fail-fast
 
   oldest-rust:
     name: The oldest Rust that Cargo.toml promises
