@@ -9,6 +9,7 @@ use fencepost_language::document::wording::{listed, quoted};
 use fencepost_language::document::{Errors, Location, SpecError};
 use fencepost_language::program::Program;
 use fencepost_loader::Model;
+use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
 use fencepost_semantics::property::PropertySet;
@@ -138,10 +139,15 @@ impl Walk {
     }
 
     /// The enabled events that take no time, with their names. Equal names are numbered: `A runs ask #2`.
-    pub(super) fn choices(&self) -> Vec<(Event, String)> {
+    pub(super) fn choices(&self) -> impl Iterator<Item = (Event, String)> {
+        let listed = self.product.events(&self.node);
+        let unlisted = exact_rates::unlisted(&self.product.world.program, listed.clone());
+        self.named(listed.into_iter().chain(unlisted))
+    }
+
+    fn named(&self, events: impl Iterator<Item = Event>) -> impl Iterator<Item = (Event, String)> {
         let mut counts = BTreeMap::<String, usize>::new();
-        let events = self.product.events(&self.node).into_iter();
-        let numbered = |event: Event| {
+        let numbered = move |event: Event| {
             let name = self.name(&event);
             let count = counts.entry(name.clone()).or_default();
             *count += 1;
@@ -154,10 +160,7 @@ impl Walk {
                 },
             )
         };
-        events
-            .filter(|it| it.duration() == 0)
-            .map(numbered)
-            .collect()
+        events.filter(|it| it.duration() == 0).map(numbered)
     }
 
     fn name(&self, event: &Event) -> String {
@@ -229,7 +232,7 @@ impl Walk {
         if entry.name == TIME_PASSES {
             return Ok(());
         }
-        let Some((event, _)) = self.choices().into_iter().find(|it| it.1 == entry.name) else {
+        let Some((event, _)) = self.choices().find(|it| it.1 == entry.name) else {
             let title = format!(
                 "at {} it cannot happen that {}",
                 instant(program, self.now),
@@ -241,7 +244,8 @@ impl Walk {
     }
 
     fn obstacle(&self, entry: &Entry, message: String) -> SpecError {
-        let mut names: Vec<_> = self.choices().into_iter().map(|it| it.1).collect();
+        let events = self.product.events(&self.node).into_iter();
+        let mut names: Vec<_> = self.named(events).map(|it| it.1).collect();
         let more = names.len().saturating_sub(MAX_SUGGESTIONS);
         names.truncate(MAX_SUGGESTIONS);
         let help = (!names.is_empty()).then(|| {

@@ -81,7 +81,7 @@ fn list(
         let next = trace.steps[..positions.end].get(position + 1);
         let name = match step.event.duration() {
             0 => {
-                let choice = walk.choices().into_iter().find(|it| it.0 == step.event);
+                let choice = walk.choices().find(|it| it.0 == step.event);
                 Some(
                     choice
                         .ok_or_else(|| format!("step {} is not enabled", position + 1))?

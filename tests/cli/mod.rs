@@ -30,6 +30,7 @@ mod sanitise;
 mod saved_schedules;
 mod schedules;
 mod shared_locks;
+mod shrinking;
 mod stateright;
 mod study_guide;
 mod sweep;

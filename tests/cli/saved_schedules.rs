@@ -16,7 +16,7 @@ fn text(path: &Path) -> &str {
 
 /// Saves every counterexample of a check, and requires that each runs with the same steps and the same violation.
 /// Returns their number.
-fn round_trip(arguments: &[&str]) -> usize {
+pub(super) fn round_trip(arguments: &[&str]) -> usize {
     let directory = tempfile::tempdir().unwrap();
     for file in ["saved.toml", "saved.json"] {
         let file = directory.path().join(file);

@@ -99,7 +99,7 @@ fn machine_readable_formats_have_every_step_in_nanoseconds() {
     assert_eq!(trace["time_unit"], "ns");
     assert_eq!(trace["leases"][0]["end"], ttl);
     let steps = trace["steps"].as_array().unwrap();
-    assert!(steps.len() > 100);
+    assert_eq!(steps[7]["event"], "the last round repeats for 2.6 s");
     let last = steps.last().unwrap();
     assert_eq!((&last["tick"], &last["time"]), (&json!(ttl), &json!("3 s")));
     assert_eq!(last["state"]["servers"][0]["remaining"], ttl);

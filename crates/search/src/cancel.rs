@@ -18,6 +18,9 @@ use super::{Limit, Limits, memory};
 /// How long work that is nearly done may continue after a timeout or an interrupt.
 pub(super) const GRACE: Duration = Duration::from_secs(1);
 
+/// Rebuilding counterexamples may also exceed a timeout by this fraction of it.
+const OVERRUN: u32 = 10;
+
 thread_local! {
     static CURRENT: RefCell<Option<Deadline>> = const { RefCell::new(None) };
 }
@@ -62,11 +65,14 @@ impl Deadline {
 
     /// The deadline for rebuilding the paths to violations that a search has found.
     ///
-    /// That expands the search's states twice more at most, so it gets several times as long as the search has taken.
-    /// It is not unlimited, because it may have to finish a step with more outcomes than can be enumerated.
+    /// That expands the search's states twice more at most. After an interrupt it gets several times as long as the search
+    /// has taken, but a timeout bounds it too.
     pub(super) fn for_counterexamples(self) -> Deadline {
-        let length = GRACE + self.begin.elapsed() * 10;
-        self.with_grace(length)
+        let extra = match self.limits.time {
+            Some(timeout) => timeout / OVERRUN,
+            None => self.begin.elapsed() * 10,
+        };
+        self.with_grace(GRACE + extra)
     }
 
     /// This thread's deadline, to hand to threads that it starts.

@@ -3,6 +3,7 @@
 
 pub mod cancel;
 pub mod coverage;
+pub mod exact_rates;
 pub mod interpreter;
 pub mod naive;
 pub mod next_state;

@@ -2,6 +2,7 @@
 //! tracking absolute time, data values and grants.
 
 use fencepost_language::program::{ClientId, LockId, Program};
+use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::{Event, ModelError, Observation, Product, ProductState};
 
 use super::leases::LeaseTracker;
@@ -171,13 +172,12 @@ impl Replay<'_> {
         let clocks = self.program.adversary.clocks.all.iter();
         let state = self.now.node.state.clocks.all.iter();
         for ((clock, state), shown) in clocks.zip(state).zip(&mut self.now.clocks) {
-            let phase = &clock.beats[usize::from(state.beat)];
+            let rate = exact_rates::rate(clock, state.beat);
             // Rounding absolute readings keeps the error from accumulating.
-            let reading =
-                |time| i128::from(time) * i128::from(phase.rate.own) / i128::from(phase.rate.of);
+            let reading = |time| i128::from(time) * i128::from(rate.own) / i128::from(rate.of);
             let moves = match self.program.timing {
                 Some(_) => reading(self.tick + event.duration()) - reading(self.tick),
-                None => phase.moves.into(),
+                None => clock.beats[usize::from(state.beat)].moves.into(),
             };
             *shown = shown.saturating_add(moves.try_into().unwrap_or(i64::MAX));
         }

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 use std::rc::Rc;
@@ -64,6 +64,11 @@ pub(super) struct Automaton {
     /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, skips empty waits, and
     /// delivers plain replies before anything else.
     pub(super) is_relaxed: bool,
+    /// Whether its executions get short busy waits, more repetitions and round times. That costs too much for paths
+    /// that may be spurious.
+    pub(super) is_shrinking: bool,
+    /// The threads whose loops with faults are never accelerated.
+    pub(super) reliable: BTreeSet<ThreadId>,
     pub(super) windows: Windows,
     pub(super) loop_history: LoopHistory,
     /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
@@ -128,6 +133,8 @@ impl Automaton {
             source: None,
             inexact_ranks: None,
             is_relaxed: false,
+            is_shrinking: false,
+            reliable: BTreeSet::new(),
             windows: Windows::default(),
             loop_history: LoopHistory::default(),
             repetitions: HashMap::new(),

@@ -33,6 +33,7 @@ impl Automaton {
             Site::Handler(..) => return self.is_relaxed,
             _ => return false,
         };
+        let loops = self.level(thread, loops);
         let mut known = self.loop_cache(at).iter();
         if let Some(it) = known.find(|it| (it.0, it.1) == (thread, loops)) {
             return it.2;
@@ -51,6 +52,25 @@ impl Automaton {
         }
         self.loop_cache(at).push((thread, loops, is_busy));
         is_busy
+    }
+
+    fn level(&self, thread: ThreadId, loops: Loops) -> Loops {
+        match self.reliable.contains(&thread) {
+            true => loops.min(Loops::WithoutFaults),
+            false => loops,
+        }
+    }
+
+    /// A busy loop that has faults only if all do. It is empty if there is none.
+    pub(super) fn cheapest_loop(
+        &mut self,
+        at: LocationId,
+        thread: ThreadId,
+        loops: Loops,
+    ) -> Vec<EdgeId> {
+        let mut levels = [loops.min(Loops::WithoutFaults), self.level(thread, loops)].into_iter();
+        let found = levels.find_map(|it| self.busy_loop(at, thread, it));
+        found.unwrap_or_default()
     }
 
     /// A cycle of one thread through a location, which leaves all other timers running.

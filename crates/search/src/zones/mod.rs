@@ -6,6 +6,7 @@
 
 mod acceleration;
 mod automaton;
+mod busy_waits;
 mod completion;
 mod components;
 mod cycles;
@@ -25,8 +26,10 @@ mod reach;
 mod relaxed;
 mod repetition;
 mod round;
+mod rounding;
 mod safety;
 mod scout;
+mod shrink;
 mod sketch;
 mod states;
 mod successor;

@@ -19,6 +19,9 @@ use super::times::{Clocks, Constraints};
 /// A wait that takes fewer edges lists them all.
 const MIN_EDGES: Nanos = 4_000;
 
+/// The same in a shrunk counterexample.
+const MIN_SHRUNK_EDGES: Nanos = 32;
+
 /// This many rounds are listed at each end of a repetition.
 pub(super) const SHOWN_ROUNDS: Nanos = 3;
 
@@ -35,15 +38,19 @@ pub(super) fn for_long_waits(
     aligns: bool,
 ) -> Vec<(usize, EdgeId)> {
     let step = automaton.program().timing.as_ref().map_or(1, |it| it.step);
+    let min_edges = match automaton.is_shrinking {
+        true => MIN_SHRUNK_EDGES,
+        false => MIN_EDGES,
+    };
     let for_wait = |position: usize| {
         let wait = times[position + 1] - times[position];
         let at = automaton.edges[path[position]].from;
-        (wait / step >= MIN_EDGES).then_some(())?;
+        (wait / step >= min_edges).then_some(())?;
         let (round, times) = find_round(automaton, at, clocks)?;
         let period = times[round.len()];
         let count = wait / period - 2 - if aligns { period / step } else { 0 };
         let edges = count.saturating_mul(round.len().try_into().ok()?);
-        (count > 2 * SHOWN_ROUNDS && edges >= MIN_EDGES).then(|| {
+        (count > 2 * SHOWN_ROUNDS && edges >= min_edges).then(|| {
             let repetition = Repetition {
                 round,
                 times,

@@ -25,7 +25,7 @@ use super::scout::Scout;
 use super::sketch::Sketch;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, rates, symmetry};
+use super::{Answer, liveness, rates, shrink, symmetry};
 use crate::counterexample::Counterexample;
 use crate::engine::{Pass, Until};
 use crate::failure::{Cause, Failure};
@@ -481,7 +481,13 @@ impl<'a> Round<'a> {
         }
     }
 
-    fn record_path(&mut self, property: CheckId, mut witness: Witness, is_cheapest: bool) {
+    fn record_path(&mut self, property: CheckId, found: Witness, is_cheapest: bool) {
+        let faults = found.faults;
+        let mut witness = shrink::improve(&self.automaton.product, found, &|automaton, at| {
+            let violated = automaton.states.remainder(at).violated;
+            violated.checks().contains(property)
+        });
+        let is_cheapest = is_cheapest && witness.faults <= faults;
         let sketch = Sketch::of(
             &mut witness,
             property,

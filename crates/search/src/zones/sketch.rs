@@ -100,19 +100,8 @@ impl Sketch {
     fn follow(&self, program: &Arc<Program>) -> Option<(Automaton, Vec<EdgeId>)> {
         let product = Product::new(program, self.asked.into());
         let mut automaton = Automaton::new(product, &Interchangeable::default());
-        let (mut at, mut path) = (INITIAL, Vec::new());
-        for event in &self.origin.events {
-            let listed = [event, &event.without_choices()];
-            let action = automaton
-                .actions(at)
-                .iter()
-                .position(|it| listed.contains(&&it.event))?;
-            let edge = automaton
-                .take(at, action)
-                .find(|it| automaton.edges[*it].event == *event)?;
-            path.push(edge);
-            at = automaton.edges[edge].to;
-        }
+        let path = self.origin.path(&mut automaton)?;
+        let at = path.last().map_or(INITIAL, |it| automaton.edges[*it].to);
         self.is_goal(&automaton, at).then_some((automaton, path))
     }
 }

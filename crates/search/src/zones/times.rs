@@ -9,7 +9,7 @@ use super::automaton::{Automaton, INITIAL};
 use super::edge::EdgeId;
 
 /// The gaps tried for a strict inequality. Coarse ones give readable times.
-const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
+pub(super) const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
 
 /// The solver gives up after this many passes in each direction.
 const MAX_PASSES: usize = 300;
@@ -54,7 +54,7 @@ impl Constraint {
 }
 
 /// The choices that turn a path of the automaton into an execution.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Clocks {
     pub(super) rates: Vec<Rate>,
     /// Whether a timer that expires after a forward jump does so at the instant of the jump.
@@ -153,9 +153,20 @@ impl Constraints {
         GAPS.into_iter().find_map(|gap| self.solve_with(gap))
     }
 
-    /// Bellman-Ford, with passes in alternating directions. Strict inequalities hold by at least `gap`.
+    /// The earliest times at which strict inequalities hold by at least `gap`.
     pub(super) fn solve_with(&self, gap: Nanos) -> Option<Vec<Nanos>> {
-        let mut times: Vec<Nanos> = vec![0; self.times];
+        self.solve_from(vec![0; self.times], gap)
+    }
+
+    /// The least time from one event to a later one in any solution.
+    pub(super) fn least_distance(&self, earlier: usize, later: usize) -> Option<Nanos> {
+        let mut times = vec![Nanos::MIN / 2; self.times];
+        times[earlier] = 0;
+        Some(self.solve_from(times, 1)?[later])
+    }
+
+    /// The earliest solution with no time before these. This is Bellman-Ford, with passes in alternating directions.
+    pub(super) fn solve_from(&self, mut times: Vec<Nanos>, gap: Nanos) -> Option<Vec<Nanos>> {
         for _ in 0..MAX_PASSES {
             crate::cancel::checkpoint();
             let mut is_stable = true;

@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use fencepost_language::program::ThreadId;
+use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
@@ -17,9 +18,9 @@ use super::edge::{EdgeId, LocationId};
 use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
-use super::repetition;
 use super::successor::Abstraction;
 use super::times::{Clocks, Constraints};
+use super::{busy_waits, repetition};
 
 /// The search gives up after this many zones.
 const MAX_ZONES: usize = 500_000;
@@ -29,6 +30,9 @@ const MAX_BACKTRACKING: usize = 5_000;
 
 /// A new zone is only compared with this many recent ones of its location.
 const RECENT: usize = 8;
+
+/// Chooses the times before which the edges of a path are not taken.
+type EarliestTimes = fn(&mut Automaton, &[EdgeId], &Clocks, Loops) -> Option<Vec<Nanos>>;
 
 /// A path that was found with acceleration.
 pub(super) struct Accelerated<'a> {
@@ -53,7 +57,24 @@ impl Accelerated<'_> {
         {
             return Some((self.path.to_vec(), self.anchors.to_vec()));
         }
-        let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
+        // The shortest waits can leave no room for whole rounds.
+        if automaton.is_shrinking
+            && let Some(found) = self.fill_waits(automaton, clocks, busy_waits::shortest_times)
+        {
+            return Some(found);
+        }
+        self.fill_waits(automaton, clocks, |automaton, path, clocks, loops| {
+            Constraints::of(automaton, path, clocks, loops).solve_with(1)
+        })
+    }
+
+    fn fill_waits(
+        &self,
+        automaton: &mut Automaton,
+        clocks: &Clocks,
+        times: EarliestTimes,
+    ) -> Option<(Vec<EdgeId>, Vec<usize>)> {
+        let earliest = times(automaton, self.path, clocks, self.loops)?;
         for aligns in [false, true] {
             let repetitions =
                 repetition::for_long_waits(automaton, self.path, &earliest, clocks, aligns);
@@ -71,19 +92,20 @@ impl Accelerated<'_> {
                 anchors: &Vec::from_iter(self.anchors.iter().map(moved)),
                 ..*self
             };
-            if let Some(found) = shortened.insert_rounds(automaton, clocks) {
+            if let Some(found) = shortened.insert_rounds(automaton, clocks, times) {
                 return Some(found);
             }
         }
-        self.insert_rounds(automaton, clocks)
+        self.insert_rounds(automaton, clocks, times)
     }
 
     fn insert_rounds(
         &self,
         automaton: &mut Automaton,
         clocks: &Clocks,
+        times: EarliestTimes,
     ) -> Option<(Vec<EdgeId>, Vec<usize>)> {
-        let earliest = Constraints::of(automaton, self.path, clocks, self.loops).solve_with(1)?;
+        let earliest = times(automaton, self.path, clocks, self.loops)?;
         let insertable = self.insertable(automaton);
         let exact = Abstraction::with_rates(Loops::None, Rates::Fixed(clocks.rates.clone()));
         // The extra clock is absolute time.
@@ -188,11 +210,7 @@ impl Accelerated<'_> {
                 let Site::Step(thread) = automaton.timers(at)[timer].site else {
                     continue;
                 };
-                let mut levels = [self.loops.min(Loops::WithoutFaults), self.loops].into_iter();
-                for edge in levels
-                    .find_map(|it| automaton.busy_loop(at, thread, it))
-                    .unwrap_or_default()
-                {
+                for edge in automaton.cheapest_loop(at, thread, self.loops) {
                     let entry = (thread, Label::of(automaton, edge));
                     if !open.contains(&entry) {
                         open.push(entry);

@@ -2,17 +2,21 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
 use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
+use super::busy_waits::BusyWait;
 use super::edge::{EdgeId, LocationId, Repetition};
 use super::outline::Outline;
 use super::repetition::SHOWN_ROUNDS;
 use super::times::{Clocks, Constraints};
 use super::unroll::Accelerated;
+use super::{rounding, shrink};
 use crate::Counterexample;
 
 /// How many rounds of a cycle are unrolled to find one that can repeat.
@@ -20,6 +24,9 @@ const ROUNDS: usize = 4;
 
 /// How many periods are tried for a cycle.
 const MAX_PERIODS: usize = 16;
+
+/// Shrinking a path costs less than inserting this many edges of busy loops.
+const MANY_EDGES: u64 = 1_000;
 
 /// The accelerated path from which an execution was made.
 #[derive(Debug)]
@@ -30,12 +37,50 @@ pub(super) struct Origin {
     pub(super) clocks: Clocks,
 }
 
+impl Origin {
+    fn new(automaton: &Automaton, path: &[EdgeId], clocks: &Clocks, loops: Loops) -> Origin {
+        let events = path.iter().map(|it| automaton.edges[*it].event.clone());
+        Origin {
+            events: events.collect(),
+            outline: Outline::of(automaton, path),
+            loops,
+            clocks: clocks.clone(),
+        }
+    }
+
+    /// Its edges in an automaton without reductions; `None` if that cannot take the events.
+    pub(super) fn path(&self, automaton: &mut Automaton) -> Option<Vec<EdgeId>> {
+        let (mut at, mut path) = (INITIAL, Vec::new());
+        for event in &self.events {
+            let listed = [event, &event.without_choices()];
+            let action = automaton
+                .actions(at)
+                .iter()
+                .position(|it| listed.contains(&&it.event))?;
+            let edge = automaton
+                .take(at, action)
+                .find(|it| automaton.edges[*it].event == *event)?;
+            path.push(edge);
+            at = automaton.edges[edge].to;
+        }
+        Some(path)
+    }
+}
+
 /// A concrete execution.
 pub(super) struct Witness {
     pub(super) choices: Vec<usize>,
     pub(super) faults: u32,
+    loop_from: Option<usize>,
+    /// Its first event, which may set the clocks.
+    pub(super) first: Option<Event>,
+    /// The number of its events that take no time.
+    pub(super) events: u64,
+    /// They replace the rates that the first edge chooses.
+    pub(super) rates: Vec<Rate>,
     end: ProductState,
     pub(super) origin: Option<Origin>,
+    pub(super) is_shrunk: bool,
     /// The model error that its last event raises.
     pub(super) error: Option<ModelError>,
 }
@@ -44,24 +89,32 @@ impl From<Witness> for Counterexample {
     fn from(witness: Witness) -> Counterexample {
         Counterexample {
             choices: witness.choices,
-            loop_from: None,
+            loop_from: witness.loop_from,
         }
     }
 }
 
 impl Witness {
-    fn new(automaton: &Automaton) -> Witness {
+    fn new(automaton: &Automaton, clocks: &Clocks) -> Witness {
         Witness {
             choices: Vec::new(),
             end: automaton.product.initial(),
             origin: None,
+            is_shrunk: automaton.is_shrinking,
             faults: 0,
+            loop_from: None,
+            rates: clocks.rates.clone(),
+            first: None,
+            events: 0,
             error: None,
         }
     }
 
     /// Executes an event; `None` if it is not enabled.
     fn push(&mut self, automaton: &Automaton, event: &Event) -> Option<()> {
+        let event = &exact_rates::with_rates(automaton.program(), event, &self.rates);
+        self.events += u64::from(event.duration() == 0);
+        self.first.get_or_insert_with(|| event.clone());
         self.choices
             .push(automaton.product.choice(&self.end, event)?);
         match automaton.product.told(&self.end, event) {
@@ -157,39 +210,60 @@ pub(super) fn clock_choices(
     each.collect()
 }
 
-/// An execution that follows an accelerated path to a goal.
+/// An execution that follows an accelerated path to a goal. A path with long busy waits is shrunk first.
 pub(super) fn finite(
     automaton: &mut Automaton,
     path: &[EdgeId],
     loops: Loops,
     is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
 ) -> Option<Witness> {
-    clock_choices(automaton, path)
-        .into_iter()
-        .find_map(|(path, clocks)| {
-            let events = path.iter().map(|it| automaton.edges[*it].event.clone());
-            let origin = Some(Origin {
-                events: events.collect(),
-                outline: Outline::of(automaton, &path),
-                loops,
-                clocks: clocks.clone(),
-            });
-            let (path, _) = Accelerated {
-                path: &path,
-                loops,
-                anchors: &[],
-                is_goal,
+    let mut may_shrink = true;
+    let mut choices = clock_choices(automaton, path).into_iter();
+    choices.find_map(|(path, clocks)| {
+        let times = Constraints::of(automaton, &path, &clocks, loops).solve_with(1)?;
+        let waits = BusyWait::all(automaton, &path, loops);
+        let edges: u64 = waits.iter().map(|it| it.cost(&times).1).sum();
+        if edges >= MANY_EDGES && std::mem::take(&mut may_shrink) {
+            let origin = Origin::new(automaton, &path, &clocks, loops);
+            if let Some(shrunk) = shrink::finite(&automaton.product, &origin, is_goal) {
+                return Some(shrunk);
             }
-            .unroll(automaton, &clocks)?;
-            let times = Constraints::of(automaton, &path, &clocks, Loops::None).solve()?;
-            let mut witness = Witness::new(automaton);
-            witness.extend(automaton, &path, &times)?;
-            Some(Witness { origin, ..witness })
-        })
+        }
+        with_clocks(automaton, &path, &clocks, loops, is_goal)
+    })
 }
 
-/// An execution that follows `stem` and then repeats `cycle` for ever, with the same delays in every round. The
-/// cycle ends every timer that runs at its start. `accepts` judges it again after unrolling.
+/// An execution that follows an accelerated path with these clocks.
+pub(super) fn with_clocks(
+    automaton: &mut Automaton,
+    path: &[EdgeId],
+    clocks: &Clocks,
+    loops: Loops,
+    is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
+) -> Option<Witness> {
+    let accelerated = Accelerated {
+        path,
+        loops,
+        anchors: &[],
+        is_goal,
+    };
+    let (exact, _) = accelerated.unroll(automaton, clocks)?;
+    let constraints = Constraints::of(automaton, &exact, clocks, Loops::None);
+    let mut witness = Witness::new(automaton, clocks);
+    witness.extend(automaton, &exact, &solve(automaton, &constraints)?)?;
+    witness.origin = Some(Origin::new(automaton, path, clocks, loops));
+    Some(witness)
+}
+
+fn solve(automaton: &Automaton, constraints: &Constraints) -> Option<Vec<Nanos>> {
+    match automaton.is_shrinking {
+        true => rounding::round_times(constraints),
+        false => constraints.solve(),
+    }
+}
+
+/// An execution that follows `stem`, or a shrunk one, and then repeats `cycle` for ever, with the same delays in every
+/// round. The cycle ends every timer that runs at its start. `accepts` judges it again after unrolling.
 pub(super) fn lasso(
     automaton: &mut Automaton,
     stem: &[EdgeId],
@@ -200,38 +274,40 @@ pub(super) fn lasso(
     let entry = stem.last().map_or(INITIAL, |it| automaton.edges[*it].to);
     let is_goal = &|_: &Automaton, at| at == entry;
     let step = automaton.program().timing.as_ref()?.step;
-    if cycle.is_empty() {
-        let mut witness = finite(automaton, stem, loops, is_goal)?;
-        let loop_from = Some(witness.choices.len());
-        witness.push(automaton, &TimeEvent::Delay(step).into())?;
-        return Some(Counterexample {
-            choices: witness.choices,
-            loop_from,
-        });
-    }
-    let anchors: Vec<usize> = (0..ROUNDS)
-        .map(|it| stem.len() + it * cycle.len())
-        .collect();
-    clock_choices(automaton, &[stem, &cycle.repeat(ROUNDS)].concat())
-        .into_iter()
-        .find_map(|(path, clocks)| {
-            let (path, mut starts) = Accelerated {
-                path: &path,
-                loops,
-                anchors: &anchors,
-                is_goal,
-            }
-            .unroll(automaton, &clocks)?;
-            starts.push(path.len());
-            starts.windows(2).find_map(|round| {
-                let (stem, cycle) = path[..round[1]].split_at(round[0]);
-                accepts(automaton, cycle).then(|| {
-                    [step, 1]
-                        .into_iter()
-                        .find_map(|shortest| periodic(automaton, stem, cycle, &clocks, shortest))
-                })?
-            })
+    let rounds = cycle.repeat(ROUNDS);
+    let build = |automaton: &mut Automaton, stem: &[EdgeId], clocks: &Clocks| {
+        if cycle.is_empty() {
+            let mut witness = with_clocks(automaton, stem, clocks, loops, is_goal)?;
+            witness.loop_from = Some(witness.choices.len());
+            witness.push(automaton, &TimeEvent::Delay(step).into())?;
+            return Some(witness);
+        }
+        let accelerated = Accelerated {
+            path: &[stem, &rounds].concat(),
+            loops,
+            anchors: &Vec::from_iter((0..ROUNDS).map(|it| stem.len() + it * cycle.len())),
+            is_goal,
+        };
+        let (path, mut starts) = accelerated.unroll(automaton, clocks)?;
+        starts.push(path.len());
+        starts.windows(2).find_map(|round| {
+            let (stem, cycle) = path[..round[1]].split_at(round[0]);
+            accepts(automaton, cycle).then(|| {
+                [step, 1]
+                    .into_iter()
+                    .find_map(|shortest| periodic(automaton, stem, cycle, clocks, shortest))
+            })?
         })
+    };
+    let mut choices = clock_choices(automaton, &[stem, &rounds].concat()).into_iter();
+    choices.find_map(|(path, clocks)| {
+        let stem = &path[..stem.len()];
+        let found = build(automaton, stem, &clocks)?;
+        let shrunk = shrink::smallest(automaton, stem, &clocks, loops, is_goal, &build);
+        // The caller may know that the stem has the fewest faults.
+        let shrunk = shrunk.filter(|it| it.faults <= found.faults);
+        Some(shrink::better(&automaton.product, found, shrunk).into())
+    })
 }
 
 /// Looks for times at which an exact cycle repeats with a fixed period of at least `shortest`.
@@ -241,7 +317,7 @@ fn periodic(
     cycle: &[EdgeId],
     clocks: &Clocks,
     shortest: Nanos,
-) -> Option<Counterexample> {
+) -> Option<Witness> {
     let (path, length) = ([stem, &cycle.repeat(3)].concat(), cycle.len());
     let repeated = stem.len() + 1..=path.len() - length;
     let mut constraints = Constraints::of(automaton, &path, clocks, Loops::None);
@@ -264,16 +340,16 @@ fn periodic(
                 constraints.at_least(it, it + length, *period);
                 constraints.at_least(it + length, it, -period);
             }
-            let times = constraints.solve()?;
-            let mut witness = Witness::new(automaton);
+            let times = solve(automaton, &constraints)?;
+            let mut witness = Witness::new(automaton, clocks);
             witness.extend(automaton, stem, &times)?;
             for start in (stem.len()..path.len()).step_by(length) {
                 let (entry, loop_from) = (witness.end.clone(), Some(witness.choices.len()));
                 witness.extend(automaton, cycle, &times[start..])?;
                 if witness.end == entry && times[start + length] > times[start] {
-                    return Some(Counterexample {
-                        choices: witness.choices,
+                    return Some(Witness {
                         loop_from,
+                        ..witness
                     });
                 }
             }

@@ -13,6 +13,7 @@ use super::instance::actions;
 use super::run::{Executor, Fallible, Run};
 use super::state::{BlockedOperation, DeliveryStage, Message, Reply};
 use super::time::{Elapsed, ExpiredField, pass};
+use crate::exact_rates;
 
 pub(super) fn owners(program: &Program) -> Vec<ClockOwner> {
     let mut owners = Vec::new();
@@ -84,15 +85,15 @@ impl Run<'_> {
         let clocks = &self.program().adversary.clocks;
         let mut all_ahead = Vec::new();
         for (number, clock) in (0u8..).zip(&clocks.all) {
-            let phase = self.choose(clock.beats.len())?;
+            let phase = u8::try_from(self.choose(clock.beats.len())?).unwrap_or(0);
             let ahead = clock.ahead[self.choose(clock.ahead.len())?];
             let state = &mut self.state.clocks.all[usize::from(number)];
-            state.beat = u8::try_from(phase).unwrap_or(0);
+            state.beat = phase;
             state.ahead = ahead.into();
             all_ahead.push(ahead);
             self.emit(Observation::ClockSet {
                 clock: number,
-                rate: clock.beats[phase].rate,
+                rate: exact_rates::rate(clock, phase),
                 ahead: ahead.into(),
             });
         }

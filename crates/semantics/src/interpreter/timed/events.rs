@@ -6,6 +6,7 @@ use fencepost_language::program::timing::{Nanos, Timing};
 
 use super::timer::{handle, timer_of};
 use super::{Site, Timer};
+use crate::exact_rates;
 use crate::interpreter::clocks::owners;
 
 use crate::interpreter::run::Run;
@@ -26,7 +27,7 @@ pub enum TimeEvent {
 
 const RESERVED: u8 = u8::MAX;
 
-/// In a path, this choice plus `d` stands for a delay of `d` nanoseconds.
+/// In a path, this choice plus `d` stands for a delay of `d` nanoseconds, or for that event of [`exact_rates`].
 const FIRST_DELAY: usize = 1_000_000;
 
 /// Likewise for a repetition.
@@ -79,7 +80,7 @@ impl State {
     pub fn rates(&self, program: &Program) -> Vec<Rate> {
         let clocks = program.adversary.clocks.all.iter().zip(&self.clocks.all);
         clocks
-            .map(|(clock, state)| clock.beats[usize::from(state.beat)].rate)
+            .map(|(clock, state)| exact_rates::rate(clock, state.beat))
             .collect()
     }
 
@@ -169,7 +170,7 @@ impl State {
             Some(TimeEvent::Repeat(time)) => {
                 listed.iter().any(|it| it.duration() > 0) && self.has_time_to_repeat(program, time)
             }
-            _ => listed.contains(event),
+            _ => listed.contains(event) || exact_rates::number(program, listed, event).is_some(),
         }
     }
 }
@@ -179,6 +180,13 @@ impl Product {
     pub fn event(&self, node: &ProductState, choice: usize) -> Option<Event> {
         let events = self.events(node);
         events.get(choice).cloned().or_else(|| {
+            if !node.state.has_begun {
+                return exact_rates::event(
+                    &self.world.program,
+                    &events,
+                    choice.checked_sub(FIRST_DELAY)?,
+                );
+            }
             let delay = Event::from(match choice.checked_sub(FIRST_REPEAT) {
                 Some(time) => TimeEvent::Repeat(time.try_into().ok()?),
                 None => TimeEvent::Delay(choice.checked_sub(FIRST_DELAY)?.try_into().ok()?),
@@ -193,6 +201,10 @@ impl Product {
     pub fn choice(&self, node: &ProductState, event: &Event) -> Option<usize> {
         let events = self.events(node);
         events.iter().position(|it| it == event).or_else(|| {
+            if !node.state.has_begun {
+                return exact_rates::number(&self.world.program, &events, event)?
+                    .checked_add(FIRST_DELAY);
+            }
             let first = match event.as_time() {
                 Some(TimeEvent::Repeat(_)) => FIRST_REPEAT,
                 _ => FIRST_DELAY,

@@ -1,0 +1,108 @@
+//! First events of a timed program in which clocks do not drift, although their range of rates does not list 1.
+//!
+//! Like most delays, these events are enabled but not listed. A search needs only the ends of each range, and a
+//! counterexample should have only the drift that it needs.
+
+use fencepost_language::program::Program;
+use fencepost_language::program::clocks::{Clock, Rate};
+
+use crate::interpreter::Event;
+
+/// The choice, and the phase, of a clock that runs at the unlisted rate 1. No listed choice is this large.
+const EXACT: u8 = u8::MAX;
+
+/// The rate of a clock in a phase.
+#[must_use]
+pub fn rate(clock: &Clock, phase: u8) -> Rate {
+    match clock.beats.get(usize::from(phase)) {
+        Some(listed) => listed.rate,
+        None => Rate::TRUE,
+    }
+}
+
+/// Whether a clock's range of rates contains 1.
+#[must_use]
+pub fn can_be_exact(clock: &Clock) -> bool {
+    let rates = || clock.beats.iter().map(|it| it.rate);
+    rates().any(|it| it.own <= it.of) && rates().any(|it| it.own >= it.of)
+}
+
+/// The event with these rates, each of which is listed or 1. Only [`Event::Begin`] changes.
+#[must_use]
+pub fn with_rates(program: &Program, event: &Event, rates: &[Rate]) -> Event {
+    let mut event = event.clone();
+    for (clock, choice) in rate_choices(program, &mut event) {
+        let mut phases = (0..EXACT).zip(&program.adversary.clocks.all[clock].beats);
+        let listed = phases.find(|it| it.1.rate == rates[clock]);
+        *choice = listed.map_or(EXACT, |it| it.0);
+    }
+    event
+}
+
+/// The enabled events that are not listed, with the fewest drifting clocks first.
+pub fn unlisted(program: &Program, listed: Vec<Event>) -> impl Iterator<Item = Event> {
+    let first = listed.first().cloned();
+    let clocks = first.map_or(0, |mut it| optional_choices(program, &mut it).count());
+    let mut sets = Vec::from_iter(1..1_usize << clocks);
+    sets.sort_by_key(|it| it.count_zeros());
+    let count = listed.len();
+    let numbers = sets
+        .into_iter()
+        .flat_map(move |set| set * count..(set + 1) * count);
+    numbers.filter_map(move |it| event(program, &listed, it))
+}
+
+/// The unlisted event with a number. The number combines a set of exact clocks with the listed event in which those
+/// have their first rate.
+pub(crate) fn event(program: &Program, listed: &[Event], number: usize) -> Option<Event> {
+    let mut set = number.checked_div(listed.len()).filter(|it| *it > 0)?;
+    let mut event = listed[number % listed.len()].clone();
+    for choice in optional_choices(program, &mut event) {
+        if set & 1 == 1 {
+            *choice = (*choice == 0).then_some(EXACT)?;
+        }
+        set >>= 1;
+    }
+    (set == 0).then_some(event)
+}
+
+/// The inverse of [`event`].
+pub(crate) fn number(program: &Program, listed: &[Event], event: &Event) -> Option<usize> {
+    let (mut base, mut set) = (event.clone(), 0_usize);
+    for (bit, choice) in optional_choices(program, &mut base).enumerate() {
+        if *choice == EXACT {
+            (*choice, set) = (0, set | 1 << bit);
+        }
+    }
+    let index = listed.iter().position(|it| set > 0 && *it == base)?;
+    set.checked_mul(listed.len())?.checked_add(index)
+}
+
+/// The choices of an event that can be [`EXACT`].
+fn optional_choices<'a>(
+    program: &Program,
+    event: &'a mut Event,
+) -> impl Iterator<Item = &'a mut u8> {
+    let optional = rate_choices(program, event).into_iter().filter(|it| {
+        let clock = &program.adversary.clocks.all[it.0];
+        can_be_exact(clock) && clock.beats.iter().all(|it| it.rate != Rate::TRUE)
+    });
+    optional.map(|it| it.1)
+}
+
+/// Each choice of a rate, with its clock. The first event ends by choosing the rate and offset of each clock.
+fn rate_choices<'a>(program: &Program, event: &'a mut Event) -> Vec<(usize, &'a mut u8)> {
+    let (Event::Begin { choices }, Some(_)) = (event, &program.timing) else {
+        return Vec::new();
+    };
+    let (mut choices, mut found) = (choices.iter_mut(), Vec::new());
+    for (number, clock) in program.adversary.clocks.all.iter().enumerate().rev() {
+        if clock.ahead.len() > 1 {
+            choices.next_back();
+        }
+        if clock.beats.len() > 1 {
+            found.extend(choices.next_back().map(|it| (number, it)));
+        }
+    }
+    found
+}
