@@ -15,7 +15,7 @@ use tempfile::TempDir;
 
 use super::errors::plan_error;
 use super::invocation::{default_address, invocation};
-use super::model_args::{ModelArgs, one_model};
+use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
@@ -154,6 +154,7 @@ impl Explore {
         self.search.reject_hosts("explore")?;
         let mut session = self.search.session(Instant::now(), Some(revision))?;
         self.search.check_plan(&plan)?;
+        warn_about_limits(&plan.model);
         let check = session.check_one(plan)?;
         match check.model_error() {
             Some(error) => Err(CliError::InvalidInput(error.render(false))),

@@ -9,7 +9,7 @@ use fencepost_promela::Head;
 use fencepost_semantics::property::PropertyId;
 
 use super::errors::plan_error;
-use super::model_args::{ModelArgs, one_model};
+use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::{emit, emit_stderr};
 use super::property_arg::PropertyName;
 use super::{CliError, CliResult, write};
@@ -87,6 +87,7 @@ impl Export {
         let request = Request::new(file, &overrides, &self.property);
         let plan = request.plan(self.model_args.variant.as_deref());
         let plan = plan.map_err(plan_error)?;
+        warn_about_limits(&plan.model);
         let is_liveness = |id: &PropertyId| id.is_liveness(&plan.model.program);
         let selected = |query: &Query| PropertyId::selected_in(&query.model.program);
         let cannot_export = |id: PropertyId| {

@@ -3,11 +3,12 @@
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use fencepost_language::document::client::MAX_CLIENTS;
-use fencepost_loader::{CLIENT_COUNT, Fencing, ModelFile, Override};
+use fencepost_loader::{CLIENT_COUNT, Fencing, Model, ModelFile, Override, broken_limits};
 use fencepost_trace::escape::printable;
 
 use super::CliError;
 use super::errors::{spec_error, spec_errors};
+use super::output::emit_stderr;
 
 /// The key that `--fencing` sets. Long-form models map it to a parameter.
 const FENCING: &str = "resource.fencing";
@@ -122,6 +123,13 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
         .zip(&keys)
         .find(|(later, key)| keys[*later..].contains(key))?;
     Some(repeated.clone())
+}
+
+/// For the commands whose output has no place for warnings.
+pub(super) fn warn_about_limits(model: &Model) {
+    for it in broken_limits(model).iter().map(|it| &it.warning) {
+        emit_stderr(&printable(&format!("warning: {}:{}: {}", it.origin, it.line, it.message)));
+    }
 }
 
 pub(super) fn one_model(subcommand: &str, argument: &str) -> Result<ModelFile, CliError> {

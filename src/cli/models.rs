@@ -9,7 +9,7 @@ use fencepost_loader::ModelFile;
 use fencepost_semantics::property::Property;
 
 use super::errors::{spec_error, spec_errors};
-use super::model_args::{ModelArgs, one_model};
+use super::model_args::{ModelArgs, one_model, warn_about_limits};
 use super::output::emit;
 use super::{CliError, CliResult};
 use crate::catalogue;
@@ -108,6 +108,7 @@ impl Models {
             return file.expanded(variant, &overrides).map_err(spec_errors);
         }
         let model = file.model(variant, &overrides).map_err(spec_errors)?;
+        warn_about_limits(&model);
         let asked = Property::ALL
             .into_iter()
             .filter(|property| !property.is_about_loops() && model.not_asked(*property).is_none());

@@ -6,7 +6,7 @@ use fencepost_language::document::SpecError;
 use super::CliResult;
 use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
-use super::model_args::OverrideArgs;
+use super::model_args::{OverrideArgs, warn_about_limits};
 use super::output::{emit, painted, wants_color};
 use super::property_arg::PropertyName;
 use crate::PropertyId;
@@ -49,6 +49,7 @@ impl Run {
         let overrides = self.changes.overrides()?;
         let file = catalogue::resolve(&self.schedule).map_err(spec_errors)?;
         let mut execution = file.run(&overrides).map_err(spec_errors)?;
+        warn_about_limits(&execution.model);
         for &id in &self.property {
             let error = |title: String| SpecError::new(title).in_file(&file.model.origin);
             execution.model.check_name(id, error).map_err(spec_error)?;

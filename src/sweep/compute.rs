@@ -186,5 +186,6 @@ fn cell_row(row: &PropertyResult) -> CellRow {
         is_excused: is_note || row.is_warning(),
         warning: warning::of_row(row),
         is_rounded: !row.plan.model.rounded().is_empty(),
+        broken_limits: fencepost_loader::broken_limits(&row.plan.model).to_vec(),
     }
 }

@@ -1,7 +1,7 @@
 //! The result of a sweep: verdicts for each combination of axis values, and their classification for display.
 
 use fencepost_language::document::wording::grouped;
-use fencepost_loader::Fencing;
+use fencepost_loader::{BrokenLimit, Fencing, broken_limits};
 use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
 use indexmap::IndexMap;
@@ -23,6 +23,7 @@ pub(super) struct CellRow {
     pub warning: Option<String>,
     /// Whether a value of the cell's model is rounded.
     pub is_rounded: bool,
+    pub broken_limits: Vec<BrokenLimit>,
 }
 
 /// The verdicts on the built-in properties for one combination of axis values.
@@ -135,7 +136,7 @@ pub struct Grid {
     cells: Vec<Cell>,
     /// One for each checked property.
     pub(super) series: Vec<Series>,
-    /// The warnings about the format of the file, each with its number of cells.
+    /// The warnings about the format of the file and its limits, each with its number of cells.
     pub(super) warnings: IndexMap<String, usize>,
     /// The number of cells in which a value is rounded.
     pub(super) rounded: usize,
@@ -171,6 +172,11 @@ impl Grid {
         let is_rounded = |cell: &&Vec<CellRow>| cell.iter().any(|it| it.is_rounded);
         let rounded = rows.iter().filter(is_rounded).count();
         let mut warnings = IndexMap::new();
+        for limit in rows.iter().filter_map(|it| it.first()).flat_map(|it| &it.broken_limits) {
+            *warnings.entry(format!("the settings break {limit}")).or_default() += 1;
+        }
+        let mut code_warnings = plan.first.warnings().to_vec();
+        code_warnings.retain(|it| broken_limits(&plan.first).iter().all(|limit| limit.warning != *it));
         for warning in rows.into_iter().flatten().filter_map(|it| it.warning) {
             *warnings.entry(warning).or_default() += 1;
         }
@@ -191,7 +197,7 @@ impl Grid {
             series,
             warnings,
             rounded,
-            code_warnings: plan.first.warnings().to_vec(),
+            code_warnings,
             cells,
         }
     }

@@ -94,6 +94,7 @@ impl ModelBuilder {
             }
             let (rounded, mut warnings) = remarks::worded(&remarks, &read.sources);
             warnings.extend(remarks::about_annotations(&program, &read.sources));
+            warnings.extend(read.broken_limits.iter().map(|it| it.warning.clone()));
             (program, rounded, warnings)
         });
         match program {
@@ -101,6 +102,7 @@ impl ModelBuilder {
                 clocks: read.clocks(),
                 rounded: [read.times.rounded, rounded].concat(),
                 warnings,
+                broken_limits: read.broken_limits,
                 bounds: [read.bounds, program.assumptions()].concat(),
                 program: Arc::new(program),
                 sources: read.sources.into(),

@@ -1,5 +1,7 @@
 //! Recursive-descent evaluator for arithmetic in TOML values: `quorum = "wait-for + 1"`.
 
+use std::collections::BTreeSet;
+
 use fencepost_language::document::SpecError;
 use fencepost_language::document::amount::Amount;
 use fencepost_language::document::characters::with_plain_spaces;
@@ -18,6 +20,8 @@ pub(super) struct EvalError {
 }
 
 const MAX_DEPTH: usize = 32;
+
+const COMPARISONS: [&str; 5] = ["<", "<=", "=", ">=", ">"];
 
 /// Evaluates a number, or an expression in a string.
 pub(super) fn field(field: &Field<'_>, parameters: &mut [Parameter]) -> Result<Amount, SpecError> {
@@ -39,16 +43,82 @@ fn expression(text: &str, parameters: &mut [Parameter]) -> Result<Amount, EvalEr
     if text.trim().starts_with('-') && duration::has_unit(text) {
         return literal(text);
     }
-    let tokens = tokens(text)?;
-    let mut evaluator = Evaluator {
-        tokens: &tokens,
-        parameters,
-        depth: 0,
-    };
+    evaluate(&tokens(text)?, parameters, Amount::apply)
+}
+
+/// Applies `+`, `-`, `*` or `/`.
+type Arithmetic = fn(Amount, &str, Amount) -> Result<Amount, String>;
+
+fn evaluate(tokens: &[String], parameters: &mut [Parameter], apply: Arithmetic) -> Result<Amount, EvalError> {
+    let mut evaluator = Evaluator { tokens, parameters, apply, depth: 0 };
     let value = evaluator.sum()?;
     match evaluator.tokens.first() {
         None => Ok(value),
         Some(token) => Err(error(format!("{} is out of place", quoted(token)))),
+    }
+}
+
+/// A chain of comparisons, such as `2 * tick <= session <= 20 * tick`.
+pub(super) struct Relation<'a> {
+    /// The tokens of each expression.
+    sides: Vec<Vec<String>>,
+    signs: Vec<&'a str>,
+}
+
+impl<'a> Relation<'a> {
+    /// Checks the syntax and the names, but not the units, which differ between configurations.
+    pub(super) fn parse(text: &'a str, parameters: &[Parameter]) -> Result<Self, EvalError> {
+        let (mut sides, mut signs, mut rest) = (Vec::new(), Vec::new(), text);
+        while let Some(start) = rest.find(['<', '>', '=']) {
+            let after = rest[start..].trim_start_matches(['<', '>', '=']);
+            sides.push(tokens(&rest[..start])?);
+            signs.push(&rest[start..rest.len() - after.len()]);
+            rest = after;
+        }
+        sides.push(tokens(rest)?);
+        if signs.is_empty() || signs.iter().any(|it| !COMPARISONS.contains(it)) {
+            return Err(EvalError {
+                what: format!("expected a comparison with {}", listed(COMPARISONS, "or")),
+                help: Some("write a rule such as `10s <= ttl <= 1h` or `2 * heartbeat < ttl`".into()),
+            });
+        }
+        // A comparison alone is no use of a parameter.
+        let mut parameters = parameters.to_vec();
+        for side in &sides {
+            evaluate(side, &mut parameters, |left, _, _| Ok(left))?;
+        }
+        let relation = Relation { sides, signs };
+        if relation.parameters().next().is_none() {
+            return Err(error("it names no parameter"));
+        }
+        Ok(relation)
+    }
+
+    /// The names in it, each once.
+    pub(super) fn parameters(&self) -> impl Iterator<Item = &str> {
+        let tokens = self.sides.iter().flatten().map(String::as_str);
+        BTreeSet::from_iter(tokens.filter(|it| it.starts_with(char::is_alphabetic))).into_iter()
+    }
+
+    pub(super) fn has_duration(&self) -> bool {
+        let mut tokens = self.sides.iter().flatten();
+        tokens.any(|it| duration::parse(it).is_ok() && duration::has_unit(it))
+    }
+
+    pub(super) fn holds(&self, parameters: &mut [Parameter]) -> Result<bool, EvalError> {
+        let mut holds = true;
+        for (sides, sign) in self.sides.windows(2).zip(&self.signs) {
+            let left = evaluate(&sides[0], parameters, Amount::apply)?;
+            let right = evaluate(&sides[1], parameters, Amount::apply)?;
+            let difference = left.apply("-", right);
+            let difference = difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;
+            holds &= sign.contains(match difference.magnitude().terms().0 {
+                ..0 => '<',
+                0 => '=',
+                1.. => '>',
+            });
+        }
+        Ok(holds)
     }
 }
 
@@ -119,6 +189,7 @@ fn word(characters: &[char]) -> usize {
 struct Evaluator<'a> {
     tokens: &'a [String],
     parameters: &'a mut [Parameter],
+    apply: Arithmetic,
     depth: usize,
 }
 
@@ -126,7 +197,7 @@ impl Evaluator<'_> {
     fn sum(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.product()?;
         while let Some(sign) = self.next_of(&["+", "-"]) {
-            value = value.apply(&sign, self.product()?).map_err(error)?;
+            value = (self.apply)(value, &sign, self.product()?).map_err(error)?;
         }
         Ok(value)
     }
@@ -134,7 +205,7 @@ impl Evaluator<'_> {
     fn product(&mut self) -> Result<Amount, EvalError> {
         let mut value = self.atom()?;
         while let Some(sign) = self.next_of(&["*", "/"]) {
-            value = value.apply(&sign, self.atom()?).map_err(error)?;
+            value = (self.apply)(value, &sign, self.atom()?).map_err(error)?;
         }
         Ok(value)
     }

@@ -45,6 +45,22 @@ pub(super) const TOP: &[Key] = &[
     key("fair-polling", "true")
         .about("For `starvation`, assume that a poller eventually wins a lock that is free infinitely often.")
         .takes(boolean),
+    key("limit", "[[limit]]")
+        .about("The values that the real system accepts for the parameters.")
+        .takes(|| array(table(LIMIT, &["rule"]))),
+];
+
+/// Keys of a `[[limit]]`.
+pub(super) const LIMIT: &[Key] = &[
+    key("rule", r#""10s <= ttl <= 1h""#)
+        .about("A comparison of parameters and constants, with `<`, `<=`, `=`, `>=` or `>`.")
+        .takes(words),
+    key("reason", r#""the server rejects any other TTL""#)
+        .about("What the real system does beyond the limit.")
+        .takes(words),
+    key("when", r#""keep-alive""#)
+        .about("A parameter that must be `true` for the limit to apply.")
+        .takes(words),
 ];
 
 const TABLES: &[Key] = &[

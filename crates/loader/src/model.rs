@@ -8,6 +8,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertySet};
 use super::code::Source;
 use super::fencing::Fencing;
 use super::file_format::FileFormat;
+use super::long::BrokenLimit;
 use super::remarks::Warning;
 use super::short::shape::{Arrival, Short};
 
@@ -28,6 +29,7 @@ pub struct Model {
     pub(super) clocks: Vec<String>,
     pub(super) rounded: Vec<String>,
     pub(super) warnings: Vec<Warning>,
+    pub(super) broken_limits: Vec<BrokenLimit>,
     pub(super) short: Option<Arc<Short>>,
     /// The numeric settings of a long form.
     pub(super) set: Vec<(String, u16)>,
@@ -50,6 +52,12 @@ pub(super) enum Required {
     Default(Option<Fencing>),
 }
 
+/// The limits of the real system that the parameters of a model do not meet.
+#[must_use]
+pub fn broken_limits(model: &Model) -> &[BrokenLimit] {
+    &model.broken_limits
+}
+
 impl Model {
     /// Whether the property was asked of this model when its file format was current.
     pub fn format_asks(&self, property: Property) -> bool {
@@ -70,7 +78,7 @@ impl Model {
         &self.rounded
     }
 
-    /// The warnings about its code.
+    /// The warnings about its code, and about parameters beyond their limits.
     #[must_use]
     pub fn warnings(&self) -> &[Warning] {
         &self.warnings

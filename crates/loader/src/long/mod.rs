@@ -9,6 +9,7 @@ mod broken;
 mod client;
 mod clock;
 mod delivery;
+mod limit;
 mod network;
 mod parameter;
 mod partition;
@@ -29,6 +30,7 @@ use crate::directory::Directory;
 use crate::fencing::Fencing;
 use crate::times::Times;
 use broken::Broken;
+pub use limit::BrokenLimit;
 use reader::Reader;
 
 /// The resolver's input, with locations and descriptions for reports.
@@ -49,6 +51,7 @@ pub(super) struct LongForm {
     /// The fencing rule of the only library component that has one.
     pub library_rule: Option<Fencing>,
     pub fair_polling: bool,
+    pub broken_limits: Vec<BrokenLimit>,
     pub broken: Broken,
 }
 
@@ -82,6 +85,7 @@ pub(super) fn read(
     let mut bounds = Vec::new();
     let mut has_invalid_durations = false;
     let mut properties = Vec::new();
+    let mut broken_limits = Vec::new();
     let mut fair_polling = false;
     if let Some(fields) = reader.fields("", root, &keys::model()) {
         bounds = reader.front_matter(&fields);
@@ -100,6 +104,7 @@ pub(super) fn read(
         network::read(&mut reader, &fields);
         clock::read(&mut reader, &fields);
         properties = property::read_all(&mut reader, &fields);
+        broken_limits = limit::read_all(&mut reader, &fields);
     }
     reader.broken.report(&reader.decl, reader.errors);
     bounds.extend(bounds::of(&reader.decl.adversary, &reader.times));
@@ -109,7 +114,7 @@ pub(super) fn read(
         library_rule: reader.library_rule(),
         line: summary::line(&reader.decl, &reader.times),
         fair_polling,
-
+        broken_limits,
         decl: reader.decl,
         times: reader.times,
         has_invalid_durations,
