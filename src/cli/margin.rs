@@ -19,7 +19,8 @@ use crate::report::sanitise::Sanitised;
 /// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
 /// the upper bound of a pause, a delay or a partition, the result covers every value. For other keys,
 /// it covers the values that were checked. The configuration as it stands is checked too. With real
-/// durations, it also prints the inequality under which the counterexample is possible.
+/// durations, it also prints the inequality that decides the violation. If no value is safe, it names the
+/// faults that cause that, and settings that prevent it.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost margin pause-against-lease pause
@@ -91,6 +92,7 @@ impl Margin {
         if let Some(target) = target {
             found.tolerate(target, check)?;
         }
+        found.explain(&mut |plan, zones| session.check_within(plan, zones))?;
         let options = ReportOptions {
             color: wants_color(),
             invocation: invocation(),

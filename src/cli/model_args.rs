@@ -128,7 +128,10 @@ fn duplicate_key(overrides: &[Override]) -> Option<String> {
 /// For the commands whose output has no place for warnings.
 pub(super) fn warn_about_limits(model: &Model) {
     for it in broken_limits(model).iter().map(|it| &it.warning) {
-        emit_stderr(&printable(&format!("warning: {}:{}: {}", it.origin, it.line, it.message)));
+        emit_stderr(&printable(&format!(
+            "warning: {}:{}: {}",
+            it.origin, it.line, it.message
+        )));
     }
 }
 

@@ -110,6 +110,20 @@ impl Session {
             .run_one(plan, |query, limits| self.backend.answer(query, limits))
     }
 
+    /// Like [`Session::check_one`], but each search also stops beyond this many states.
+    pub(super) fn check_within(
+        &mut self,
+        plan: CheckPlan,
+        states: usize,
+    ) -> Result<CheckResult, CliError> {
+        self.budget.run_one(plan, |query, limits| {
+            let mut limits = limits.clone();
+            let most = limits.spent.states.saturating_add(states);
+            limits.states = Some(limits.states.map_or(most, |it| it.min(most)));
+            self.backend.answer(query, &limits)
+        })
+    }
+
     /// Whether another process of the cluster has the results.
     pub(super) fn is_worker(&self) -> bool {
         matches!(&self.backend, Backend::Cluster(_, session) if !session.reports())

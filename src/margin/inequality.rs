@@ -1,12 +1,10 @@
 //! The condition on durations under which a counterexample is possible.
 
-use std::fmt;
-
-use fencepost_language::document::duration;
 use fencepost_language::document::fraction::Fraction;
-use fencepost_language::document::wording::counted;
 use fencepost_language::program::timing::STEP_KEY;
 use fencepost_semantics::property::Property;
+
+use super::schedule::Threshold;
 
 pub(super) const PAUSE_KEY: &str = "adversary.pauses.length";
 
@@ -19,7 +17,7 @@ pub(super) enum Reason {
 }
 
 /// The sum of the terms is at least 0, or above 0 if it is strict.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Inequality {
     pub(super) property: Property,
     pub(super) terms: Vec<Term>,
@@ -31,8 +29,9 @@ pub(super) struct Inequality {
 pub(super) struct Term {
     /// `None` for a constant.
     pub(super) key: Option<String>,
-    pub(super) coefficient: Fraction,
-    /// The parts of the coefficient that come from clocks of different rates, which are written apart.
+    /// The coefficient if no clock drifted.
+    pub(super) nominal: Fraction,
+    /// The parts of the coefficient that come from clocks of different rates.
     pub(super) by_rate: Vec<Fraction>,
     /// The duration in the counterexample.
     pub(super) value: i64,
@@ -40,112 +39,85 @@ pub(super) struct Term {
     pub(super) unit: i64,
 }
 
+pub(super) fn scaled(value: i64, factor: Fraction) -> i128 {
+    let (numerator, denominator) = factor.terms();
+    i128::from(value) * i128::from(numerator) / i128::from(denominator)
+}
+
+/// `None` if it overflows.
+fn total(parts: &[Fraction]) -> Option<Fraction> {
+    parts.iter().copied().try_fold(0.into(), Fraction::plus)
+}
+
 impl Term {
-    /// 1 on the left side, and -1 on the right.
-    pub(super) fn sign(&self) -> i64 {
-        self.coefficient.terms().0.signum()
+    /// Positive on the left side, and negative on the right.
+    pub(super) fn coefficient(&self) -> Fraction {
+        total(&self.by_rate).expect("`Inequality::new` rejects an overflow")
+    }
+
+    /// Its share of the sum.
+    pub(super) fn amount(&self) -> i128 {
+        scaled(self.value, self.coefficient())
     }
 
     fn has_key(&self, key: &str) -> bool {
         self.key.as_deref() == Some(key)
     }
-
-    fn at(&self, value: i64) -> i128 {
-        let (numerator, denominator) = self.coefficient.terms();
-        i128::from(value) * i128::from(numerator) / i128::from(denominator)
-    }
-
-    fn parts(&self) -> impl Iterator<Item = Term> {
-        self.by_rate.iter().map(|it| Term {
-            coefficient: *it,
-            ..self.clone()
-        })
-    }
-
-    fn in_names(&self) -> String {
-        match (self.key.as_deref(), self.coefficient.whole()) {
-            (Some(STEP_KEY), Some(count)) => counted(count.abs(), "step"),
-            (Some(PAUSE_KEY), _) => self.multiple_of("pause"),
-            (Some(key), _) => self.multiple_of(key),
-            (None, _) => self.in_values(),
-        }
-    }
-
-    fn in_values(&self) -> String {
-        self.multiple_of(&duration::format(self.value))
-    }
-
-    fn multiple_of(&self, operand: &str) -> String {
-        let (numerator, denominator) = self.coefficient.terms();
-        let inverse = Fraction::from(self.sign()).over(self.coefficient);
-        match (
-            numerator.abs(),
-            denominator,
-            inverse.filter(|it| it.ppm().is_some()),
-        ) {
-            (1, 1, _) => operand.to_owned(),
-            (factor, 1, _) => format!("{factor} * {operand}"),
-            (1, _, Some(divisor)) | (_, 9.., Some(divisor)) => format!("{operand} / {divisor}"),
-            (factor, divisor, _) => format!("{factor} * {operand} / {divisor}"),
-        }
-    }
 }
 
 impl Inequality {
-    /// Puts the pause first, the steps last, and the other terms in order of size.
-    pub(super) fn new(property: Property, mut terms: Vec<Term>, is_strict: bool) -> Inequality {
-        terms.retain(|it| it.sign() != 0);
+    /// Puts the pause first, the steps last, and the other terms in order of size. `None` if a coefficient overflows.
+    pub(super) fn new(
+        property: Property,
+        mut terms: Vec<Term>,
+        is_strict: bool,
+    ) -> Option<Inequality> {
+        terms
+            .iter()
+            .try_for_each(|it| total(&it.by_rate).map(drop))?;
+        terms.retain(|it| it.coefficient() != 0.into());
         terms.sort_by_key(|it| {
             (
                 !it.has_key(PAUSE_KEY),
                 it.has_key(STEP_KEY),
-                -it.at(it.value).abs(),
+                -it.amount().abs(),
             )
         });
-        Inequality {
+        Some(Inequality {
             property,
             terms,
             is_strict,
+        })
+    }
+
+    pub(super) fn sum(&self) -> i128 {
+        self.terms.iter().map(Term::amount).sum()
+    }
+
+    pub(super) fn with_value(&self, key: &str, value: i64) -> Inequality {
+        let mut changed = self.clone();
+        for term in changed.terms.iter_mut().filter(|it| it.has_key(key)) {
+            term.value = value - value % term.unit;
         }
+        changed
     }
 
-    /// The value of a key at which both sides are equal, once another key has a new value.
-    pub(super) fn solve(&self, key: &str, (changed, new): (&str, i64)) -> Option<i64> {
-        let (numerator, denominator) = self
-            .terms
-            .iter()
-            .find(|it| it.has_key(key))?
-            .coefficient
-            .terms();
-        let others = self.terms.iter().filter(|it| !it.has_key(key));
-        let sum: i128 = others
-            .map(|it| it.at(if it.has_key(changed) { new } else { it.value }))
-            .sum();
-        (-sum * i128::from(denominator) / i128::from(numerator))
-            .try_into()
-            .ok()
-    }
-
-    /// With the counterexample's durations in place of the names.
-    pub(super) fn in_values(&self) -> String {
-        self.written(Term::in_values)
-    }
-
-    fn written(&self, term: fn(&Term) -> String) -> String {
-        let [left, right] = [1, -1].map(|sign| {
-            let parts = self.terms.iter().flat_map(Term::parts);
-            let sum = parts
-                .filter(|it| it.sign() == sign)
-                .map(|it| term(&it))
-                .reduce(|sum, it| format!("{sum} + {it}"));
-            sum.unwrap_or_else(|| "0".to_owned())
-        });
-        format!("{left} {} {right}", if self.is_strict { ">" } else { ">=" })
-    }
-}
-
-impl fmt::Display for Inequality {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.written(Term::in_names))
+    /// For each key, the value at which both sides are equal. Those to raise come first.
+    pub(super) fn thresholds(&self) -> Vec<Threshold> {
+        let solve = |term: &Term| {
+            let inverse = Fraction::from(1).over(term.coefficient())?;
+            let last = scaled((term.amount() - self.sum()).try_into().ok()?, inverse);
+            Some(Threshold {
+                key: term.key.clone()?,
+                value: term.value,
+                unit: term.unit,
+                direction: -inverse.terms().0.signum(),
+                last: last.try_into().ok()?,
+                inequality: self.clone(),
+            })
+        };
+        let mut all = Vec::from_iter(self.terms.iter().filter_map(solve));
+        all.sort_by_key(|it| -it.direction);
+        all
     }
 }

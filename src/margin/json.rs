@@ -4,7 +4,8 @@ use fencepost_loader::Override;
 use serde_json::{Value, json};
 
 use super::inequality::{Reason, Term};
-use super::{Margin, Verdict};
+use super::remedy::Remedies;
+use super::{Margin, Plan, Verdict};
 use crate::check::CheckResult;
 use crate::report::{self, Invocation};
 
@@ -16,6 +17,10 @@ const FORMAT: u32 = 1;
 /// # Errors
 /// If JSON serialisation fails.
 pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_json::Error> {
+    serde_json::to_string_pretty(&report(margin, invocation)?).map(|text| text + "\n")
+}
+
+fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value> {
     let (plan, key) = (&margin.plan, &margin.plan.tunable);
     let intervals = margin
         .intervals()
@@ -24,11 +29,7 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
     let points = margin.points.keys().map(|&value| {
         json!({ "value": value, "verdict": margin.verdict(value).word(), "vacuous": margin.is_vacuous(value) })
     });
-    let view = |check: &CheckResult| {
-        let checks = std::slice::from_ref(check);
-        let text = report::formats::json::report(checks, check.conclusion(), invocation)?;
-        serde_json::from_str::<Value>(&text)
-    };
+    let view = |check| view(check, invocation);
     let edge = match margin.shown() {
         Some((value, [check])) => json!({ "value": value, "check": view(check)? }),
         _ => Value::Null,
@@ -38,34 +39,25 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         None => Value::Null,
     };
     let mut tolerate = Value::Null;
-    if let Some(remedies) = &margin.remedies {
-        let (mut suggestions, mut rejected) = (Vec::new(), Vec::new());
-        for it in &remedies.attempts {
-            let list = if it.is_proved() {
-                &mut suggestions
-            } else {
-                &mut rejected
-            };
-            list.push(json!({
-                "key": it.key,
-                "value": it.value,
-                "set": it.setting(),
-                "verdict": Verdict::reported(&it.check).word(),
-                "check": it.is_proved().then(|| view(&it.check)).transpose()?,
-            }));
-        }
-        let any_pause = margin
+    if let Some(it) = &margin.tolerance {
+        let any_pause = plan
             .variant_for_any_pause()
             .map(|it| json!({ "variant": it.0.name, "property": it.1.name() }));
-        tolerate = json!({
-            "value": remedies.value,
-            "verdict": Verdict::reported(&remedies.unchanged).word(),
-            "suggestions": suggestions,
-            "rejected": rejected,
-            "any_pause": any_pause,
-        });
+        tolerate = remedies(&it.remedies, invocation)?;
+        tolerate["value"] = json!(it.value);
+        tolerate["verdict"] = json!(Verdict::reported(&it.unchanged).word());
+        tolerate["any_pause"] = json!(any_pause);
     }
-    let report = json!({
+    let cause = match &margin.cause {
+        Some(it) => json!({
+            "value": it.value,
+            "property": it.property.name(),
+            "faults": Value::from_iter(it.faults.iter().map(|it| it.key.as_str())),
+            "remedies": it.remedies.as_ref().map(|it| remedies(it, invocation)).transpose()?,
+        }),
+        None => Value::Null,
+    };
+    Ok(json!({
         "format": FORMAT,
         "fencepost": env!("CARGO_PKG_VERSION"),
         "exit_code": margin.conclusion().exit_code(),
@@ -85,19 +77,66 @@ pub fn json(margin: &Margin, invocation: &Invocation) -> Result<String, serde_js
         "intervals": Value::from_iter(intervals),
         "points": Value::from_iter(points),
         "edge": edge,
-        "reason": margin.reason.as_ref().map(reason),
+        "reason": margin.reason.as_ref().map(|it| reason(it, plan)),
+        "cause": cause,
+        "data": margin.data.as_ref().map(|it| report(it, invocation)).transpose()?,
         "tolerate": tolerate,
         "as_configured": as_configured,
         "warnings": Value::from_iter(margin.warnings()),
-    });
-    serde_json::to_string_pretty(&report).map(|text| text + "\n")
+    }))
 }
 
-fn reason(reason: &Reason) -> Value {
+fn view(check: &CheckResult, invocation: &Invocation) -> serde_json::Result<Value> {
+    let checks = std::slice::from_ref(check);
+    serde_json::from_str(&report::formats::json::report(
+        checks,
+        check.conclusion(),
+        invocation,
+    )?)
+}
+
+fn remedies(remedies: &Remedies, invocation: &Invocation) -> serde_json::Result<Value> {
+    let (mut suggestions, mut rejected, mut alternatives) = (Vec::new(), Vec::new(), Vec::new());
+    for it in &remedies.attempts {
+        let check = it
+            .is_proved()
+            .then(|| view(&it.check, invocation))
+            .transpose()?;
+        let verdict = Verdict::reported(&it.check).word();
+        let Some((value, threshold)) = &it.duration else {
+            alternatives.push(json!({ "variant": it.variant, "set": it.settings, "verdict": verdict, "check": check }));
+            continue;
+        };
+        let list = if it.is_proved() {
+            &mut suggestions
+        } else {
+            &mut rejected
+        };
+        list.push(json!({
+            "key": threshold.key,
+            "value": value,
+            "set": it.settings[0],
+            "verdict": verdict,
+            "check": check,
+        }));
+    }
+    let forbidden = remedies.forbidden.iter();
+    let forbidden =
+        forbidden.map(|(set, it)| json!({ "set": set, "rule": it.rule, "reason": it.reason }));
+    Ok(json!({
+        "suggestions": suggestions,
+        "rejected": rejected,
+        "alternatives": alternatives,
+        "beyond_limits": Value::from_iter(forbidden),
+        "incomplete": remedies.is_incomplete,
+    }))
+}
+
+fn reason(reason: &Reason, plan: &Plan) -> Value {
     let term = |it: &Term| {
         json!({
             "key": it.key,
-            "coefficient": it.coefficient.terms(),
+            "coefficient": it.coefficient().terms(),
             "value": it.value,
             "multiple_of": it.unit,
         })
@@ -107,7 +146,8 @@ fn reason(reason: &Reason) -> Value {
         Reason::Timing(it) => json!({
             "property": it.property.name(),
             "inequality": {
-                "text": it.to_string(),
+                "text": it.exact(),
+                "simplified": it.simplified(plan).in_names,
                 "strict": it.is_strict,
                 "terms": Value::from_iter(it.terms.iter().map(term)),
             },

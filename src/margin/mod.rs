@@ -1,21 +1,30 @@
 //! Margins: the values of one key at which a configuration's verdict changes. Each value is an ordinary check,
 //! unless the proof of a shorter pause extends to it.
 
+mod adjustment;
+mod advice;
 mod bisect;
 mod checks;
 mod cycle;
+mod explain;
 mod extension;
+mod faults;
 mod inequality;
 mod json;
+mod notation;
 mod plan;
 mod released;
 mod remedy;
 mod schedule;
+mod switches;
 mod text;
+mod tolerate;
+mod trials;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::document::wording::counted;
+use fencepost_loader::{BrokenLimit, broken_limits};
 use fencepost_search::Limit;
 use indexmap::IndexSet;
 
@@ -24,12 +33,12 @@ use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
 use checks::Checks;
+use explain::Cause;
 use inequality::Reason;
 pub use json::json;
 pub use plan::{Plan, Target};
-use remedy::Remedies;
-use schedule::Schedule;
 pub use text::text;
+use tolerate::Tolerance;
 
 /// The result of a margin search.
 #[derive(Debug)]
@@ -46,7 +55,10 @@ pub struct Margin<'a> {
     as_configured: Option<CheckResult>,
     /// What makes the reported counterexample possible.
     reason: Option<Reason>,
-    remedies: Option<Remedies>,
+    cause: Option<Cause>,
+    /// The margin for harm to the data alone, if the reported violation says nothing about that.
+    data: Option<Box<Margin<'a>>>,
+    tolerance: Option<Tolerance>,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -95,11 +107,22 @@ impl<'a> Plan<'a> {
             plan: self,
             range,
             reason: None,
-            remedies: None,
+            cause: None,
+            data: None,
+            tolerance: None,
         };
-        margin.reason = margin.find_reason();
+        margin.reason = margin.reason_at_edge();
         Ok(margin)
     }
+}
+
+/// The failure that the check's report shows first.
+fn first_failure(check: &CheckResult) -> Option<&PropertyResult> {
+    check.rows_by_weight().find(|it| it.status.is_failure())
+}
+
+fn limit_warning(limit: &BrokenLimit) -> String {
+    format!("the settings break {limit}")
 }
 
 impl Verdict {
@@ -137,7 +160,7 @@ impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        let target = self.remedies.as_ref().map(|it| &it.unchanged);
+        let target = self.tolerance.as_ref().map(|it| &it.unchanged);
         if self.has_model_error() {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
@@ -204,19 +227,15 @@ impl Margin<'_> {
     }
 
     fn cut_off(&self) -> Option<Limit> {
-        let further = self.remedies.iter().flat_map(Remedies::checks);
+        let further = self.tolerance.iter().flat_map(Tolerance::checks);
         self.all_checks()
             .chain(further)
             .find_map(CheckResult::cut_off)
     }
 
-    fn find_reason(&self) -> Option<Reason> {
-        let (value, checks) = self.shown()?;
-        let check = self.unexplained_check().or(checks.first())?;
-        let safe = self
-            .values(Verdict::Safe)
-            .min_by_key(|it| it.abs_diff(value));
-        Schedule::of(&self.plan, check)?.reason(if safe > Some(value) { 1 } else { -1 })
+    /// The check that the text report shows.
+    fn shown_check(&self) -> Option<&CheckResult> {
+        self.unexplained_check().or_else(|| self.shown()?.1.first())
     }
 
     fn values(&self, verdict: Verdict) -> impl Iterator<Item = i64> {
@@ -279,10 +298,15 @@ impl Margin<'_> {
         names.into_iter().collect()
     }
 
-    /// The warnings about the format of the file, from all checks.
+    /// The warnings about the format of the file and its limits, from all checks.
     fn warnings(&self) -> IndexSet<String> {
         let rows = self.all_checks().flat_map(CheckResult::rows);
-        rows.filter_map(warning::of_row).collect()
+        let limits = self
+            .all_checks()
+            .flat_map(|it| broken_limits(&it.plan.model));
+        rows.filter_map(warning::of_row)
+            .chain(limits.map(limit_warning))
+            .collect()
     }
 
     /// Whether a value is safe only because nothing happens that the properties are about.

@@ -2,6 +2,7 @@
 
 use fencepost_language::document::duration;
 use fencepost_language::document::fraction::Fraction;
+use fencepost_language::program::timing::STEP_KEY;
 use fencepost_loader::{ModelFile, Override, SpecError, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -24,7 +25,7 @@ pub struct Plan<'a> {
     pub(super) tunable: Tunable,
     /// Whether a violation persists at all larger values, by construction.
     pub(super) is_monotone: bool,
-    by_name: &'a [PropertyId],
+    pub(super) by_name: Vec<PropertyId>,
 }
 
 impl<'a> Plan<'a> {
@@ -56,7 +57,7 @@ impl<'a> Plan<'a> {
             overrides,
             is_monotone: tunable.is_upper_bound(),
             tunable,
-            by_name,
+            by_name: by_name.to_vec(),
         };
         // More executions can repair a goal.
         let mut checked = plan
@@ -65,6 +66,26 @@ impl<'a> Plan<'a> {
             .flat_map(|it| it.properties);
         plan.is_monotone &= !checked.any(|id| id.is_goal(&model.program));
         Ok(plan)
+    }
+
+    pub(super) fn of_properties(&self, by_name: Vec<PropertyId>) -> Plan<'a> {
+        Plan {
+            by_name,
+            tunable: self.tunable.clone(),
+            ..*self
+        }
+    }
+
+    pub(super) fn of_variant(&self, variant: Option<&'a str>) -> Plan<'a> {
+        Plan {
+            variant,
+            ..self.of_properties(self.by_name.clone())
+        }
+    }
+
+    /// Whether a remedy may change a key.
+    pub(super) fn is_setting(&self, key: &str) -> bool {
+        is_of_system(key) && key != self.tunable.key
     }
 
     /// Parses `--from`, `--to` and `--resolution`.
@@ -194,7 +215,7 @@ impl<'a> Plan<'a> {
         check: Option<CheckPlan>,
     ) -> Result<(), RequestError> {
         if !self.by_name.is_empty() {
-            Request::new(self.file, &self.tunable.overrides(value), self.by_name)
+            Request::new(self.file, &self.tunable.overrides(value), &self.by_name)
                 .plan(self.variant)?;
         }
         if check.is_none() {
@@ -231,17 +252,46 @@ impl<'a> Plan<'a> {
         }
     }
 
-    fn check_with(&self, overrides: &[Override]) -> Result<Option<CheckPlan>, RequestError> {
+    /// The check of the margin's properties.
+    pub(super) fn check_with(
+        &self,
+        overrides: &[Override],
+    ) -> Result<Option<CheckPlan>, RequestError> {
+        self.check_of(overrides, &self.by_name)
+    }
+
+    pub(super) fn check_of(
+        &self,
+        overrides: &[Override],
+        by_name: &[PropertyId],
+    ) -> Result<Option<CheckPlan>, RequestError> {
         let plan = |ids: &[PropertyId]| Request::new(self.file, overrides, ids).plan(self.variant);
         let mut whole = plan(&[])?;
-        if self.by_name.is_empty() {
+        if by_name.is_empty() {
             whole.properties = required_by_default(&whole);
             return Ok((!whole.properties.is_empty()).then_some(whole));
         }
-        let mut ids = self.by_name.to_vec();
+        let mut ids = by_name.to_vec();
         ids.retain(|id| whole.model.why_inapplicable(*id).is_none());
         (!ids.is_empty()).then(|| plan(&ids)).transpose()
     }
+}
+
+/// Whether a key belongs to the system, and not to its environment.
+pub(super) fn is_of_system(key: &str) -> bool {
+    let is_fault = matches!(
+        key.split_once('.'),
+        Some(("adversary" | "network" | "clock", _))
+    );
+    !is_fault && key != STEP_KEY
+}
+
+/// The overrides, with this one in place of any other of its key.
+pub(super) fn with_setting(overrides: &[Override], setting: Override) -> Vec<Override> {
+    let mut all = overrides.to_vec();
+    all.retain(|it| it.key() != setting.key());
+    all.push(setting);
+    all
 }
 
 fn required_by_default(plan: &CheckPlan) -> Vec<PropertyId> {

@@ -1,213 +1,289 @@
-//! `--tolerate`: settings that make one value of the key safe. Inequalities propose them, and ordinary checks decide.
+//! Looks for settings with which a violated configuration is safe. Counterexamples propose them, and ordinary checks decide.
+
+use std::collections::VecDeque;
 
 use fencepost_language::document::duration;
-use fencepost_language::program::timing::STEP_KEY;
-use fencepost_loader::{Model, Override, Tunable, Variant, VariantKind};
-use fencepost_search::Hints;
-use fencepost_semantics::property::{Property, PropertyId};
-use indexmap::IndexMap;
+use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
+use fencepost_semantics::property::PropertyId;
 
-use super::inequality::{Inequality, PAUSE_KEY, Reason, Term};
-use super::schedule::Schedule;
-use super::{Margin, Plan, Target, Verdict};
+use super::adjustment::Adjustment;
+use super::plan::with_setting;
+use super::schedule::{Schedule, Threshold, sketch_of};
+use super::trials::Trials;
+use super::{Plan, Verdict, first_failure};
 use crate::check::{CheckPlan, CheckResult};
 
-const SECOND: i64 = 1_000_000_000;
-
-/// The most values that are checked for one parameter.
-const ATTEMPTS: usize = 8;
-
-/// After this many, each value is at least twice as far from the configured one as the last.
-const SMALL_STEPS: usize = 4;
-
-/// Further values are at most this many times shorter than the first, because short periods make large searches.
-const MAX_REDUCTION: i64 = 3;
-
-/// The answer to a [`Target`].
-#[derive(Debug)]
+/// The changes that were tried on one violated check.
+#[derive(Debug, Default)]
 pub(super) struct Remedies {
-    pub(super) value: i64,
-    /// The check of that value with the other settings as they are.
-    pub(super) unchanged: CheckResult,
-    /// The last value that was checked for each parameter.
+    /// Each duration has only its last value here.
     pub(super) attempts: Vec<Attempt>,
+    /// The settings that a counterexample asks for, but the real system does not take.
+    pub(super) forbidden: Vec<(String, BrokenLimit)>,
+    /// Whether the effort was used up with changes left to check.
+    pub(super) is_incomplete: bool,
 }
 
 #[derive(Debug)]
 pub(super) struct Attempt {
-    pub(super) key: String,
-    pub(super) value: i64,
+    /// Another variant than that of the margin.
+    pub(super) variant: Option<String>,
+    /// As `--set` takes them.
+    pub(super) settings: Vec<String>,
+    /// If the only change is to one duration: its value, and the last threshold on the way there.
+    pub(super) duration: Option<(i64, Threshold)>,
     pub(super) check: CheckResult,
+    /// Whether the setting has done all that it can, so that a second one is worth trying.
+    needs_second: bool,
 }
 
 impl Attempt {
-    /// As `--set` takes it.
-    pub(super) fn setting(&self) -> String {
-        format!("{}={}", self.key, duration::literal(self.value))
-    }
-
     pub(super) fn is_proved(&self) -> bool {
         Verdict::reported(&self.check) == Verdict::Safe
     }
 }
 
 impl Remedies {
-    pub(super) fn checks(&self) -> impl Iterator<Item = &CheckResult> {
-        std::iter::once(&self.unchanged).chain(self.attempts.iter().map(|it| &it.check))
+    pub(super) fn proved(&self) -> impl Iterator<Item = &Attempt> {
+        self.attempts.iter().filter(|it| it.is_proved())
     }
 }
 
-impl Margin<'_> {
-    /// Looks for a round value of each parameter with which the target is safe. The reports then list them.
-    ///
-    /// # Errors
-    /// The first error of `search`, which checks one configuration.
-    pub fn tolerate<E>(
-        &mut self,
-        target: Target,
-        mut search: impl FnMut(CheckPlan) -> Result<CheckResult, E>,
-    ) -> Result<(), E> {
-        let mut search = |plan: CheckPlan| search(plan.refuting(Hints::default()));
-        let (plan, value) = (&self.plan, target.value);
-        let unchanged = search(target.check)?;
-        let schedule = Schedule::of(plan, &unchanged);
-        let own = schedule.as_ref().and_then(|it| it.reason(-1));
-        let mut terms = IndexMap::<&str, (&Term, &Inequality)>::new();
-        for reason in self.reason.iter().chain(&own) {
-            if let (Reason::Timing(inequality), Verdict::Violated) =
-                (reason, Verdict::of(&unchanged))
-            {
-                for term in &inequality.terms {
-                    if let Some(key) = term.key.as_deref().filter(|it| plan.is_setting(it)) {
-                        terms.entry(key).or_insert((term, inequality));
-                    }
-                }
-            }
-        }
-        terms.sort_by_cached_key(|_, it| it.0.sign());
-        let mut attempts = Vec::<Attempt>::new();
-        for (key, (term, inequality)) in terms {
-            let limit = inequality.solve(key, (&plan.tunable.key, value));
-            attempts.extend(plan.adjust(
-                &unchanged.plan.overrides,
-                key,
-                term,
-                limit,
-                &mut search,
-            )?);
-            if attempts.iter().any(|it| it.check.cut_off().is_some()) {
-                break;
-            }
-        }
-        self.remedies = Some(Remedies {
-            value,
-            unchanged,
-            attempts,
-        });
-        Ok(())
-    }
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Goal {
+    /// Every duration that is enough for all required properties, or else another change.
+    Tolerate,
+    /// One duration and one other change that are enough for the properties of the margin.
+    Explain,
+}
 
-    /// A variant that expects a proof against harm to the data under unlimited pauses, if the key is the pause.
-    pub(super) fn variant_for_any_pause(&self) -> Option<(&Variant, Property)> {
-        let file = self.plan.file;
-        let has_any_pause = |variant: &&Variant| {
-            let settings = file.settings(Some(&variant.name), &[]);
-            settings.is_ok_and(|it| it.faults().any(|it| it == ("adversary.pauses", "\"any\"")))
-        };
-        let variants = file.variants.iter().filter(|it| {
-            self.plan.tunable.key == PAUSE_KEY && it.kind.is_none_or(VariantKind::is_available)
-        });
-        let variants = Vec::from_iter(variants.filter(has_any_pause));
-        let mut properties = [Property::LostUpdate].into_iter().chain(Model::HARM);
-        properties.find_map(|property| {
-            let variant = variants.iter().find(|it| {
-                let expected = it.expectations.get(&PropertyId::from(property));
-                expected.is_some_and(|it| it.word.starts_with("proved"))
-            });
-            Some((*variant?, property))
-        })
-    }
+struct Search<'a, 't, E> {
+    plan: &'a Plan<'a>,
+    goal: Goal,
+    trials: &'a mut Trials<'t, E>,
+    found: Remedies,
 }
 
 impl Plan<'_> {
-    /// Whether a key belongs to the system, and not to its environment.
-    fn is_setting(&self, key: &str) -> bool {
-        let is_fault = matches!(
-            key.split_once('.'),
-            Some(("adversary" | "network" | "clock", _))
-        );
-        !is_fault && key != STEP_KEY && key != self.tunable.key
+    /// Tries single durations, then flags, choices and variants, and then pairs. Without `likely` durations, the
+    /// counterexample gives them.
+    pub(super) fn remedies<E>(
+        &self,
+        violated: &CheckResult,
+        likely: Vec<Threshold>,
+        goal: Goal,
+        trials: &mut Trials<E>,
+    ) -> Result<Remedies, E> {
+        let mut search = Search {
+            plan: self,
+            goal,
+            trials,
+            found: Remedies::default(),
+        };
+        search.durations(violated, likely, None)?;
+        if goal == Goal::Explain || !search.has_proof() {
+            search.trials.begin_question();
+            search.switches(violated)?;
+        }
+        if !search.has_proof() {
+            search.trials.begin_question();
+            search.pairs()?;
+        }
+        search.found.is_incomplete = search.trials.is_incomplete;
+        Ok(search.found)
+    }
+}
+
+impl<E> Search<'_, '_, E> {
+    fn has_proof(&self) -> bool {
+        self.found.proved().next().is_some()
     }
 
-    /// Moves a parameter past a limit, and past that of each further counterexample. Returns the last check.
-    fn adjust<E>(
-        &self,
-        overrides: &[Override],
-        key: &str,
-        term: &Term,
-        mut limit: Option<i64>,
-        search: &mut impl FnMut(CheckPlan) -> Result<CheckResult, E>,
+    fn check_plan(&self, plan: &Plan, overrides: &[Override]) -> Option<CheckPlan> {
+        match self.goal {
+            Goal::Tolerate => plan.check_of_all(overrides).ok(),
+            Goal::Explain => plan.check_with(overrides).ok()?,
+        }
+    }
+
+    /// Moves the durations of a counterexample in turns, so that one which does not matter cannot use up the effort.
+    /// `first` is a setting that the violated check already has.
+    fn durations(
+        &mut self,
+        violated: &CheckResult,
+        mut thresholds: Vec<Threshold>,
+        first: Option<&str>,
+    ) -> Result<(), E> {
+        if thresholds.is_empty()
+            && let Some(schedule) = Schedule::of(self.plan, violated)
+        {
+            thresholds = schedule.promising_thresholds();
+        }
+        let mut queue = VecDeque::<(Adjustment, Option<usize>)>::new();
+        for it in thresholds {
+            let is_new = queue.iter().all(|known| !known.0.threshold.moves_like(&it));
+            if is_new && self.plan.is_setting(&it.key) && first.map(key_of) != Some(&it.key) {
+                queue.push_back((Adjustment::new(it), None));
+            }
+        }
+        while let Some((mut adjustment, previous)) = queue.pop_front() {
+            let Some(mut attempt) = self.adjust(violated, &mut adjustment, first)? else {
+                continue;
+            };
+            let position = previous.unwrap_or(self.found.attempts.len());
+            let Threshold {
+                key,
+                direction,
+                inequality,
+                ..
+            } = &adjustment.threshold;
+            if attempt.is_proved() {
+                // The inequality that was crossed names the other durations that matter.
+                let wants_more = self.goal == Goal::Tolerate && first.is_none();
+                let others = inequality.thresholds();
+                let matters = |setting: &str| {
+                    first.is_some() || others.iter().any(|it| it.key == key_of(setting))
+                };
+                self.found.forbidden.retain(|it| matters(&it.0));
+                queue.retain(|it| {
+                    wants_more && others.iter().any(|other| other.moves_like(&it.0.threshold))
+                });
+            } else if !attempt.needs_second {
+                match Schedule::of(self.plan, &attempt.check)
+                    .and_then(|it| it.threshold(key, *direction))
+                {
+                    Some(next) => {
+                        adjustment.threshold = next;
+                        queue.push_back((adjustment, Some(position)));
+                    }
+                    None => attempt.needs_second = true,
+                }
+            }
+            match previous {
+                Some(_) => self.found.attempts[position] = attempt,
+                None => self.found.attempts.push(attempt),
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks the next value of a duration, or the nearest one within the limits.
+    fn adjust(
+        &mut self,
+        violated: &CheckResult,
+        adjustment: &mut Adjustment,
+        first: Option<&str>,
     ) -> Result<Option<Attempt>, E> {
-        let Ok(tunable) = Tunable::new(self.file, self.variant, overrides, key) else {
+        let (plan, key) = (self.plan, adjustment.threshold.key.clone());
+        let tunable = Tunable::new(plan.file, plan.variant, &violated.plan.overrides, &key);
+        let (Ok(tunable), Some(wanted)) = (tunable, adjustment.propose()) else {
             return Ok(None);
         };
-        let (direction, mut value, mut last) = (-term.sign(), term.value, None);
-        let mut first = None;
-        for number in 0..ATTEMPTS {
-            let least = match number < SMALL_STEPS {
-                true => value,
-                false => (2 * value - term.value).max(value / 2),
+        let setting = |value| format!("{key}={}", duration::literal(value));
+        let limit_at = |value| {
+            let model = plan.file.model(plan.variant, &tunable.overrides(value));
+            broken_limit(&model.ok()?, &key).cloned()
+        };
+        let mut value = Some(wanted);
+        if let Some(limit) = limit_at(wanted) {
+            self.found
+                .forbidden
+                .extend(first.is_none().then(|| (setting(wanted), limit)));
+            value = adjustment.nearest_allowed(wanted, |it| limit_at(it).is_none());
+        }
+        let Some((value, changed)) =
+            value.and_then(|it| Some((it, self.check_plan(plan, &tunable.overrides(it))?)))
+        else {
+            return Ok(None);
+        };
+        let check = self.trials.check(changed, sketch_of(violated))?;
+        Ok(check.map(|check| Attempt {
+            variant: None,
+            settings: first
+                .map(str::to_owned)
+                .into_iter()
+                .chain([setting(value)])
+                .collect(),
+            duration: first
+                .is_none()
+                .then(|| (value, adjustment.threshold.clone())),
+            check,
+            needs_second: value != wanted,
+        }))
+    }
+
+    /// Tries flags, choices and variants up to the first that is proved.
+    fn switches(&mut self, violated: &CheckResult) -> Result<(), E> {
+        let (plan, sketch) = (self.plan, sketch_of(violated));
+        let Some(property) = first_failure(violated).map(|it| it.id) else {
+            return Ok(());
+        };
+        let mut wanted = Model::HARM.map(PropertyId::from).to_vec();
+        wanted.retain(|it| violated.plan.properties.contains(it));
+        wanted.push(property);
+        let switches = plan
+            .switches(&violated.plan.model, &wanted)
+            .into_iter()
+            .map(|it| (None, it));
+        let variants = plan
+            .comparable_variants(&wanted)
+            .map(|it| (Some(it), Vec::new()));
+        for (variant, settings) in switches.chain(variants) {
+            let changes = settings.iter().flat_map(|it| Override::parse(it));
+            let overrides = changes.fold(violated.plan.overrides.clone(), |all, it| {
+                with_setting(&all, it)
+            });
+            let changed = self.check_plan(&plan.of_variant(variant.or(plan.variant)), &overrides);
+            let Some(changed) = changed.filter(|it| {
+                let known = broken_limits(&violated.plan.model);
+                broken_limits(&it.model)
+                    .iter()
+                    .all(|new| known.iter().any(|it| it.rule == new.rule))
+                    && it.properties.contains(&property)
+                    && !sketch.is_some_and(|sketch| sketch.replays(&it.model.program))
+            }) else {
+                continue;
             };
-            let further = limit.map(|it| (it * direction).max(least * direction) * direction);
-            let Some(next) = further.and_then(|it| round_beyond(it, direction, term.unit)) else {
+            let Some(check) = self.trials.check(changed, None)? else {
                 break;
             };
-            if next < *first.get_or_insert(next) / MAX_REDUCTION {
+            let attempt = Attempt {
+                variant: variant.map(str::to_owned),
+                settings,
+                duration: None,
+                check,
+                needs_second: true,
+            };
+            let is_proved = attempt.is_proved();
+            self.found.attempts.push(attempt);
+            if is_proved {
                 break;
             }
-            value = next;
-            let Ok(plan) = self.check_of_all(&tunable.overrides(value)) else {
-                break;
-            };
-            let check = search(plan)?;
-            limit = Schedule::of(self, &check).and_then(|it| it.last_value(key, direction));
-            last = Some(Attempt {
-                key: key.to_owned(),
-                value,
-                check,
-            });
         }
-        Ok(last)
+        Ok(())
+    }
+
+    /// Adds a duration to each single setting that has failed, until a change is proved.
+    fn pairs(&mut self) -> Result<(), E> {
+        let singles = std::mem::take(&mut self.found.attempts);
+        for attempt in singles.iter().filter(|it| it.needs_second) {
+            if let ([first], false) = (&attempt.settings[..], self.has_proof()) {
+                self.durations(&attempt.check, Vec::new(), Some(first))?;
+            }
+        }
+        self.found.attempts.splice(..0, singles);
+        Ok(())
     }
 }
 
-/// The nearest positive duration beyond a limit that has two significant digits, and whole seconds from 1 s on.
-fn round_beyond(limit: i64, direction: i64, unit: i64) -> Option<i64> {
-    let first = duration::checked(limit.checked_add(direction)?).ok()?;
-    let digits = 10_i64.pow(first.checked_ilog10()?.saturating_sub(1));
-    let unit = digits
-        .max(unit)
-        .max(if first >= SECOND { SECOND } else { 1 });
-    let value = first + direction * (-direction * first).rem_euclid(unit);
-    (value > 0).then_some(value)
+fn key_of(setting: &str) -> &str {
+    setting.split_once('=').map_or(setting, |it| it.0)
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_round_value_is_strictly_beyond_the_limit() {
-        for (limit, below, above) in [
-            ("43.03s", "43s", "44s"),
-            ("1s", "990ms", "2s"),
-            ("141s", "140s", "150s"),
-        ] {
-            let limit = duration::parse(limit).unwrap();
-            let rounded = [-1, 1].map(|it| duration::literal(round_beyond(limit, it, 1).unwrap()));
-            assert_eq!(rounded, [below, above]);
-        }
-        assert_eq!(round_beyond(-SECOND, -1, 1), None);
-        assert_eq!(round_beyond(SECOND, -1, SECOND), None);
-    }
+/// A limit on this key. The user's own settings may break others.
+fn broken_limit<'a>(model: &'a Model, key: &str) -> Option<&'a BrokenLimit> {
+    let name = key.rsplit('.').next()?;
+    broken_limits(model)
+        .iter()
+        .find(|it| it.parameters.iter().any(|it| it == name))
 }

@@ -3,27 +3,67 @@
 //! A program has only the values of its durations. So the same events are followed again with one key changed a little,
 //! which shows how much of that key each constraint contains.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use fencepost_language::document::duration::MAX_DURATION;
 use fencepost_language::document::fraction::Fraction;
 use fencepost_language::program::Program;
+use fencepost_language::resolve::declaration::Constant;
 use fencepost_loader::Tunable;
 use fencepost_search::{Constraint, Sketch};
 
-use super::Plan;
 use super::cycle::{self, Cycle};
 use super::inequality::{Inequality, Reason, Term};
+use super::{Plan, first_failure};
 use crate::check::CheckResult;
 
-const MILLISECOND: i64 = 1_000_000;
+pub(super) const MILLISECOND: i64 = 1_000_000;
 
 /// A change of which thirds, percents and other common fractions are whole nanoseconds.
 const SMALL_CHANGE: i64 = 630_000;
 
 /// The units, in milliseconds, that are tried for a key which the model rounds down.
 const UNITS: [i64; 5] = [1, 10, 100, 1_000, 60_000];
+
+/// A threshold that needs a duration this many times shorter comes from the order of unrelated events.
+const IMPLAUSIBLE_REDUCTION: i64 = 20;
+
+/// How far one duration can move before a schedule becomes impossible. Another schedule may remain.
+#[derive(Clone, Debug)]
+pub(super) struct Threshold {
+    pub(super) key: String,
+    /// Its value in the schedule.
+    pub(super) value: i64,
+    /// The model rounds the key down to a multiple of this.
+    pub(super) unit: i64,
+    /// 1 for longer, and -1 for shorter.
+    pub(super) direction: i64,
+    /// The last value at which the inequality holds.
+    pub(super) last: i64,
+    pub(super) inequality: Inequality,
+}
+
+impl Threshold {
+    pub(super) fn moves_like(&self, other: &Threshold) -> bool {
+        self.key == other.key && self.direction == other.direction
+    }
+
+    pub(super) fn just_beyond(&self) -> i64 {
+        let first = self.last + self.direction;
+        (first + self.direction * (-self.direction * first).rem_euclid(self.unit.max(MILLISECOND)))
+            .max(0)
+    }
+}
+
+/// That of the first counterexample in the check's report; `None` unless that is timed, and violates a built-in
+/// safety property.
+pub(super) fn sketch_of(check: &CheckResult) -> Option<&Arc<Sketch>> {
+    let row = first_failure(check)?;
+    let mut sketches = row.search.found.sketches.iter();
+    sketches.find(|it| row.id == it.property.into())
+}
 
 /// A timed counterexample without its times.
 pub(super) struct Schedule<'a> {
@@ -45,12 +85,9 @@ struct Duration {
 }
 
 impl<'a> Schedule<'a> {
-    /// That of the first counterexample in the check's report; `None` unless that is timed, and violates a built-in
-    /// safety property.
+    /// `None` without a [sketch](sketch_of).
     pub(super) fn of(plan: &'a Plan<'a>, check: &CheckResult) -> Option<Schedule<'a>> {
-        let row = check.rows_by_weight().find(|it| it.status.is_failure())?;
-        let mut sketches = row.search.found.sketches.iter();
-        let sketch = Arc::clone(sketches.find(|it| row.id == it.property.into())?);
+        let sketch = Arc::clone(sketch_of(check)?);
         let program = &check.plan.model.program;
         let mut schedule = Schedule {
             plan,
@@ -58,7 +95,15 @@ impl<'a> Schedule<'a> {
             sketch,
             durations: Vec::new(),
         };
-        for key in Tunable::durations(plan.file, plan.variant, &check.plan.overrides).ok()? {
+        let (overrides, parameters) = (&check.plan.overrides, check.plan.model.parameters.iter());
+        let zeros = parameters
+            .filter(|it| it.value == Constant::Number(0) || it.value.duration() == Some(0));
+        let zeros = zeros.flat_map(|it| Tunable::new(plan.file, plan.variant, overrides, &it.name));
+        let positive = Tunable::durations(plan.file, plan.variant, overrides).ok()?;
+        for key in positive
+            .into_iter()
+            .chain(zeros.filter(|it| it.is_duration))
+        {
             schedule.durations.extend(schedule.dependence(key, program));
         }
         schedule.durations.extend(schedule.constants()?);
@@ -151,47 +196,72 @@ impl<'a> Schedule<'a> {
         Some(constants.into_iter().map(constant).collect())
     }
 
-    /// The inequality that ends the schedule when the margin's key moves in a direction, 1 or -1. If there is none,
-    /// the one that comes closest to the violation and spans the most time.
-    pub(super) fn reason(&self, direction: i64) -> Option<Reason> {
-        let confirmed = |(duration, cycle): (&Duration, Cycle)| {
-            self.replays_at_limit(duration, &cycle)
-                .then(|| self.sum(&cycle))?
-        };
-        let own = self.named(&self.plan.tunable.key);
-        let own = own.and_then(|it| Some((it, self.limit(it, direction)?)));
-        if let Some(inequality) = own.and_then(confirmed) {
-            return Some(Reason::Timing(inequality));
-        }
-        let changes = self.durations.iter().flat_map(|it| [(it, -1), (it, 1)]);
-        let mut all =
-            Vec::from_iter(changes.filter_map(|it| Some((it.0, self.limit(it.0, it.1)?))));
-        if all.is_empty() {
-            return Some(Reason::Order(self.sketch.property));
-        }
-        all.sort_by_cached_key(|(duration, cycle)| {
-            let members = cycle.members.iter().map(|it| self.constraints[*it]);
-            let last = members.clone().map(|it| it.later).max();
-            let distances = members.map(|it| i128::from(it.distance));
-            let span: i128 = distances.clone().filter(|it| *it > 0).sum();
-            (
-                last,
-                span,
-                distances.sum::<i128>(),
-                duration.key.is_some(),
-                -cycle.room.abs(),
-            )
-        });
-        all.into_iter()
-            .rev()
-            .find_map(confirmed)
-            .map(Reason::Timing)
+    /// Each duration in each direction, with the cycle that limits it.
+    fn limits(&self) -> impl Iterator<Item = (&Duration, i64, Cycle)> {
+        let changes = self.durations.iter().flat_map(|it| [(it, 1), (it, -1)]);
+        changes.filter_map(|(it, direction)| Some((it, direction, self.limit(it, direction)?)))
     }
 
-    /// The last value of a key, in a direction, at which the constraints have a solution.
-    pub(super) fn last_value(&self, key: &str, direction: i64) -> Option<i64> {
+    /// The reason if no duration can end the schedule.
+    pub(super) fn plain_order(&self) -> Option<Reason> {
+        self.limits()
+            .next()
+            .is_none()
+            .then_some(Reason::Order(self.sketch.property))
+    }
+
+    pub(super) fn threshold(&self, key: &str, direction: i64) -> Option<Threshold> {
         let duration = self.named(key)?;
-        Some(duration.value + self.limit(duration, direction)?.room)
+        self.threshold_of(duration, direction, &self.limit(duration, direction)?)
+    }
+
+    /// Those of all keys. The cycles that come closest to the violation are first.
+    pub(super) fn thresholds(&self) -> Vec<Threshold> {
+        let mut all = Vec::from_iter(self.limits());
+        all.sort_by_key(|(_, direction, cycle)| {
+            let last = cycle
+                .members
+                .iter()
+                .map(|it| self.constraints[*it].later)
+                .max();
+            Reverse((last, *direction))
+        });
+        all.iter()
+            .filter_map(|it| self.threshold_of(it.0, it.1, &it.2))
+            .collect()
+    }
+
+    /// The thresholds that a remedy may have to cross. If the margin's key matters, they are those of its inequality.
+    pub(super) fn promising_thresholds(&self) -> Vec<Threshold> {
+        if let Some(own) = self
+            .threshold(&self.plan.tunable.key, -1)
+            .filter(|_| self.plan.is_monotone)
+        {
+            return own.inequality.thresholds();
+        }
+        let mut all = self.thresholds();
+        all.retain(|it| it.last >= it.value / IMPLAUSIBLE_REDUCTION);
+        all
+    }
+
+    fn threshold_of(
+        &self,
+        duration: &Duration,
+        direction: i64,
+        cycle: &Cycle,
+    ) -> Option<Threshold> {
+        let (key, mut inequality) = (duration.key.as_ref()?.key.clone(), self.sum(cycle)?);
+        inequality
+            .terms
+            .retain(|it| it.value > 0 || it.key.as_ref() == Some(&key));
+        Some(Threshold {
+            key,
+            value: duration.value,
+            unit: duration.unit,
+            direction,
+            last: duration.value + cycle.room,
+            inequality,
+        })
     }
 
     fn named(&self, key: &str) -> Option<&Duration> {
@@ -201,7 +271,11 @@ impl<'a> Schedule<'a> {
 
     /// `None` also if the limit is only that no duration is negative, and no range empty.
     fn limit(&self, duration: &Duration, direction: i64) -> Option<Cycle> {
-        let end = if direction < 0 { 1 } else { MAX_DURATION };
+        let end = if direction < 0 {
+            duration.value.min(1)
+        } else {
+            MAX_DURATION
+        };
         let cycle = cycle::limiting(&self.constraints, &duration.slopes, end - duration.value)?;
         // The two bounds of a timer are neighbours.
         let is_range = matches!(cycle.members[..], [least, most] if least + 1 == most);
@@ -212,12 +286,13 @@ impl<'a> Schedule<'a> {
         (waits && !is_range).then_some(cycle)
     }
 
-    /// The constraints leave out the rounds of busy loops, which must fit at the limit too.
-    fn replays_at_limit(&self, duration: &Duration, cycle: &Cycle) -> bool {
-        let change = cycle.room - cycle.room % duration.unit.max(MILLISECOND);
-        let key = duration.key.as_ref().filter(|_| change != 0);
-        key.is_none_or(|key| {
-            let program = self.program(key, duration.value + change);
+    /// The constraints leave out the rounds of busy loops, which must fit at the threshold too.
+    pub(super) fn reaches(&self, threshold: &Threshold) -> bool {
+        let room = threshold.last - threshold.value;
+        let change = room - room % threshold.unit.max(MILLISECOND);
+        let key = self.named(&threshold.key).and_then(|it| it.key.as_ref());
+        key.filter(|_| change != 0).is_none_or(|key| {
+            let program = self.program(key, threshold.value + change);
             program.is_some_and(|it| self.sketch.replays(&it))
         })
     }
@@ -233,12 +308,16 @@ impl<'a> Schedule<'a> {
                     .or_insert(Fraction::from(0));
                 *part = part.minus(duration.slopes[*at])?;
             }
+            let mut nominal = Fraction::from(0);
+            for (&(own, of), part) in &by_rate {
+                nominal = nominal.plus(
+                    part.times(i64::from(own).into())?
+                        .over(i64::from(of).into())?,
+                )?;
+            }
             Some(Term {
                 key: duration.key.as_ref().map(|it| it.key.clone()),
-                coefficient: by_rate
-                    .values()
-                    .copied()
-                    .try_fold(Fraction::from(0), Fraction::plus)?,
+                nominal,
                 by_rate: by_rate.into_values().collect(),
                 value: duration.value,
                 unit: duration.unit,
@@ -249,6 +328,6 @@ impl<'a> Schedule<'a> {
             .members
             .iter()
             .any(|it| self.constraints[*it].is_strict);
-        Some(Inequality::new(self.sketch.property, terms, is_strict))
+        Inequality::new(self.sketch.property, terms, is_strict)
     }
 }

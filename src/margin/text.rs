@@ -1,17 +1,16 @@
 //! The text report of `margin`.
 
-use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
-use fencepost_semantics::property::Property;
+use fencepost_loader::broken_limits;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
-use super::inequality::{PAUSE_KEY, Reason};
-use super::remedy::{Attempt, Remedies};
-use super::{Margin, Verdict};
-use crate::check::{CheckResult, PropertyResult};
+use super::advice::{self, Line};
+use super::tolerate::Tolerance;
+use super::{Margin, Verdict, limit_warning};
+use crate::check::CheckResult;
 use crate::report::formats::text::models;
-use crate::report::{Paint, ReportOptions, ruled, warning, wrapped};
+use crate::report::{Paint, ReportOptions, brief, ruled, warning, wrapped};
 
 /// Renders the result, how far it can be trusted, and the check at the edge.
 #[must_use]
@@ -35,8 +34,7 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
         wrapped(&printable(&title), "", ""),
         paint.strong(&wrapped(&margin.summary(), "  ", "  "))
     );
-    let remedies = margin.remedies.iter().map(|it| remedies(margin, it));
-    for lines in margin.reason.iter().map(reason).chain(remedies) {
+    for lines in advice::paragraphs(margin) {
         for line in lines {
             text += &match line {
                 Line::Prose(it) => wrapped(&printable(&it), "", "  "),
@@ -57,121 +55,55 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
             .shown()
             .map(|(value, checks)| (format!("at {}", plan.tunable.describe(value)), checks)),
     };
-    // The check that is shown prints its own warnings.
-    let rows = shown.iter().flat_map(|it| it.1).flat_map(CheckResult::rows);
-    let repeated: Vec<_> = rows.filter_map(warning::of_row).collect();
+    // An older file gets the whole report, which explains why its properties are required.
+    let violated = margin.shown_check().filter(|it| {
+        Verdict::of(it) == Verdict::Violated && !it.plan.model.format.predates_require()
+    });
+    // The check that is shown prints its own warnings, or those about limits if it is violated.
+    let in_full = margin.shown_check().filter(|_| violated.is_none());
+    let rows = in_full.into_iter().flat_map(CheckResult::rows);
+    let limits = margin
+        .shown_check()
+        .into_iter()
+        .flat_map(|it| broken_limits(&it.plan.model));
+    let repeated: Vec<_> = rows
+        .filter_map(warning::of_row)
+        .chain(limits.map(limit_warning))
+        .collect();
     for message in margin.warnings().iter().filter(|it| !repeated.contains(it)) {
         let message = printable(&format!("warning: at some values, {message}"));
         text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
     }
     if let Some((place, checks)) = shown {
         let heading = ruled(&format!("The check {place}"));
-        text += &format!("\n{heading}\n\n{}", models(checks, options, false));
+        text += &format!("\n{heading}\n");
+        if let Some(check) = violated {
+            text.extend(has_proof(margin).then(|| brief::conditions(check)));
+            text += &brief::violation(check, options);
+        } else {
+            text += &format!("\n{}", models(checks, options, false));
+        }
     }
     text
 }
 
-enum Line {
-    Prose(String),
-    Answer(String),
-}
-
-fn reason(reason: &Reason) -> Vec<Line> {
-    let harm = |property: Property| match property {
-        Property::LostUpdate => "an update is lost".to_owned(),
-        _ => format!("{} is violated", property.name()),
-    };
-    let inequality = match reason {
-        Reason::Timing(inequality) => inequality,
-        Reason::Order(property) => {
-            let harm = harm(*property);
-            let text = format!(
-                "No duration matters: in the schedule below, {harm} by the order of events."
-            );
-            return vec![Line::Prose(text)];
-        }
-    };
-    let mut values = format!("Here that is {}", inequality.in_values());
-    for term in inequality.terms.iter().filter(|it| it.unit > 1) {
-        let (key, unit) = (
-            term.key.as_deref().unwrap_or_default(),
-            duration::format(term.unit),
-        );
-        values += &format!(", with {key} rounded down to a multiple of {unit}");
-    }
-    vec![
-        Line::Prose(format!(
-            "In the schedule below, {} when",
-            harm(inequality.property)
-        )),
-        Line::Answer(inequality.to_string()),
-        Line::Prose(values + ". Other schedules can fail where this is false."),
-    ]
-}
-
-fn remedies(margin: &Margin, remedies: &Remedies) -> Vec<Line> {
-    let key = &margin.plan.tunable;
-    let target = match key.key == PAUSE_KEY {
-        true => format!("a pause of {}", key.describe(remedies.value)),
-        false => format!("{} = {}", key.key, key.describe(remedies.value)),
-    };
-    let (proved, others): (Vec<_>, Vec<_>) =
-        remedies.attempts.iter().partition(|it| it.is_proved());
-    let unchanged = outcome(&remedies.unchanged);
-    let mut lines = vec![Line::Prose(match Verdict::reported(&remedies.unchanged) {
-        Verdict::Safe => format!("The configuration already tolerates {target} ({unchanged})."),
-        _ if remedies.attempts.is_empty() => format!(
-            "No setting was tried for {target} ({unchanged}), because no inequality gives a value for a parameter."
-        ),
-        _ if proved.is_empty() => {
-            format!("No single setting was found that tolerates {target} ({unchanged}).")
-        }
-        _ => format!("To tolerate {target}, set one of:"),
-    })];
-    let describe = |it: &&Attempt| format!("{} ({})", it.setting(), outcome(&it.check));
-    lines.extend(proved.iter().map(describe).map(Line::Answer));
-    if let Some(check) = remedies
-        .checks()
-        .find(|it| Verdict::reported(it) == Verdict::Safe)
-    {
-        let names = Vec::from_iter(check.rows().map(PropertyResult::name)).join(", ");
-        lines.push(Line::Prose(format!(
-            "Proved within the model's bounds, for: {names}."
-        )));
-    }
-    if !others.is_empty() {
-        let others = Vec::from_iter(others.iter().map(describe)).join(", ");
-        lines.push(Line::Prose(format!("Tried without success: {others}.")));
-    }
-    if let Some((variant, property)) = margin.variant_for_any_pause() {
-        let summary = variant.summary.as_ref().map(|it| format!(": {it}"));
-        lines.push(Line::Prose(format!(
-            "For pauses of any length, see --variant {}, which expects a proof of {}{}.",
-            variant.name,
-            property.name(),
-            summary.unwrap_or_default()
-        )));
-    }
-    lines
-}
-
-fn outcome(check: &CheckResult) -> String {
-    let failure = check.rows_by_weight().find(|it| it.status.is_failure());
-    match (Verdict::reported(check), failure) {
-        _ if check.error.is_some() => "a model error; `check --set` shows it".to_owned(),
-        (_, Some(row)) => format!("{} fails", row.name()),
-        (Verdict::Safe, _) => {
-            let bounds = check
-                .searches
-                .iter()
-                .flat_map(|it| it.found.all_bounds(&[]));
-            let bounds: IndexSet<_> = bounds.collect();
-            bounds.iter().fold("proved".to_owned(), |text, it| {
-                format!("{text}; bound: {it}")
-            })
-        }
-        (verdict, _) => verdict.word().to_owned(),
-    }
+/// Whether the report calls any value or setting safe.
+fn has_proof(margin: &Margin) -> bool {
+    let remedies = margin
+        .cause
+        .iter()
+        .flat_map(|it| &it.remedies)
+        .flat_map(|it| &it.attempts);
+    let further = margin
+        .tolerance
+        .iter()
+        .flat_map(Tolerance::checks)
+        .chain(remedies.map(|it| &it.check));
+    margin
+        .all_checks()
+        .chain(further)
+        .any(|it| Verdict::of(it) == Verdict::Safe)
+        || margin.data.as_deref().is_some_and(has_proof)
 }
 
 fn notes(margin: &Margin) -> Vec<String> {
@@ -221,6 +153,7 @@ fn notes(margin: &Margin) -> Vec<String> {
     }
     let proofs = margin
         .all_checks()
+        .chain(margin.data.iter().flat_map(|it| it.all_checks()))
         .filter(|it| Verdict::of(it) == Verdict::Safe);
     let searches = proofs.flat_map(|it| &it.searches);
     let bounds: IndexSet<_> = searches.flat_map(|it| it.found.all_bounds(&[])).collect();

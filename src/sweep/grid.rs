@@ -172,11 +172,21 @@ impl Grid {
         let is_rounded = |cell: &&Vec<CellRow>| cell.iter().any(|it| it.is_rounded);
         let rounded = rows.iter().filter(is_rounded).count();
         let mut warnings = IndexMap::new();
-        for limit in rows.iter().filter_map(|it| it.first()).flat_map(|it| &it.broken_limits) {
-            *warnings.entry(format!("the settings break {limit}")).or_default() += 1;
+        for limit in rows
+            .iter()
+            .filter_map(|it| it.first())
+            .flat_map(|it| &it.broken_limits)
+        {
+            *warnings
+                .entry(format!("the settings break {limit}"))
+                .or_default() += 1;
         }
         let mut code_warnings = plan.first.warnings().to_vec();
-        code_warnings.retain(|it| broken_limits(&plan.first).iter().all(|limit| limit.warning != *it));
+        code_warnings.retain(|it| {
+            broken_limits(&plan.first)
+                .iter()
+                .all(|limit| limit.warning != *it)
+        });
         for warning in rows.into_iter().flatten().filter_map(|it| it.warning) {
             *warnings.entry(warning).or_default() += 1;
         }

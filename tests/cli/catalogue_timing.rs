@@ -173,7 +173,7 @@ fn an_update_is_lost_wherever_the_inequality_of_a_page_says_so() {
         );
         let report: Value = serde_json::from_str(&stdout(&fencepost(&arguments))).unwrap();
         let inequality = &report["reason"]["inequality"];
-        assert_eq!(inequality["text"], expected["text"], "{model}");
+        assert_eq!(inequality["simplified"], expected["text"], "{model}");
         let random = std::iter::repeat_with(|| random_settings(inequality, &mut runner));
         for more in random.flatten().take(if is_full_size() { 20 } else { 1 }) {
             assert!(!is_safe(&row, &more), "{model}: {more:?}");

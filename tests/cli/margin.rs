@@ -6,7 +6,7 @@ use crate::process::{fencepost, stderr, stdout};
 
 /// B holds the lock from `ttl` after A's grant, and A holds it for up to `work` and one step. So beliefs overlap
 /// exactly if `work + step + pause >= ttl`.
-const MODEL: &str = r#"
+pub(super) const MODEL: &str = r#"
 name = "lease"
 time.step = "10ms"
 parameter = { ttl = "3s", work = "1s" }
@@ -29,7 +29,7 @@ fn run(line: &str) -> (i32, String) {
     run_on(MODEL, line)
 }
 
-fn run_on(model: &str, line: &str) -> (i32, String) {
+pub(super) fn run_on(model: &str, line: &str) -> (i32, String) {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("lease.toml");
     std::fs::write(&path, model).unwrap();
@@ -207,7 +207,7 @@ fn inequality(arguments: &str) -> Value {
     margin(arguments)["reason"]["inequality"]["text"].clone()
 }
 
-fn suggestions(report: &Value) -> Value {
+pub(super) fn suggestions(report: &Value) -> Value {
     let all = report["tolerate"]["suggestions"].as_array().unwrap();
     all.iter().map(|it| it["set"].clone()).collect()
 }
@@ -217,8 +217,8 @@ fn the_inequality_names_the_durations_of_the_counterexample() {
     for (arguments, expected) in [
         ("pause", "pause + work + 2 steps >= ttl"),
         ("ttl", "work + 1 step >= ttl"),
-        // Far from the edge, the holder is still in its wait.
-        ("pause --set work=5s", "work >= ttl"),
+        // This counterexample needs `work >= ttl`, but another one remains beyond that.
+        ("pause --set work=5s", "work + 1 step >= ttl"),
         // Equal values stay apart.
         ("pause --set work=10ms", "pause + work + 2 steps >= ttl"),
         (
@@ -240,7 +240,7 @@ fn the_inequality_names_the_durations_of_the_counterexample() {
 #[test]
 fn the_reason_covers_constants_rounding_and_plain_order() {
     for (wait, expected) in [
-        ("wait work + 4s", "4 s + work >= ttl"),
+        ("wait work + 4s", "4 s + work + 1 step >= ttl"),
         (
             "wait round-down(work, 1s)",
             "1 s + 2 * 10 ms >= 3 s, with work rounded down",
@@ -331,10 +331,11 @@ fn a_duration_has_a_term_for_each_clock_that_measures_it() {
     let model = MODEL.replace("wait work", "wait work + ttl / 2");
     let (_, text) = run_on(
         &model,
-        "margin MODEL pause --property belief-overlap --set clock.drift=1%",
+        "margin MODEL pause --property belief-overlap --set clock.drift=1% --format json",
     );
     assert!(
-        text.contains("pause + ttl / 1.98 + work / 0.99 + 2 steps >= ttl / 1.01"),
+        text.contains("pause + ttl / 1.98 + work / 0.99 + 2 steps >= ttl / 1.01")
+            && text.contains("pause + work + allowance >= ttl / 2"),
         "{text}"
     );
 }

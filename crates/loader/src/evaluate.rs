@@ -49,8 +49,17 @@ fn expression(text: &str, parameters: &mut [Parameter]) -> Result<Amount, EvalEr
 /// Applies `+`, `-`, `*` or `/`.
 type Arithmetic = fn(Amount, &str, Amount) -> Result<Amount, String>;
 
-fn evaluate(tokens: &[String], parameters: &mut [Parameter], apply: Arithmetic) -> Result<Amount, EvalError> {
-    let mut evaluator = Evaluator { tokens, parameters, apply, depth: 0 };
+fn evaluate(
+    tokens: &[String],
+    parameters: &mut [Parameter],
+    apply: Arithmetic,
+) -> Result<Amount, EvalError> {
+    let mut evaluator = Evaluator {
+        tokens,
+        parameters,
+        apply,
+        depth: 0,
+    };
     let value = evaluator.sum()?;
     match evaluator.tokens.first() {
         None => Ok(value),
@@ -79,7 +88,9 @@ impl<'a> Relation<'a> {
         if signs.is_empty() || signs.iter().any(|it| !COMPARISONS.contains(it)) {
             return Err(EvalError {
                 what: format!("expected a comparison with {}", listed(COMPARISONS, "or")),
-                help: Some("write a rule such as `10s <= ttl <= 1h` or `2 * heartbeat < ttl`".into()),
+                help: Some(
+                    "write a rule such as `10s <= ttl <= 1h` or `2 * heartbeat < ttl`".into(),
+                ),
             });
         }
         // A comparison alone is no use of a parameter.
@@ -111,7 +122,8 @@ impl<'a> Relation<'a> {
             let left = evaluate(&sides[0], parameters, Amount::apply)?;
             let right = evaluate(&sides[1], parameters, Amount::apply)?;
             let difference = left.apply("-", right);
-            let difference = difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;
+            let difference =
+                difference.map_err(|why| error(why.replace(" - ", &format!(" {sign} "))))?;
             holds &= sign.contains(match difference.magnitude().terms().0 {
                 ..0 => '<',
                 0 => '=',

@@ -130,12 +130,16 @@ pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
         }) = &row.inequality
         {
             let set = options(set);
+            let legend = match sum.contains("allowance") {
+                true => "The allowance covers a few steps and message delays. ",
+                false => "",
+            };
             let _ = write!(
                 text,
                 "**Margin.** `defaults{set}` loses an update from a pause of {pause}, \
                  by a schedule that is possible when\n\n\
                  ```text\n{sum}\n```\n\n\
-                 For [your settings](../docs/reference/margin.md#the-inequality), \
+                 {legend}For [your settings](../docs/reference/margin.md#the-inequality), \
                  add `--set` and `--tolerate` to \
                  `fencepost margin {} pause --variant defaults{set} --property lost-update`.\n\n",
                 model.name

@@ -78,8 +78,17 @@ fn read(reader: &Reader<'_>, fields: &Fields<'_>) -> Result<Option<BrokenLimit>,
         return Ok(Some(BrokenLimit {
             rule: rule.to_owned(),
             reason: reason.map(str::to_owned),
-            parameters: relation.parameters().chain(when).map(str::to_owned).collect(),
-            warning: Warning { origin: place.text().origin.clone(), line, column, message },
+            parameters: relation
+                .parameters()
+                .chain(when)
+                .map(str::to_owned)
+                .collect(),
+            warning: Warning {
+                origin: place.text().origin.clone(),
+                line,
+                column,
+                message,
+            },
         }));
     }
     Ok(None)

@@ -16,7 +16,9 @@ const TABLES: [(&str, Kind, Role); 3] = [
 const CONDITIONS: [&str; 5] = ["for-each", "always", "reachable", "whenever", "eventually"];
 
 /// The keys whose values name nothing in the model.
-const PROSE: [&str; 8] = ["name", "summary", "source", "reason", "bounds", "code", "file", "use"];
+const PROSE: [&str; 8] = [
+    "name", "summary", "source", "reason", "bounds", "code", "file", "use",
+];
 
 impl Outline {
     pub(crate) fn of_model(root: &Node, directory: Option<&Directory>) -> Outline {

@@ -1,0 +1,129 @@
+//! Finds the faults that are enough for a violation, by turning the others off.
+
+use fencepost_loader::Override;
+use fencepost_semantics::property::PropertyId;
+use indexmap::IndexSet;
+
+use super::Verdict;
+use super::plan::{Plan, with_setting};
+use super::schedule::sketch_of;
+use super::trials::Trials;
+use crate::check::CheckResult;
+
+/// The values that turn a fault off. Each key takes one of them.
+const OFF: [&str; 4] = ["none", "0", "false", "{ahead=0,times=0}"];
+
+/// The built-in faults by the last part of their key, in the order in which they are turned off. A counterexample has the
+/// fewest counted faults, so those go first.
+const KINDS: [(&str, &str); 13] = [
+    ("pauses", "pauses"),
+    ("crash", "crashes"),
+    ("restart", "restarts"),
+    ("partition", "partitions"),
+    ("duplicates", "duplicates"),
+    ("lost-answers", "lost answers"),
+    ("loss", "lost requests"),
+    ("jump", "clock jumps"),
+    ("reorder", "reordering"),
+    ("offset", "clock offsets"),
+    ("rate", "clock drift"),
+    ("drift", "clock drift"),
+    ("delay", "message delay"),
+];
+
+/// A fault that a configuration allows.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(super) struct Fault {
+    pub(super) key: String,
+    /// Its position in [`KINDS`], unless the model declares it.
+    kind: Option<usize>,
+}
+
+impl Fault {
+    /// A setting such as `network.partition.length` belongs to the fault `network.partition`.
+    fn of(setting: &str) -> Fault {
+        let parts = Vec::from_iter(setting.split('.'));
+        let kind = |part: &str| KINDS.iter().position(|it| it.0 == part);
+        let last = parts.iter().rposition(|it| kind(it).is_some());
+        let last = last.unwrap_or(parts.len() - 1);
+        Fault {
+            key: parts[..=last].join("."),
+            kind: kind(parts[last]),
+        }
+    }
+
+    pub(super) fn is_of_clocks(&self) -> bool {
+        self.key.starts_with("clock.")
+    }
+
+    /// "lost requests (network.lock.loss)".
+    pub(super) fn describe(&self) -> String {
+        match self.kind {
+            Some(kind) => format!("{} ({})", KINDS[kind].1, self.key),
+            None => format!("the fault {}", self.key),
+        }
+    }
+}
+
+impl Plan<'_> {
+    /// The faults that a check allows.
+    pub(super) fn faults(&self, check: &CheckResult) -> Vec<Fault> {
+        let settings = self.file.settings(self.variant, &check.plan.overrides);
+        let all = settings.iter().flat_map(fencepost_loader::Settings::faults);
+        let allowed = all.filter(|(key, value)| {
+            !OFF.contains(&value.trim_matches('"')) && !key.ends_with(".under-way")
+        });
+        // Pauses can be on without a key.
+        let pauses = check.plan.model.has_pauses().then_some("adversary.pauses");
+        let mut faults: IndexSet<_> = allowed
+            .map(|it| it.0)
+            .chain(pauses)
+            .map(Fault::of)
+            .collect();
+        faults.sort_by_key(|it| it.kind);
+        Vec::from_iter(faults)
+    }
+
+    /// Some faults of a check with which the property is still violated when all others are off.
+    pub(super) fn sufficient_faults<E>(
+        &self,
+        check: &CheckResult,
+        property: PropertyId,
+        trials: &mut Trials<E>,
+    ) -> Result<Vec<Fault>, E> {
+        let (mut overrides, sketch) = (check.plan.overrides.clone(), sketch_of(check));
+        let without = |overrides: &[Override], fault: &Fault| {
+            let key = fault
+                .key
+                .strip_suffix(".rate")
+                .map_or(fault.key.clone(), |it| format!("{it}.drift"));
+            OFF.iter().find_map(|off| {
+                let changed =
+                    with_setting(overrides, Override::parse(&format!("{key}={off}")).ok()?);
+                self.check_of(&changed, &[property]).ok()?
+            })
+        };
+        // The faults that the reported counterexample does not use need no search.
+        let mut used = Vec::new();
+        for fault in self.faults(check) {
+            match without(&overrides, &fault) {
+                Some(plan) if sketch.is_some_and(|it| it.replays(&plan.model.program)) => {
+                    overrides = plan.overrides;
+                }
+                _ => used.push(fault),
+            }
+        }
+        let mut needed = Vec::new();
+        for fault in used {
+            trials.begin_question();
+            let check = without(&overrides, &fault).map(|it| trials.check(it, None));
+            match check.transpose()?.flatten() {
+                Some(it) if Verdict::of(&it) == Verdict::Violated => {
+                    overrides.clone_from(&it.plan.overrides);
+                }
+                _ => needed.push(fault),
+            }
+        }
+        Ok(needed)
+    }
+}

@@ -1,0 +1,115 @@
+//! The changes other than durations that may remove a violation: flags, choices and variants.
+
+use fencepost_language::resolve::declaration::{Constant, Parameter};
+use fencepost_loader::{Change, Model, Variant, VariantKind};
+use fencepost_semantics::property::{Property, PropertyId};
+use indexmap::IndexSet;
+
+use super::Plan;
+use super::inequality::PAUSE_KEY;
+
+impl Plan<'_> {
+    /// The variants that a user of the system can run, unless they expect one of the properties to fail.
+    fn promising_variants(&self, properties: &[PropertyId]) -> Vec<&Variant> {
+        let is_promising = |variant: &&Variant| {
+            let mut expected = properties
+                .iter()
+                .filter_map(|it| variant.expectations.get(it));
+            variant.kind.is_none_or(VariantKind::is_available)
+                && expected.all(|it| it.word.starts_with("proved"))
+        };
+        self.file.variants.iter().filter(is_promising).collect()
+    }
+
+    /// Lists of one or two settings, as `--set` takes them. If the file describes a real system, only its variants
+    /// show which parameters are options of that system.
+    pub(super) fn switches(
+        &self,
+        model: &Model,
+        properties: &[PropertyId],
+    ) -> IndexSet<Vec<String>> {
+        let mut all = IndexSet::new();
+        if self.file.variants.iter().all(|it| it.kind.is_none()) {
+            all.extend(
+                model
+                    .parameters
+                    .iter()
+                    .flat_map(other_values)
+                    .map(|it| vec![it]),
+            );
+        }
+        let base = self.file.model(None, &[]);
+        let known = base.iter().chain([model]).flat_map(|it| &it.parameters);
+        let known = Vec::from_iter(known.filter_map(setting));
+        for variant in self.promising_variants(properties) {
+            let other = self.file.model(Some(&variant.name), &[]);
+            let settings = other
+                .iter()
+                .flat_map(|it| &it.parameters)
+                .filter_map(setting);
+            all.insert(settings.filter(|it| !known.contains(it)).collect());
+        }
+        all.retain(|it| matches!(it.len(), 1 | 2));
+        all.sort_by_key(Vec::len);
+        all
+    }
+
+    /// The other variants that have real durations and the same faults.
+    pub(super) fn comparable_variants(
+        &self,
+        properties: &[PropertyId],
+    ) -> impl Iterator<Item = &str> {
+        let own = self
+            .file
+            .settings(self.variant, self.overrides)
+            .unwrap_or_default();
+        let names = self
+            .promising_variants(properties)
+            .into_iter()
+            .map(|it| it.name.as_str());
+        names.filter(move |name| {
+            let other = self.file.settings(Some(name), self.overrides);
+            let changes = other.map(|it| own.changes_to(&it)).unwrap_or_default();
+            let is_option = |it: &Change| self.is_setting(&it.key) && !it.key.contains(".copies");
+            !changes.is_empty() && changes.iter().all(is_option)
+        })
+    }
+
+    /// A variant that expects a proof against harm to the data under unlimited pauses, if the key is the pause.
+    pub(super) fn variant_for_any_pause(&self) -> Option<(&Variant, Property)> {
+        let has_any_pause = |variant: &Variant| {
+            let settings = self.file.settings(Some(&variant.name), &[]);
+            settings.is_ok_and(|it| it.faults().any(|it| it == ("adversary.pauses", "\"any\"")))
+        };
+        let properties = [Property::LostUpdate].into_iter().chain(Model::HARM);
+        properties
+            .filter(|_| self.tunable.key == PAUSE_KEY)
+            .find_map(|property| {
+                let mut variants = self.promising_variants(&[property.into()]).into_iter();
+                let variant = variants
+                    .find(|it| it.expectations.contains_key(&property.into()) && has_any_pause(it));
+                Some((variant?, property))
+            })
+    }
+}
+
+/// `None` unless the parameter is a flag or a choice.
+fn setting(parameter: &Parameter) -> Option<String> {
+    match (&parameter.value, &parameter.one_of) {
+        (Constant::YesNo(flag), _) => Some(format!("{}={flag}", parameter.name)),
+        (Constant::Word(word), Some(_)) => Some(format!("{}={word}", parameter.name)),
+        _ => None,
+    }
+}
+
+fn other_values(parameter: &Parameter) -> Vec<String> {
+    let name = &parameter.name;
+    match &parameter.value {
+        Constant::YesNo(flag) => vec![format!("{name}={}", !flag)],
+        Constant::Word(word) => {
+            let others = parameter.one_of.iter().flatten().filter(|it| *it != word);
+            others.map(|it| format!("{name}={it}")).collect()
+        }
+        Constant::Number(_) => Vec::new(),
+    }
+}
