@@ -313,6 +313,9 @@ fn service_schema() -> Value {
         let keys = service(Some(component));
         let mut schema = table(&keys, &[&["use"], &required[..]].concat());
         schema["properties"]["use"] = json!({ "const": component.name });
+        if component.parameters.iter().any(|it| it.key.name == "ttl") {
+            schema = with_ttl(schema);
+        }
         schema
     };
     let components = COMPONENTS.iter().map(with);
@@ -321,8 +324,15 @@ fn service_schema() -> Value {
     json!({ "anyOf": std::iter::once(plain).chain(components).collect::<Vec<_>>() })
 }
 
+/// Requires `ttl` in a table whose `expiry` is absent or `clock`.
+pub(super) fn with_ttl(mut table: Value) -> Value {
+    table["if"] = json!({ "properties": { "expiry": { "const": "clock" } } });
+    table["then"] = json!({ "required": ["ttl"] });
+    table
+}
+
 fn required_key(wanted: &ComponentParameter) -> Option<&'static str> {
-    wanted.default.is_none().then_some(wanted.key.name)
+    wanted.is_always_required().then_some(wanted.key.name)
 }
 
 fn copies() -> Value {

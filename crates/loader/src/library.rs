@@ -24,19 +24,25 @@ pub(super) struct ComponentParameter {
     pub key: Key,
     /// The allowed words; empty for a number.
     pub one_of: &'static [&'static str],
-    /// `None` if the parameter is required.
+    /// `None` if the parameter is required. [`TTL`] is required only if leases expire.
     pub default: Option<&'static str>,
 }
 
-const TTL: ComponentParameter = ComponentParameter {
+impl ComponentParameter {
+    pub(super) fn is_always_required(&self) -> bool {
+        self.default.is_none() && self.key.name != TTL.key.name
+    }
+}
+
+pub(super) const TTL: ComponentParameter = ComponentParameter {
     key: key("ttl", "10")
-        .about("The length of a lease.")
+        .about("The length of a lease. Not needed with `expiry = \"never\"`.")
         .takes(|| number_or_expression(&(0..=MAX_PARAMETER))),
     one_of: &[],
     default: None,
 };
 
-const EXPIRY: ComponentParameter = ComponentParameter {
+pub(super) const EXPIRY: ComponentParameter = ComponentParameter {
     key: key("expiry", r#""clock""#)
         .about("`clock` (default) or `never`.")
         .takes(words),

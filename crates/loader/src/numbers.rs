@@ -62,7 +62,7 @@ impl Model {
 fn of_short(short: &Short) -> Vec<(String, u16)> {
     let lock = &short.lock;
     let ticks = |time: Bound| time.filter(|_| !short.times.is_timed());
-    let ttl = Some(lock.ttl).filter(|_| lock.expiry == Expiry::Clock);
+    let ttl = lock.ttl.filter(|_| lock.expiry == Expiry::Clock);
     let of_the_model = [
         ("lock.servers", Some(u16::from(lock.servers))),
         ("lock.ttl", ticks(ttl)),

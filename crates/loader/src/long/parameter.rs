@@ -11,6 +11,7 @@ use fencepost_language::resolve::declaration::{Constant, Parameter};
 
 use super::reader::{Reader, name};
 use crate::library::MAX_PARAMETER;
+use crate::library::{EXPIRY, TTL};
 use crate::{keys, times};
 
 pub(super) fn read_all(reader: &mut Reader<'_>, fields: &Fields<'_>) {
@@ -164,12 +165,12 @@ pub(super) fn of_component(
     component: &crate::library::Component,
 ) -> Vec<Parameter> {
     let wanted = component.parameters.iter();
-    wanted
+    let parameters: Vec<Parameter> = wanted
         .map(|wanted| {
             let Key { name, .. } = wanted.key;
-            let field = match wanted.default {
-                Some(_) => fields.optional(name),
-                None => reader.errors.take(fields.required(name)),
+            let field = match wanted.is_always_required() {
+                false => fields.optional(name),
+                true => reader.errors.take(fields.required(name)),
             };
             let default = wanted.default.or(wanted.one_of.first().copied());
             let value = field
@@ -190,7 +191,15 @@ pub(super) fn of_component(
                 used: true,
             }
         })
-        .collect()
+        .collect();
+    let clock = Constant::Word("clock".to_owned());
+    if parameters
+        .iter()
+        .any(|it| it.name == EXPIRY.key.name && it.value == clock)
+    {
+        reader.errors.take(fields.required(TTL.key.name));
+    }
+    parameters
 }
 
 /// A component argument: an expression, an allowed word, or the name of a choice parameter.

@@ -152,10 +152,9 @@ impl File {
             let ComponentParameter { key, one_of, .. } = wanted;
             let name = key.name;
             if one_of.is_empty() {
-                self.line(&format!(
-                    "{name:7} = {}",
-                    short.times.in_toml(short.lock.ttl)
-                ));
+                let ttl = short.lock.ttl.map(|it| short.times.in_toml(it));
+                let ttl = ttl.as_deref().unwrap_or("1 # unused: leases never expire");
+                self.line(&format!("{name:7} = {ttl}"));
                 continue;
             }
             let value = match name {

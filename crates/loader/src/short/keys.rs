@@ -44,7 +44,7 @@ pub(super) const MODEL: &[Key] = &[
 const TABLES: &[Key] = &[
     key("lock", "[lock]")
         .about("The lock service.")
-        .takes(|| table(LOCK, &["servers", "ttl", "token"])),
+        .takes(|| crate::keys::with_ttl(table(LOCK, &["servers", "token"]))),
     key("client", "[[client]]")
         .about("The clients and their steps.")
         .takes(|| list(table(CLIENT, &["name", "program"]), MAX_CLIENTS)),

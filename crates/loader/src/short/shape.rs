@@ -24,7 +24,8 @@ pub(crate) struct Short {
 pub(crate) struct Lock {
     pub servers: u8,
     /// The length of a lease. A lease granted at `t` covers the half-open interval `[t, t + ttl)`.
-    pub ttl: Ticks,
+    /// Only a lock that never expires may have none.
+    pub ttl: Option<Ticks>,
     pub expiry: Expiry,
     pub reach: Reach,
 }

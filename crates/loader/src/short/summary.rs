@@ -31,9 +31,9 @@ fn servers(short: &Short) -> String {
         1 => "1 lock server".to_string(),
         servers => format!("{servers} lock servers, quorum {}", lock.servers / 2 + 1),
     };
-    let lease = match lock.expiry {
-        Expiry::Clock => format!("leases of {}", short.times.described(lock.ttl)),
-        Expiry::Never => "leases that never expire".to_string(),
+    let lease = match (lock.expiry, lock.ttl) {
+        (Expiry::Clock, Some(ttl)) => format!("leases of {}", short.times.described(ttl)),
+        _ => "leases that never expire".to_string(),
     };
     let reach = match lock.reach {
         Reach::All => "",

@@ -15,15 +15,19 @@ pub(super) fn read(node: &Node, times: &mut Times, errors: &mut Errors) -> Optio
             .required("servers")
             .and_then(|field| field.whole(range::SERVERS)),
     );
-    let ttl = errors.take(
-        fields
-            .required("ttl")
-            .and_then(|field| times.time(&field, range::TTL, &mut [])),
-    );
-    let token = fields.required("token");
-    errors.take(token.and_then(|field| field.choice(&keys::TOKENS)));
     let expiry = fields.optional("expiry");
     let expiry = expiry.map_or(Ok(Expiry::Clock), |field| field.choice(&keys::EXPIRIES));
+    let ttl = match expiry {
+        Ok(Expiry::Never) => Ok(fields.optional("ttl")),
+        _ => fields.required("ttl").map(Some),
+    };
+    let ttl = errors.take(ttl.and_then(|field| {
+        field
+            .map(|it| times.time(&it, range::TTL, &mut []))
+            .transpose()
+    }));
+    let token = fields.required("token");
+    errors.take(token.and_then(|field| field.choice(&keys::TOKENS)));
     let expiry = errors.take(expiry);
     let reach = fields.optional("reach");
     let reach = reach.map_or(Ok(Reach::All), |field| field.choice(&keys::REACHES));
