@@ -1,5 +1,6 @@
 //! The rules of the language that leave out behaviour of real systems, worded for the models that they apply to.
 
+use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
     ClientId, CodeId, Instruction, LossKind, Program, ThreadId, Type,
 };
@@ -144,9 +145,19 @@ fn of_writes(program: &Program) -> Vec<&'static str> {
         ),
         (
             is_replicated && is_asked(Property::LostUpdate),
-            "replicas get the same write only from the same call",
+            match has_continued_write(program) {
+                true => "equal calls from one snapshot bring the same write to each replica",
+                false => "replicas get the same write only from the same call",
+            },
         ),
     ])
+}
+
+fn has_continued_write(program: &Program) -> bool {
+    (0..).take(program.threads.len()).any(|thread| {
+        let mut values = (0..).take(program.data.len());
+        values.any(|data| !continued_writes(program, thread, data).is_empty())
+    })
 }
 
 fn start_of_tick(program: &Program) -> Option<String> {

@@ -3,6 +3,7 @@
 //! The conditions are syntactic, like those for Murphi's scalarsets: no member is named, no order among them
 //! is observable, and faults and clocks treat them equally. They are sufficient, not necessary.
 
+use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::clocks::ClockOwner;
 use fencepost_language::program::{
     CallTarget, Client, ClientId, Domain, Expr, Instruction, Literal, Machine, PauseTarget,
@@ -117,13 +118,15 @@ fn has_pending_replicated_writes(program: &Program) -> bool {
         .take(program.data.len())
         .filter(|it| program.replicas(*it).len() > 1);
     values.any(|data| {
+        let mut threads = (0..).take(program.threads.len());
+        let is_continued = threads.any(|it| !continued_writes(program, it, data).is_empty());
         program
             .operations_with(data)
             .into_iter()
             .any(|((service, operation), writes)| {
                 let known =
                     &program.services[usize::from(service)].operations[usize::from(operation)];
-                writes && (known.waits || !program.network.is_instant())
+                writes && (known.waits || !program.network.is_instant() || is_continued)
             })
     })
 }

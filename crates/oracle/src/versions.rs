@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 use fencepost_semantics::interpreter::signal::{Agent, Invocation, Signal, SnapshotOf};
 use fencepost_semantics::interpreter::{Observation, Provenance};
@@ -88,6 +89,8 @@ enum Holder {
     Call(Runner),
     /// What a replica answers to it on the instant network.
     Answer(Runner, usize),
+    /// The first of the equal calls with which a thread brings one write to the replicas.
+    Continued(ThreadId),
     Message(Position),
     Replica(usize),
 }
@@ -98,6 +101,8 @@ type Runner = Option<ThreadId>;
 #[derive(Clone, Copy, Default)]
 struct Request {
     call: CallNumber,
+    /// Where the thread made it, which is later if it continues that call.
+    began: Position,
     has_read: bool,
     has_accessed: bool,
 }
@@ -108,6 +113,10 @@ struct Versions<'a> {
     replicas: Vec<DataId>,
     /// The writes that each replica has accepted.
     applied: Vec<Vec<(Version, CallNumber)>>,
+    /// The [`Request::began`] of each replica's latest write.
+    last_began: BTreeMap<usize, Position>,
+    /// The number of each thread's latest write, if further calls can continue it.
+    continuing: BTreeMap<ThreadId, u16>,
     bases: BTreeMap<Holder, Basis>,
     requests: BTreeMap<Holder, Request>,
     handler: Option<ClientId>,
@@ -128,6 +137,8 @@ impl<'a> Versions<'a> {
             history,
             applied: vec![Vec::new(); replicas.len()],
             replicas,
+            last_began: BTreeMap::new(),
+            continuing: BTreeMap::new(),
             bases: BTreeMap::new(),
             requests: BTreeMap::new(),
             handler: None,
@@ -229,7 +240,7 @@ impl<'a> Versions<'a> {
                 self.access(at, by, replica);
             }
             Observation::Wrote { thread, data, from } => {
-                let outdated = self.write(at, request(thread), self.replica(data)?, from);
+                let outdated = self.write(at, thread, request(thread), self.replica(data)?, from);
                 return Some((seen, self.blame(at, thread, outdated?)));
             }
             Observation::Served(thread, data, from) => {
@@ -254,6 +265,14 @@ impl<'a> Versions<'a> {
                 self.answered = self.requests.get(&message?).map(|it| it.call);
                 self.take_answer(message?);
             }
+            Observation::Stopped(thread) => self.end_continued(thread),
+            Observation::Crashed(machine) | Observation::Restarted(machine) => {
+                let program = self.history.program;
+                let threads = (0..).take(program.threads.len());
+                threads
+                    .filter(|it| program.home(*it) == machine)
+                    .for_each(|it| self.end_continued(it));
+            }
             // Only a crash does this in a concrete execution.
             Observation::Forgot(thread, _) => {
                 self.bases.remove(&Holder::Agent(Some(thread)));
@@ -265,14 +284,12 @@ impl<'a> Versions<'a> {
 
     fn follow_signal(&mut self, at: Position, signal: &Signal) {
         match *signal {
-            Signal::CallBegins(call) => {
-                let runner = self.runner(call.thread);
-                self.end_call(runner);
-                let basis = self.bases.entry(Holder::Agent(runner)).or_default();
-                Rc::make_mut(&mut basis.issued).insert(at);
-                let basis = basis.clone();
-                self.bases.insert(Holder::Call(runner), basis);
-                self.requests.entry(Holder::Call(runner)).or_default().call = at;
+            Signal::CallBegins(call) => self.begin_call(at, call),
+            Signal::Issues(thread, number) if self.continuing.get(&thread) != Some(&number) => {
+                self.end_continued(thread);
+                if self.continued_writes(thread).contains(&number) {
+                    self.continuing.insert(thread, number);
+                }
             }
             Signal::ReplyArrives(call, server) => {
                 let runner = self.runner(call.thread);
@@ -321,6 +338,41 @@ impl<'a> Versions<'a> {
             }
             _ => {}
         }
+    }
+
+    fn begin_call(&mut self, at: Position, call: Invocation) {
+        let runner = self.runner(call.thread);
+        self.end_call(runner);
+        let basis = self.bases.entry(Holder::Agent(runner)).or_default();
+        Rc::make_mut(&mut basis.issued).insert(at);
+        let mut basis = basis.clone();
+        let mut request = Request {
+            call: at,
+            began: at,
+            ..Request::default()
+        };
+        let writes = || {
+            let operations = self.history.program.operations_with(self.replicas[0]);
+            operations.get(&(call.service, call.operation)) == Some(&true)
+        };
+        if self.continuing.contains_key(&call.thread) && writes() {
+            let first = Holder::Continued(call.thread);
+            request.call = self.requests.entry(first).or_insert(request).call;
+            basis = self.bases.entry(first).or_insert(basis).clone();
+        }
+        self.bases.insert(Holder::Call(runner), basis);
+        self.requests.insert(Holder::Call(runner), request);
+    }
+
+    fn continued_writes(&self, thread: ThreadId) -> BTreeSet<u16> {
+        let program = self.history.program;
+        continued_writes(program, program.sender(thread), self.replicas[0])
+    }
+
+    fn end_continued(&mut self, thread: ThreadId) {
+        self.continuing.remove(&thread);
+        self.requests.remove(&Holder::Continued(thread));
+        self.bases.remove(&Holder::Continued(thread));
     }
 
     fn runner(&self, thread: ThreadId) -> Runner {
@@ -414,6 +466,7 @@ impl<'a> Versions<'a> {
     fn write(
         &mut self,
         at: Position,
+        thread: ThreadId,
         by: Holder,
         replica: usize,
         from: Provenance,
@@ -445,11 +498,20 @@ impl<'a> Versions<'a> {
             (Provenance::Nothing, None) => replaced,
         };
         let is_copy = matches!(from, Provenance::Kept(_))
-            && self.applied[replica]
-                .last()
-                .is_some_and(|it| self.is_repeated(it.1, call));
-        let lost = !is_blind && !is_copy && self.lacks(&basis, replica);
-        let lost = lost.then(|| self.missed(basis.clone(), replica));
+            && self
+                .last_began
+                .get(&replica)
+                .is_some_and(|it| self.is_repeated(*it, request.began));
+        let mut source = basis.clone();
+        // At one replica, a continued write is a second update from the same snapshot.
+        if let (Provenance::Kept(_), Some(first)) = (from, stores_it(&self.applied[replica]))
+            && !self.continued_writes(thread).is_empty()
+        {
+            Rc::make_mut(&mut source.versions).remove(&first);
+        }
+        let lost = !is_blind && !is_copy && self.lacks(&source, replica);
+        let lost = lost.then(|| self.missed(source, replica));
+        self.last_began.insert(replica, request.began);
 
         for (holder, other) in &mut self.bases {
             let is_own = other.issued.contains(&call) && !request.has_read;
@@ -502,10 +564,21 @@ impl<'a> Versions<'a> {
             }
             _ => None,
         };
+        let has_failed = |write: &Version| {
+            let mut later = history.signals().filter(|it| it.0 > history.issued(*write));
+            let answer = later.find_map(|(_, signal)| match *signal {
+                Signal::Answered(agent, is_enough) if Some(agent) == history.issuer(*write) => {
+                    Some(is_enough)
+                }
+                _ => None,
+            });
+            answer == Some(false)
+        };
         OutdatedUse {
             data: self.replicas[missed.replica],
             basis: missed.basis.origin.and_then(action),
             has_no_basis: missed.basis.origin.is_none() && !missed.basis.is_snapshot,
+            misses_only_failed_calls: missed.versions.iter().all(has_failed),
             missed: missed.versions.into_iter().filter_map(action).collect(),
             used: history.action(history.program.client_of(thread), at),
         }

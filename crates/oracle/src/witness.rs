@@ -52,6 +52,8 @@ pub struct OutdatedUse {
     pub has_no_basis: bool,
     /// The writes that the version lacks. For a copy, only the latest is known.
     pub missed: Vec<Action>,
+    /// Whether the calls of all those writes have ended without enough positive answers.
+    pub misses_only_failed_calls: bool,
     /// The write or `serve`.
     pub used: Action,
 }

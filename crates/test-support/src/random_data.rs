@@ -65,6 +65,8 @@ struct Generator {
     has_snapshots: bool,
     can_serve: bool,
     is_delayed: bool,
+    /// If they do, no two calls of a thread are the same write.
+    handlers_write: bool,
 }
 
 /// The model for a seed.
@@ -75,6 +77,7 @@ pub fn text(seed: u64) -> String {
     let mut generator = Generator {
         has_snapshots: rng.once_in(2),
         can_serve: is_shared,
+        handlers_write: !rng.once_in(3),
         is_delayed: network.contains("delay"),
         rng,
         servers,
@@ -131,6 +134,9 @@ impl Generator {
     }
 
     fn handler(&mut self) -> String {
+        if !self.handlers_write {
+            return format!("send store.get{}", self.sent_to());
+        }
         let call = format!("store.{}{}", self.rng.one(&INSTANT), self.target());
         let write = format!("send store.put{}", self.sent_to());
         match self.rng.below(3) {
@@ -162,6 +168,11 @@ impl Generator {
             3 if self.has_snapshots => vec![format!("store.look-cached{target}")],
             4 if !operation.starts_with("slow") => vec![format!("send store.{operation}{sent_to}")],
             5 if self.is_delayed => vec![format!("store.{operation}{target} within 2")],
+            8 | 9 if self.has_snapshots && !self.handlers_write => vec![
+                look,
+                format!("store.put-from(x){}", self.one_server()),
+                format!("store.put-from(x){target}"),
+            ],
             6 | 7 => vec![
                 format!("retry store.get{}", self.target()),
                 format!("store.put{target}"),

@@ -13,7 +13,7 @@ mod protected_values;
 pub mod queries;
 mod reachable;
 mod released;
-mod repeated_writes;
+pub mod repeated_writes;
 mod sections;
 pub mod steps;
 mod threads;

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::{
-    Base, Basis, Call, ClientId, CodeId, Expr, Instruction, Pc, Program, ServiceId,
+    Base, Basis, Call, ClientId, CodeId, DataId, Expr, Instruction, Pc, Program, ServiceId,
+    ThreadId,
 };
 
 impl Program {
@@ -93,6 +94,31 @@ impl Program {
         numbers.retain(|_, _| is_needed);
         numbers
     }
+}
+
+/// The numbers of a thread's repeated calls that carry one write to the replicas of a value: each write that they cause
+/// is `from` a snapshot.
+pub fn continued_writes(program: &Program, thread: ThreadId, data: DataId) -> BTreeSet<u16> {
+    if program.replicas(data).len() == 1 {
+        return BTreeSet::new();
+    }
+    let code = program.threads[usize::from(thread)].code;
+    let operations = program.operations_with(data);
+    let numbered = program
+        .annotations()
+        .writes
+        .range((code, 0)..=(code, Pc::MAX));
+    let continued = numbered.filter_map(|(&(_, pc), &number)| {
+        let call = program.thread_code(thread).lines[usize::from(pc)].request()?;
+        let is_continued = number > 0
+            && !call.args.is_empty()
+            && operations.get(&(call.service, call.operation)) == Some(&true)
+            && program
+                .bases_of(call)
+                .all(|it| matches!(it, Basis::Copy(_)));
+        is_continued.then_some(number)
+    });
+    continued.collect()
 }
 
 fn is_same(line: &Instruction, call: &Call) -> bool {

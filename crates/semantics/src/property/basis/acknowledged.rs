@@ -2,7 +2,6 @@
 //!
 //! It is kept like a request that stays in flight, so every row says whether it includes that write.
 
-use super::rows::{get, put, put_number};
 use super::store::{Store, Term};
 use super::table::{Party, Request, Table};
 
@@ -31,19 +30,14 @@ impl Table {
         let Some(latest) = &self.acknowledged else {
             return;
         };
-        let Some((from, to)) = thread.request.column.zip(latest.column) else {
-            return;
-        };
-        put(store, self.flag, |it| self.is_newer(it, thread, latest));
-        let row = self.rows[thread.newest]
-            .cells()
-            .zip(self.rows[latest.row].cells());
-        let lists = self.rows.iter().flat_map(|it| [&it.issued, &it.inherited]);
-        for (from, to) in row.chain(lists.map(|it| (it[from], it[to]))) {
-            put(store, to, |it| {
-                get(it, self.flag).choose(get(it, from), get(it, to))
-            });
+        if thread.request.column.is_some() {
+            let answered = Request {
+                row: thread.newest,
+                column: thread.request.column,
+                answers: Vec::new(),
+            };
+            let is_newer = self.is_newer(store, thread, latest);
+            self.copy_request_if(store, is_newer, &answered, latest);
         }
-        put_number(store, self.flag, 0);
     }
 }

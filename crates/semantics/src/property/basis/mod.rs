@@ -6,6 +6,7 @@
 //! versions that can still be replaced a basis descends from, and that is finite (see `table.rs`).
 
 mod acknowledged;
+mod continued;
 mod repeats;
 mod rows;
 mod store;
@@ -75,7 +76,9 @@ impl Bases {
                     .iter()
                     .map(|it| it.is_stored(store, thread, data).is(0));
                 is_new.fold(
-                    table.is_lost(store, &party.request, replica, from),
+                    table
+                        .is_lost(store, &party.request, replica, from)
+                        .or(table.is_applied_twice(store, thread, replica)),
                     Term::and,
                 )
             }
@@ -228,6 +231,7 @@ impl Table {
                 self.clear(store, self.party(thread).basis);
             }
             Observation::Stopped(thread) => {
+                self.announce(store, thread, 0);
                 for party in self
                     .suspended(thread)
                     .into_iter()
@@ -238,7 +242,11 @@ impl Table {
             }
             Observation::Crashed(Machine::Node(node))
             | Observation::Restarted(Machine::Node(node)) => {
-                for party in self.parties.iter().filter(|it| it.node == Some(node)) {
+                for (thread, party) in (0..=ThreadId::MAX)
+                    .zip(&self.parties)
+                    .filter(|it| it.1.node == Some(node))
+                {
+                    self.announce(store, thread, 0);
                     self.end_request(store, &party.request);
                 }
             }
@@ -251,7 +259,9 @@ impl Table {
         match *signal {
             Signal::CallBegins(call) if can_write(call.service, call.operation) == Some(true) => {
                 self.issue(store, self.party(call.thread));
+                self.continue_write(store, call.thread);
             }
+            Signal::Issues(thread, number) => self.announce(store, thread, number),
             Signal::ReplyArrives(call, server)
                 if can_write(call.service, call.operation).is_some() =>
             {

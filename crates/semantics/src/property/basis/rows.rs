@@ -143,6 +143,31 @@ impl Table {
         self.copy_column(store, from.column, to.column);
     }
 
+    /// Copies the row and the column of a request if a condition holds.
+    pub(super) fn copy_request_if<S: Store + ?Sized>(
+        &self,
+        store: &mut S,
+        condition: S::Term,
+        from: &Request,
+        to: &Request,
+    ) {
+        put(store, self.flag, |_| condition);
+        let row = self.rows[from.row].cells().zip(self.rows[to.row].cells());
+        let lists = self.rows.iter().flat_map(|it| [&it.issued, &it.inherited]);
+        let column = lists.map(|it| {
+            (
+                from.column.and_then(|at| it[at]),
+                to.column.and_then(|at| it[at]),
+            )
+        });
+        for (from, to) in row.chain(column) {
+            put(store, to, |it| {
+                get(it, self.flag).choose(get(it, from), get(it, to))
+            });
+        }
+        put_number(store, self.flag, 0);
+    }
+
     pub(super) fn end_request<S: Store + ?Sized>(&self, store: &mut S, request: &Request) {
         for row in request.answers.iter().chain([&request.row]) {
             self.clear(store, *row);
@@ -171,11 +196,17 @@ impl Table {
             .iter()
             .chain(suspended)
             .map(|it| &it.request)
+            .chain(self.continued.values().map(|it| &it.first))
             .chain(&self.acknowledged)
     }
 
     /// Whether two requests stem from one call. Otherwise only the later one has issued the other.
-    fn is_same_write<S: Store + ?Sized>(&self, store: &S, a: &Request, b: &Request) -> S::Term {
+    pub(super) fn is_same_write<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        a: &Request,
+        b: &Request,
+    ) -> S::Term {
         let has_issued = |by: &Request, of: &Request| {
             get(store, of.column.and_then(|at| self.rows[by.row].issued[at]))
         };
@@ -217,7 +248,12 @@ impl Table {
     }
 
     /// Whether the current version of a replica is the write of a request.
-    fn stores<S: Store + ?Sized>(&self, store: &S, replica: usize, request: &Request) -> S::Term {
+    pub(super) fn stores<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        replica: usize,
+        request: &Request,
+    ) -> S::Term {
         let stored = &self.rows[self.stored[replica]];
         get(store, request.column.and_then(|at| stored.issued[at]))
     }

@@ -6,10 +6,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use fencepost_language::analysis::repeated_writes::continued_writes;
 use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
 };
 
+use super::continued::Continued;
 use crate::next_state::Owner;
 use crate::property::layout::{SlotIndex, message_name, message_owner};
 use crate::property::{CheckSet, Property, Uses};
@@ -93,6 +95,9 @@ pub(super) struct Table {
     pub(super) written: Vec<Cell>,
     /// By thread or message.
     pub(super) parties: Vec<Party>,
+    /// The thread that each party is, or that has sent it.
+    pub(super) senders: Vec<ThreadId>,
+    pub(super) continued: BTreeMap<ThreadId, Continued>,
     /// Where the first thread of a client is kept while a handler runs under its id.
     pub(super) suspended: BTreeMap<ClientId, (ThreadId, Party)>,
     /// The operations that can access the value or return a snapshot of it, and whether they can write it.
@@ -185,6 +190,25 @@ impl Builder<'_, '_> {
         }
     }
 
+    fn add_continued(&mut self, program: &Program, thread: ThreadId) {
+        let numbers = continued_writes(program, thread, self.table.replicas[0]);
+        let Some(&highest) = numbers.last() else {
+            return;
+        };
+        let (name, client) = (continued_name(program, thread), program.client_of(thread));
+        let owner = Owner::Client(client);
+        let write = Continued {
+            numbers,
+            number: Some((self.allocate)(
+                format!("{name} of {}: number", self.value),
+                highest,
+                owner,
+            )),
+            first: self.request(&name, owner, client),
+        };
+        self.table.continued.insert(thread, write);
+    }
+
     fn thread(&mut self, name: &str, client: ClientId) -> Party {
         let owner = Owner::Client(client);
         let mut request = self.request(&call_name(name), owner, client);
@@ -199,6 +223,10 @@ impl Builder<'_, '_> {
             ..Party::default()
         }
     }
+}
+
+fn continued_name(program: &Program, thread: ThreadId) -> String {
+    format!("continued write by {}", program.thread_name(thread))
 }
 
 fn call_name(thread: &str) -> String {
@@ -261,6 +289,11 @@ impl Table {
             lasting: Vec::new(),
             stored: Vec::new(),
             parties: vec![Party::default(); program.threads_and_letters()],
+            senders: (0..)
+                .take(program.threads_and_letters())
+                .map(|it| program.sender(it))
+                .collect(),
+            continued: BTreeMap::new(),
             suspended: BTreeMap::new(),
         };
         let mut builder = Builder {
@@ -312,11 +345,18 @@ impl Builder<'_, '_> {
             let threads = known(client).threads.clone();
             let suspended = suspended_name(client).filter(|_| calls(threads.start, true));
             let threads = threads.filter(|it| calls(*it, true));
+            let continued = threads
+                .clone()
+                .filter(|it| !continued_writes(program, *it, replicas[0]).is_empty())
+                .map(|it| continued_name(program, it));
             let names = threads.map(|it| program.thread_name(it)).chain(suspended);
             let messages = links(client)
                 .filter(|it| carries(it, true))
                 .flat_map(|link| link.letters().map(|it| message_name(program, link, it)));
-            let names = names.map(|it| call_name(&it)).chain(messages);
+            let names = names
+                .map(|it| call_name(&it))
+                .chain(messages)
+                .chain(continued);
             self.columns.extend(names.map(|it| (Some(client), it)));
         }
         self.columns
@@ -347,6 +387,7 @@ impl Builder<'_, '_> {
             let newest = self.row(&name, Owner::Client(client), Some(client), true);
             self.table.lasting.pop();
             for thread in known(client).threads.clone() {
+                self.add_continued(program, thread);
                 let code = program.thread_code(thread);
                 let start = code.rests.iter().find(|it| it.pc == code.rests_first());
                 self.table.parties[usize::from(thread)] = Party {
