@@ -1,5 +1,6 @@
 //! The liveness properties, evaluated on a prefix and a loop that repeats for ever.
 
+mod minorities;
 mod starvation;
 
 use fencepost_language::program::{ClientId, DataField, DataId, Instruction, LockId, Pc, ThreadId};
@@ -151,8 +152,13 @@ impl<'a> Cycle<'a> {
             .map(Witness::FailingLeader)
     }
 
-    /// A client keeps its grant and is no healthy holder, and nobody else is granted an exclusive lock.
     pub(super) fn leaked_lock(&self) -> Option<Witness> {
+        self.leaked_quorum()
+            .or_else(|| self.locks().find_map(|it| self.leaked_minorities(it)))
+    }
+
+    /// A client keeps its grant and is no healthy holder, and nobody else is granted an exclusive lock.
+    fn leaked_quorum(&self) -> Option<Witness> {
         let sharing = &self.history.program.sharing;
         let holder = self.locks().flat_map(|it| self.keepers(it)).find(|it| {
             let mut grants = self

@@ -128,6 +128,8 @@ pub enum Witness {
     Starvation(Starvation),
     /// A client keeps a grant for ever, and is no healthy holder. There need not be any waiters.
     LeakedLock(Contention),
+    /// Clients without a quorum keep so many servers for ever that no quorum is free. Each holder is one of their leases.
+    LeakedMinorities(Contention),
     /// The writes of a holder fail or hang for ever.
     FailingLeader(Claim),
     /// The call of a thread, and the lease of its rival that it cleared.
@@ -167,7 +169,10 @@ impl Witness {
             | Self::RivalRelease(_, _, it)
             | Self::FailingLeader(it)
             | Self::BeliefWithoutEnd(it) => vec![*it],
-            Self::StuckLock(it) | Self::LeakedLock(it) | Self::NoWorkDone(it) => it.holders.clone(),
+            Self::StuckLock(it)
+            | Self::LeakedLock(it)
+            | Self::LeakedMinorities(it)
+            | Self::NoWorkDone(it) => it.holders.clone(),
             _ => self.actions().iter().filter_map(|it| it.grant).collect(),
         }
     }

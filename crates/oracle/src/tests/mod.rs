@@ -122,6 +122,21 @@ fn small_models_get_their_known_verdicts() {
     assert!(checked >= 45, "{checked}");
 }
 
+#[test]
+#[ignore = "exhaustive"]
+fn the_oracle_finds_no_leak_in_a_harmless_minority() {
+    for text in [
+        include_str!("../../../../tests/soundness/minority-expires.toml"),
+        include_str!("../../../../tests/soundness/minority-keeps-asking.toml"),
+        include_str!("../../../../tests/soundness/minority-leaves-a-quorum.toml"),
+    ] {
+        let program = PropertyId::LEAKED_LOCK
+            .select(&model(text).unwrap().program)
+            .unwrap();
+        assert!(compare(&program, effort()).unwrap().is_some(), "{text}");
+    }
+}
+
 /// A model with one service and one client.
 fn with_code(service: &str, client: &str) -> Result<Model, String> {
     model(&format!(

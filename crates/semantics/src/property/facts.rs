@@ -14,6 +14,9 @@ use crate::interpreter::signal::{Activity, Agent};
 /// The most fact bits that monitors use. The rest are reserved for thread fairness.
 pub const MOST_FACTS: usize = 44;
 
+/// A client that has no promise.
+const NEWCOMER: ClientId = ClientId::MAX;
+
 /// A predicate over one state, about one party and one lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Fact {
@@ -33,6 +36,9 @@ pub(crate) enum Fact {
     SharesQuorum,
     /// A quorum of servers could promise it the lock without an overlap.
     IsFree,
+    /// Clients that neither have a quorum nor ask for one keep so many servers that no quorum is free. This is the same
+    /// for every party.
+    IsBlockedByMinorities,
     /// It is running and acts as holder without a quorum.
     BelievesWithoutQuorum,
 }
@@ -190,15 +196,7 @@ impl View<'_> {
                 open.any(is_awake) || is_assumed_to_ask()
             }
             Fact::HasAttempt => open.next().is_some() || is_assumed_to_ask(),
-            Fact::AsksAsHolder => {
-                let asks = |lock| {
-                    let parties = ghost.attempts.of(client, lock).map(|it| it.party);
-                    parties
-                        .chain([client.into()])
-                        .any(|it| self.has(Fact::Asks, it, lock))
-                };
-                believes() && (0..self.locks).any(asks)
-            }
+            Fact::AsksAsHolder => believes() && (0..self.locks).any(|it| self.asks(client, it)),
             Fact::StaysAtMark => {
                 is_at(&|code, thread, pc| code.is_at_mark(ghost, memory, (thread, pc), party, lock))
             }
@@ -223,10 +221,30 @@ impl View<'_> {
                     ghost.ledger.runs(memory, lock, server, other)
                 })
             }),
+            Fact::IsBlockedByMinorities => self.is_blocked_by_minorities(lock),
             Fact::BelievesWithoutQuorum => {
                 believes() && (self.is_running)(client) && !has_quorum(client, lock)
             }
         }
+    }
+
+    /// Whether any party of a client asks for a lock.
+    fn asks(&self, client: ClientId, lock: LockId) -> bool {
+        let parties = self.ghost.attempts.of(client, lock).map(|it| it.party);
+        parties
+            .chain([client.into()])
+            .any(|it| self.has(Fact::Asks, it, lock))
+    }
+
+    fn is_blocked_by_minorities(&self, lock: LockId) -> bool {
+        let (ledger, memory) = (&self.ghost.ledger, self.memory);
+        !ledger.is_quorum(lock, |server| {
+            !self.ghost.is_excluded(NEWCOMER, lock, |client, lock| {
+                ledger.runs(memory, lock, server, client)
+                    && !ledger.holds_quorum(memory, lock, client)
+                    && !self.asks(client, lock)
+            })
+        })
     }
 
     /// The attempt of a thread that has ended stays open while other code of its client can still get the lock.
@@ -276,6 +294,12 @@ impl Fact {
             | Fact::BelievesWithoutQuorum => {
                 ghost.beliefs.add_reads(client, lock, footprint);
                 ghost.ledger.add_quorum_reads(lock, client, footprint);
+            }
+            Fact::IsBlockedByMinorities => {
+                for (client, lock) in ghost.conflicting(NEWCOMER, lock) {
+                    Fact::Asks.add_reads(ghost, locks, client, lock, footprint);
+                    ghost.ledger.add_quorum_reads(lock, client, footprint);
+                }
             }
             Fact::SharesQuorum | Fact::IsFree => {
                 for (client, lock) in ghost.conflicting(client, lock).chain([(client, lock)]) {

@@ -140,6 +140,12 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
             phrase::lock(program, it.lock),
             words.keepers(it)
         ),
+        Witness::LeakedMinorities(it) => format!(
+            "{} no quorum of {} is free: clients that have no quorum and no longer ask keep too many servers.{}",
+            words.loop_start(),
+            phrase::lock(program, it.lock),
+            words.keepers(it)
+        ),
         Witness::UserProperty => "This decides the property.".to_string(),
         Witness::StuckLock(it) => words.contention(it, "nobody gets it again"),
         Witness::Starvation(it) => words.starvation(it),

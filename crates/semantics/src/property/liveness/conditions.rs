@@ -220,6 +220,11 @@ impl<'a> Builder<'a> {
                 self.add_leak(&mut all, party, lock)?;
                 names_clients |= self.program.sharing.is_shared(lock);
             }
+            for lock in (0..).take(self.program.locks.len()) {
+                let leak = self.minority_leak(lock);
+                all.relaxed.extend(leak.clone());
+                all.exact.extend(leak);
+            }
         }
         let wanted = self.askers.iter().map(|it| it.1);
         for lock in wanted.collect::<BTreeSet<_>>() {
@@ -277,6 +282,22 @@ impl<'a> Builder<'a> {
             keeps,
             &select(&marked, |it, _| it.client == party.client),
         )
+    }
+
+    /// Promises that make no quorum block a lock for ever. If all leases expire, nobody may say `want` any more: tries
+    /// that keep splitting the servers are a stuck lock, and leak nothing.
+    fn minority_leak(&self, lock: LockId) -> Option<Condition> {
+        let known = &self.program.locks[usize::from(lock)];
+        let &(party, _) = self
+            .grantees
+            .iter()
+            .find(|it| it.1 == lock && known.quorum > 1)?;
+        let blocked =
+            Condition::new(CheckId::LeakedLock).always(Fact::IsBlockedByMinorities, party, lock);
+        Some(match known.longest {
+            Some(_) => blocked.never(events(Event::Wants, &self.in_family(&self.askers, lock))),
+            None => blocked,
+        })
     }
 
     /// Adds that a holder stays, and writes again and again or waits for a write, in vain.
