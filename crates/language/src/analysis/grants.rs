@@ -89,6 +89,12 @@ impl Program {
         self.assigned_locks(code, |to| to != Some(&Expr::Caller))
     }
 
+    /// Whether a line is a request that can take a lock from its caller.
+    pub(super) fn releases(&self, line: &Instruction, lock: LockId) -> bool {
+        line.request()
+            .is_some_and(|it| self.cleared_by(self.callee(it).code).contains(&lock))
+    }
+
     /// The locks that guard what a routine, with its calls, can write.
     pub fn guards_of_writes(&self, code: CodeId) -> BTreeSet<LockId> {
         let written = self.lines_from(code).flat_map(|line| match line {

@@ -1,12 +1,14 @@
 //! Static analyses of a resolved [`Program`](crate::program::Program). Most are methods of it.
 
 mod assumptions;
+pub mod callbacks;
 pub(crate) mod capacity;
 mod comparisons;
 pub mod contenders;
 mod grants;
 mod holding;
 pub(crate) mod instant_flow;
+pub mod jobs;
 pub mod live_variables;
 pub mod missing_annotations;
 mod protected_values;

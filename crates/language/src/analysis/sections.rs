@@ -10,7 +10,7 @@ use crate::program::{Base, ClientId, Code, CodeId, Instruction, LockId, Pc, Prog
 
 impl Code {
     /// The lines that every path reaches after an opening line, and before the next closing one.
-    fn between(
+    pub(super) fn between(
         &self,
         opens: &dyn Fn(usize) -> bool,
         closes: &dyn Fn(&Instruction) -> bool,
@@ -21,7 +21,25 @@ impl Code {
         (0..lines.len()).filter(|at| !is_outside[*at]).collect()
     }
 
-    fn has(&self, line: Instruction) -> bool {
+    /// Whether it starts or stops a thread, or sets a variable that other threads can test.
+    pub(super) fn tells_threads(&self) -> bool {
+        let tells = |line: &Instruction| {
+            let sets_state = line.operands().any(|it| match it {
+                Operand::Place(place, Access::Overwrite | Access::Update) => {
+                    matches!(place.base, Base::Client(_) | Base::Node(_))
+                }
+                _ => false,
+            });
+            sets_state
+                || matches!(
+                    line,
+                    Instruction::StopThread(_) | Instruction::StartThread(_)
+                )
+        };
+        self.lines.iter().any(tells)
+    }
+
+    pub(super) fn has(&self, line: Instruction) -> bool {
         self.lines.contains(&line)
     }
 }
@@ -62,11 +80,11 @@ impl Program {
         sites
     }
 
-    fn code(&self, id: CodeId) -> &Code {
+    pub(super) fn code(&self, id: CodeId) -> &Code {
         &self.codes[usize::from(id)]
     }
 
-    fn is_under(&self, code: CodeId, at: usize, lock: LockId) -> bool {
+    pub(super) fn is_under(&self, code: CodeId, at: usize, lock: LockId) -> bool {
         Pc::try_from(at).is_ok_and(|pc| self.annotations().under.contains(&(code, pc, lock)))
     }
 
@@ -123,19 +141,6 @@ impl Program {
 
     /// A helper's `drop`, with a thread that works on because the helper neither stops it nor sets a variable.
     pub fn unheeded_drop(&self) -> Option<(Site, CodeId)> {
-        let tells = |line: &Instruction| {
-            let sets_state = line.operands().any(|it| match it {
-                Operand::Place(place, Access::Overwrite | Access::Update) => {
-                    matches!(place.base, Base::Client(_) | Base::Node(_))
-                }
-                _ => false,
-            });
-            sets_state
-                || matches!(
-                    line,
-                    Instruction::StopThread(_) | Instruction::StartThread(_)
-                )
-        };
         self.helpers()
             .into_iter()
             .find_map(|(helper, asker, lock)| {
@@ -146,7 +151,7 @@ impl Program {
                 let works = section
                     .iter()
                     .any(|at| matches!(worker.lines[*at], Instruction::Wait { .. }));
-                (works && !own.iter().any(tells)).then_some(((helper, pc, lock), asker))
+                (works && !self.code(helper).tells_threads()).then_some(((helper, pc, lock), asker))
             })
     }
 

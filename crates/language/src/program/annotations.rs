@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::analysis::callbacks::Callback;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
@@ -16,6 +17,11 @@ pub struct Annotations {
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
     /// Where a thread relies on a hold that another thread can end.
     pub shared_work: BTreeSet<(CodeId, Pc, LockId)>,
+    /// In a client with a [job](crate::analysis::jobs), the yield points of the threads that have a section, and whether
+    /// each is inside it.
+    pub sections: BTreeMap<(CodeId, Pc, LockId), bool>,
+    /// The releases of [callbacks](crate::analysis::callbacks).
+    pub callbacks: BTreeMap<(CodeId, Pc, LockId), Callback>,
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,

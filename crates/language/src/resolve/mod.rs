@@ -139,6 +139,8 @@ fn resolve_once(
     }
     program.add_contenders();
     program.properties.annotations.shared_work = program.shared_work();
+    program.properties.annotations.sections = program.job_sections();
+    program.properties.annotations.callbacks = program.callbacks();
     program.number_writes();
     size::check_state(&env, &program, &mut report);
     if durations.is_some() {

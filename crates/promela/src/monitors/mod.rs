@@ -46,6 +46,7 @@ pub(crate) struct Monitors<'a> {
 
 /// The monitors of one lock. Those that no asked property needs have no variables.
 struct Lock {
+    id: LockId,
     leases: Leases,
     grants: Grants,
     tokens: Tokens,
@@ -80,6 +81,7 @@ impl<'a> Monitors<'a> {
                 Grants::new(&cx, lock, variables),
             );
             Lock {
+                id: lock,
                 tokens: Tokens::new(&cx, lock, variables),
                 beliefs: Beliefs::new(&cx, lock, variables),
                 attempts: Attempts::new(&cx, lock, |client| grants.can_miss(client), variables),
@@ -194,7 +196,10 @@ impl<'a> Monitors<'a> {
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
             Event::Signal(ref signal) => {
-                let mut block = self.reads.signal(cx, signal);
+                let mut block = self.check_sections(signal);
+                block.extend(self.reads.signal(cx, signal, |client, lock| {
+                    self.lock(lock).beliefs.holds(client)
+                }));
                 block.extend(match *signal {
                     Signal::Answered(agent, true) => {
                         self.get_by_answer(agent.client(cx.program), agent.thread())
@@ -336,6 +341,27 @@ impl<'a> Monitors<'a> {
         any(reasons)
     }
 
+    /// Reports too many holders as *unknown*, if a client with a thread in its section counts as one.
+    fn check_sections(&self, signal: &Signal) -> Block {
+        let Some((agent, lock)) = self.reads.entrant(signal) else {
+            return Vec::new();
+        };
+        let client = agent.client(self.cx.program);
+        let acts = |it: &Lock, client| {
+            any([
+                it.beliefs.holds(client),
+                self.reads.is_in_section(client, it.id),
+            ])
+        };
+        when(
+            &all([
+                acts(self.lock(lock), client),
+                self.is_full(lock, client, acts),
+            ]),
+            vec![crate::syntax::print("unknown", Cutoff::EndedHold.reason())],
+        )
+    }
+
     fn check_belief(&self, lock: LockId, client: ClientId, believes: &str) -> Block {
         let overlaps = self.is_full(lock, client, |it, other| it.beliefs.holds(other));
         let overlaps = any([overlaps, self.rivals_overlap(lock, client)]);
@@ -418,6 +444,7 @@ impl<'a> Monitors<'a> {
             lock.grants
                 .begin(&self.cx, &lock.attempts, &self.reads, client, caller),
             lock.tokens.begin(client),
+            self.reads.begin_grant(client, lock.id),
         ]
         .concat()
     }

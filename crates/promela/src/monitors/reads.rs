@@ -1,20 +1,23 @@
-//! Checks `lost-update` and `stale-read`, and tracks rival threads.
+//! Checks `lost-update` and `stale-read`, and tracks rival threads, sections and callbacks.
 //!
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::Signal;
+use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
-use fencepost_semantics::property::{Property, Rivals};
+use fencepost_semantics::property::{Callbacks, Property, Rivals, Sections};
 
 use super::shared::Context;
-use crate::syntax::{Block, all, any, set, ternary};
+use crate::syntax::{Block, all, any, print, set, ternary, when};
 use crate::variables::Variables;
 
 pub(super) struct Reads {
     bases: Bases,
     rivals: Rivals,
+    sections: Sections,
+    callbacks: Callbacks,
     /// The variable for each slot.
     names: Vec<String>,
 }
@@ -82,6 +85,8 @@ impl Reads {
         Reads {
             bases,
             rivals,
+            sections: Sections::new(cx.program, &cx.uses, cx.asked, &mut allocate),
+            callbacks: Callbacks::new(cx.program, &cx.uses, cx.asked, &mut allocate),
             names,
         }
     }
@@ -117,6 +122,20 @@ impl Reads {
         printer.block
     }
 
+    pub(super) fn entrant(&self, signal: &Signal) -> Option<(Agent, LockId)> {
+        self.sections.entrant(signal)
+    }
+
+    pub(super) fn is_in_section(&self, client: ClientId, lock: LockId) -> String {
+        self.sections.is_open(&self.printer(), client, lock).0
+    }
+
+    pub(super) fn begin_grant(&self, client: ClientId, lock: LockId) -> Block {
+        let mut printer = self.printer();
+        self.callbacks.begin_grant(&mut printer, client, lock);
+        printer.block
+    }
+
     fn printer(&self) -> Printer<'_> {
         Printer {
             names: &self.names,
@@ -131,12 +150,24 @@ impl Reads {
         };
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
+        let is_suspect = self.callbacks.is_suspect(&printer, seen).0;
+        printer.block.extend(when(
+            &is_suspect,
+            vec![print("unknown", Cutoff::LateCallback.reason())],
+        ));
+        self.callbacks.record(&mut printer, seen);
+        self.sections.record(&mut printer, seen);
         self.bases.record(&mut printer, seen);
         self.rivals.record(&mut printer, seen);
         printer.block
     }
 
-    pub(super) fn signal(&self, cx: &Context<'_>, signal: &Signal) -> Block {
+    pub(super) fn signal(
+        &self,
+        cx: &Context<'_>,
+        signal: &Signal,
+        believes: impl Fn(ClientId, LockId) -> String,
+    ) -> Block {
         let mut printer = self.printer();
         printer.block = cx.violate(
             Property::LostUpdate,
@@ -144,6 +175,11 @@ impl Reads {
         );
         self.bases.signal(&mut printer, signal);
         self.rivals.signal(&mut printer, signal);
+        self.sections.signal(&mut printer, signal);
+        self.callbacks
+            .signal(&mut printer, signal, |_, client, lock| {
+                Expression(believes(client, lock))
+            });
         printer.block
     }
 }

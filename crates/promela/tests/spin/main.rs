@@ -163,6 +163,26 @@ fn cutoffs_fail_an_assertion() {
 
 #[test]
 #[ignore = "needs spin and cc"]
+fn sections_and_callbacks_are_tracked_alike() {
+    for (name, cutoff) in [
+        ("job-with-timer", Some(Cutoff::EndedHold)),
+        ("job-last-one-drops", None),
+        ("callback-release-delayed", Some(Cutoff::LateCallback)),
+        ("callback-on-a-timer", Some(Cutoff::LateCallback)),
+        ("callback-with-key", None),
+    ] {
+        let model = soundness_case(name);
+        violations(name, &model, &Reference);
+        let output = export(&model).verify("", 10_000);
+        let reason = output
+            .lines()
+            .find_map(|it| it.trim().strip_prefix("unknown: "));
+        assert_eq!(reason, cutoff.map(Cutoff::reason), "{name}");
+    }
+}
+
+#[test]
+#[ignore = "needs spin and cc"]
 fn a_table_of_counters_is_ranked_per_key() {
     let keyed = |name| {
         let model = soundness_case(name);

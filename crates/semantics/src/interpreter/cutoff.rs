@@ -51,13 +51,15 @@ pub enum Cutoff {
     UnderWithoutGrant,
     /// A thread works on a shared hold that has ended.
     EndedHold,
+    /// A callback releases a grant that it may not be meant for.
+    LateCallback,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 23] = [
+    pub const ALL: [Cutoff; 24] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -80,6 +82,7 @@ impl Cutoff {
         Cutoff::UnclearHolder,
         Cutoff::UnderWithoutGrant,
         Cutoff::EndedHold,
+        Cutoff::LateCallback,
         Cutoff::LiveIds,
     ];
 
@@ -91,6 +94,7 @@ impl Cutoff {
                 | Cutoff::UnclearHolder
                 | Cutoff::UnderWithoutGrant
                 | Cutoff::EndedHold
+                | Cutoff::LateCallback
         )
     }
 
@@ -162,6 +166,9 @@ impl Cutoff {
             }
             Cutoff::EndedHold => {
                 "a thread is still in a shared section when its client does not act as holder; let only the last thread `drop`, and say `hold` at the end of each thread's work to see what an early unlock does"
+            }
+            Cutoff::LateCallback => {
+                "a callback releases a grant that is newer than its notice or still in use; make the release match a key of its own grant, or add `under` before it if it means the newest grant"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -61,6 +61,10 @@ pub enum Signal {
     Shares(ThreadId, LockId),
     /// A thread is at a line that relies on its client's hold.
     ReliesOnHold(ClientId, LockId),
+    /// A thread is at a yield point inside or outside its [section](fencepost_language::analysis::jobs).
+    InSection(ThreadId, LockId, bool),
+    /// The request that a client is about to issue is this release of a [callback](fencepost_language::analysis::callbacks).
+    CallbackReleases(ClientId, (CodeId, Pc, LockId)),
     /// A thread opens more holds than are counted.
     NestsTooDeep,
     /// A thread is at a line with this [number](fencepost_language::program::annotations::Annotations::writes).
@@ -204,7 +208,18 @@ impl Agent {
         let relies = annotations
             .shared_work_at(code, pc)
             .map(move |lock| Signal::ReliesOnHold(self.client(program), lock));
-        passes.into_iter().chain(takes).chain(issues).chain(relies)
+        let sections = annotations
+            .sections
+            .range((code, pc, 0)..=(code, pc, LockId::MAX))
+            .filter_map(move |(site, is_inside)| {
+                Some(Signal::InSection(thread?, site.2, *is_inside))
+            });
+        passes
+            .into_iter()
+            .chain(takes)
+            .chain(issues)
+            .chain(relies)
+            .chain(sections)
     }
 
     /// The signals that precede the request at an instruction.
@@ -216,9 +231,15 @@ impl Agent {
     ) -> impl Iterator<Item = Signal> {
         let wants = program.annotations().assumed_wants_at(code, pc);
         let call = program.codes[usize::from(code)].lines[usize::from(pc)].request();
+        let releases = program
+            .annotations()
+            .callbacks
+            .range((code, pc, 0)..=(code, pc, LockId::MAX))
+            .map(move |it| Signal::CallbackReleases(self.client(program), *it.0));
         wants
             .map(move |lock| Signal::AssumedWant(self.client(program), lock))
             .chain(call.map(|it| Signal::Calls(self, it.service, it.operation)))
+            .chain(releases)
     }
 }
 

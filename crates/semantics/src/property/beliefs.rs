@@ -2,6 +2,7 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
+use super::callbacks::Callbacks;
 use super::client_flags::ClientFlags;
 use super::context::Input;
 use super::layout::{Footprint, Layout};
@@ -22,6 +23,7 @@ impl Beliefs {
     ) -> Beliefs {
         let is_read = asked.contains(Property::BeliefOverlap)
             || asked.contains(Property::BeliefWithoutEnd)
+            || Callbacks::are_tracked(program, asked)
             || asked.iter().any(CheckId::is_progress);
         let can_be = |client, lock| is_read && uses.can_hold(client, lock);
         Beliefs(ClientFlags::new(

@@ -6,11 +6,13 @@ use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, Th
 use super::attempts::Attempts;
 use super::basis::{Bases, Term};
 use super::beliefs::Beliefs;
+use super::callbacks::Callbacks;
 use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout, set};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
+use super::sections::Sections;
 use super::uses::Uses;
 use super::{CheckId, CheckSet};
 use crate::interpreter::observation::Observation;
@@ -31,6 +33,8 @@ pub(crate) struct GhostState {
     pub(crate) attempts: Attempts,
     pub(crate) bases: Bases,
     pub(crate) rivals: Rivals,
+    sections: Sections,
+    callbacks: Callbacks,
 }
 
 impl GhostState {
@@ -53,6 +57,7 @@ impl GhostState {
         if checks_progress {
             attempts.watch_requests(program);
         }
+        let allocate = &mut |name, max, owner| layout.plain(name, max, owner);
         GhostState {
             clients: (0..count(program.threads_and_letters()))
                 .map(|thread| program.client_of(thread))
@@ -67,12 +72,10 @@ impl GhostState {
             ledger,
             beliefs,
             attempts,
-            rivals: Rivals::new(program, uses, asked, &mut |name, max, owner| {
-                layout.plain(name, max, owner)
-            }),
-            bases: Bases::new(program, uses, asked, &mut |name, max, owner| {
-                layout.plain(name, max, owner)
-            }),
+            rivals: Rivals::new(program, uses, asked, allocate),
+            bases: Bases::new(program, uses, asked, allocate),
+            sections: Sections::new(program, uses, asked, allocate),
+            callbacks: Callbacks::new(program, uses, asked, allocate),
         }
     }
 
@@ -145,6 +148,28 @@ impl GhostState {
             .ended_by(input.seen)
             .for_each(|it| set(memory, it, 0));
         self.bases.record(memory, input.seen);
+        self.sections.record(memory, input.seen);
+        self.callbacks.record(memory, input.seen);
+        if let Some((lock, client)) = input.grant {
+            self.callbacks.begin_grant(memory, client, lock);
+        }
+    }
+
+    /// Whether there are too many holders at a signal, if a client with a thread in its section counts as one.
+    pub(crate) fn sections_overlap(&self, memory: &[u16], signal: &Signal) -> bool {
+        self.sections.entrant(signal).is_some_and(|(agent, lock)| {
+            let client = self.client_of(agent);
+            let acts = |client, lock| {
+                self.beliefs.believes(memory, client, lock)
+                    || self.sections.is_open(memory, client, lock) == 1
+            };
+            acts(client, lock) && self.is_excluded(client, lock, acts)
+        })
+    }
+
+    /// Whether an observation is a callback's release of a grant that it may not be meant for.
+    pub(crate) fn is_late_callback(&self, memory: &[u16], seen: &Observation) -> bool {
+        self.callbacks.is_suspect(memory, seen) == 1
     }
 
     /// Whether a signal is a request for a lock by a client that has no open attempt and is not its holder.
@@ -168,6 +193,11 @@ impl GhostState {
             .for_each(|(slot, value)| set(memory, slot, value));
         self.bases.signal(memory, signal);
         self.rivals.signal(memory, signal);
+        self.sections.signal(memory, signal);
+        self.callbacks
+            .signal(memory, signal, |memory, client, lock| {
+                self.beliefs.believes(memory, client, lock).into()
+            });
     }
 
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
@@ -179,6 +209,20 @@ impl GhostState {
             .for_each(|it| footprint.write(it.0));
         self.bases.signal(footprint, signal);
         self.rivals.signal(footprint, signal);
+        self.sections.signal(footprint, signal);
+        self.callbacks
+            .signal(footprint, signal, |footprint, client, lock| {
+                self.beliefs.add_reads(client, lock, footprint);
+                Term::number(0)
+            });
+        if let Some((agent, lock)) = self.sections.entrant(signal) {
+            let client = self.client_of(agent);
+            for (client, lock) in self.conflicting(client, lock).chain([(client, lock)]) {
+                self.beliefs.add_reads(client, lock, footprint);
+                let sections = self.sections.is_open(footprint, client, lock);
+                footprint.reads.extend(sections.0);
+            }
+        }
         if let Some((agent, locks)) = self.attempts.request(signal) {
             let client = self.client_of(agent);
             for lock in locks {
@@ -214,5 +258,12 @@ impl GhostState {
             .ended_by(input.seen)
             .for_each(|it| footprint.write(it));
         self.bases.add_footprint(input.seen, footprint);
+        self.sections.record(footprint, input.seen);
+        let suspect = self.callbacks.is_suspect(footprint, input.seen);
+        footprint.reads.extend(suspect.0);
+        self.callbacks.record(footprint, input.seen);
+        if let Some((lock, client)) = input.grant {
+            self.callbacks.begin_grant(footprint, client, lock);
+        }
     }
 }

@@ -14,6 +14,7 @@ mod belief_overlap;
 mod applicability;
 pub mod basis;
 mod beliefs;
+mod callbacks;
 
 pub mod carrier;
 mod check;
@@ -45,6 +46,7 @@ pub(crate) mod name;
 mod released;
 
 mod rivals;
+mod sections;
 mod stale_overwrite;
 mod stale_read;
 mod subjects;
@@ -56,6 +58,7 @@ mod unlocked_write;
 mod uses;
 
 pub use beliefs::belief_change;
+pub use callbacks::Callbacks;
 pub use carrier::PropertySet;
 pub use check::{CheckId, CheckSet};
 pub use control_flow::can_execute_twice;
@@ -67,9 +70,10 @@ pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use liveness::response_conditions;
-pub use monitors::{MonitorOutput, Monitors, SignalOutput};
+pub use monitors::{MonitorOutput, Monitors, SignalOutput, cutoff_at};
 pub use name::{Level, Property};
 pub use rivals::Rivals;
+pub use sections::Sections;
 pub use subjects::Subjects;
 pub use uses::Uses;
 

@@ -173,6 +173,7 @@ impl Monitors {
             unseen_hold: match self.relied_on(signal) {
                 Some((client, lock)) => (!self.ghost.beliefs.believes(memory, client, lock))
                     .then_some(Cutoff::EndedHold),
+                None if self.ghost.sections_overlap(memory, signal) => Some(Cutoff::EndedHold),
                 None => self.nesting(signal),
             },
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
@@ -476,6 +477,14 @@ impl Monitors {
     pub fn relaxed_acceptance(&self) -> Vec<AcceptanceCondition> {
         self.liveness.relaxed_loops.clone()
     }
+}
+
+/// The cutoff that an observation raises, given the memory before it.
+pub fn cutoff_at(monitors: &Monitors, memory: &[u16], seen: &Observation) -> Option<Cutoff> {
+    monitors
+        .ghost
+        .is_late_callback(memory, seen)
+        .then_some(Cutoff::LateCallback)
 }
 
 /// The monitor of a safety property.
