@@ -13,6 +13,8 @@ use indexmap::IndexSet;
 use super::coverage::source_line;
 use crate::check::PropertyResult;
 
+const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
+
 /// Why a guard prevents a proof, with the line to change if that is known.
 pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
     if let Some(reason) = super::clients::obstacle(row) {
@@ -37,7 +39,10 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
         Undecided::Cutoff(cutoff) => {
             let pruned = || site(&row.search.found.coverage.as_ref()?.pruned(program), cutoff);
             let site = site(program, cutoff).or_else(pruned);
-            site.map(|(code, pc, _)| format!("at {}, {}", statement(model, code, pc), cutoff.reason()))
+            let sites = site.map_or_else(|| candidates(program, cutoff), |(code, pc, _)| vec![(code, pc)]);
+            let places: IndexSet<String> = sites.into_iter().map(|(code, pc)| statement(model, code, pc)).collect();
+            let remedy = if cutoff == Cutoff::NoticeQueue { WAKEUP } else { "" };
+            (!places.is_empty()).then(|| format!("at {}, {}{remedy}", Vec::from_iter(places).join(" or "), cutoff.reason()))
         }
         Undecided::Unconfirmed | Undecided::UnlistedRates if model.format.predates_annotations() && row.search.assumed_verdict(row.id).is_some_and(|it| it.is_proof()) => {
             let assumed = &row.search.assumed.as_ref()?.query.model.program;
@@ -57,12 +62,59 @@ pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
     located.or_else(|| row.obstacle().map(str::to_owned))
 }
 
+/// The lines that can cause a cutoff, if only the search knows which one does.
+fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
+    let annotations = program.annotations();
+    let lines = |is_cause: &dyn Fn(&Instruction) -> bool| -> Vec<(CodeId, Pc)> {
+        let codes = program.reachable_codes().into_iter();
+        codes
+            .flat_map(|code| {
+                let lines = (0..).zip(&program.codes[usize::from(code)].lines);
+                lines
+                    .filter(|it| is_cause(it.1))
+                    .map(move |it| (code, it.0))
+            })
+            .collect()
+    };
+    match cutoff {
+        Cutoff::EndedHold => {
+            let sections = annotations
+                .sections
+                .iter()
+                .filter(|it| *it.1)
+                .map(|it| it.0);
+            let mut sites: Vec<_> = annotations
+                .shared_work
+                .iter()
+                .chain(sections)
+                .map(|it| (it.0, it.1))
+                .collect();
+            sites.dedup_by_key(|it| it.0);
+            sites
+        }
+        Cutoff::LateCallback => annotations
+            .callbacks
+            .keys()
+            .map(|it| (it.0, it.1))
+            .collect(),
+        Cutoff::NoticeQueue => {
+            let overflows = |notice| {
+                (0..)
+                    .take(program.clients.len())
+                    .any(|it| !program.notice_queue(it, notice).merges)
+            };
+            lines(&|it| matches!(it, Instruction::Notify { notice, .. } if overflows(*notice)))
+        }
+        Cutoff::Jobs => lines(&|it| matches!(it, Instruction::Effect { .. })),
+        _ => Vec::new(),
+    }
+}
+
 /// The line that causes a cutoff.
 fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
     let annotations = program.annotations();
     match cutoff {
         Cutoff::InstantSection => program.instant_section(),
-        Cutoff::EndedHold => annotations.shared_work.first().copied(),
         Cutoff::UnclearHolder => program.unclear_holder(),
         Cutoff::UnderWithoutGrant => annotations
             .under
@@ -132,7 +184,10 @@ fn shared_hold(model: &Model, trace: &Trace, property: Property) -> Option<Strin
 fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String> {
     const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or leave `work-done` out of `require`";
     let program = &model.program;
-    if !property.is_about_loops() && property != Property::LostUpdate {
+    if !property.is_about_loops()
+        && property != Property::LostUpdate
+        && property != Property::FalseRejection
+    {
         return None;
     }
     let mut repeated = trace
@@ -140,10 +195,11 @@ fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String
         .iter()
         .flat_map(|it| &trace.steps[*it..])
         .flat_map(|it| &it.seen);
-    match witness(program, trace, property)? {
-        Witness::Diverged(..) => {
-            Some("If the servers keep unrelated data, make each a service of its own".to_owned())
-        }
+    match witness(trace.program(), trace, property)? {
+        Witness::LeakedMinorities(_) => Some(
+            "Release at all servers after a failed attempt too, or let the leases expire"
+                .to_owned(),
+        ),
         Witness::FailingLeader(_) => Some(NO_WORK.to_owned()),
         Witness::NoWorkDone(_)
             if repeated
@@ -163,7 +219,7 @@ fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String
                 annotation("indefinitely", program, it.holders[0].lock)
             ))
         }
-        _ => None,
+        other => super::replicas::advice(model, trace, &other),
     }
 }
 
@@ -237,7 +293,7 @@ fn annotation(word: &str, program: &Program, lock: LockId) -> String {
     }
 }
 
-fn statement(model: &Model, code: CodeId, pc: Pc) -> String {
+pub(super) fn statement(model: &Model, code: CodeId, pc: Pc) -> String {
     let (place, text) = source_line(model, code, pc);
     format!("`{text}` ({place})")
 }

@@ -19,6 +19,7 @@ mod options;
 mod property_table;
 mod released;
 mod remedies;
+mod replicas;
 pub mod sanitise;
 pub mod schedule;
 mod searches;

@@ -34,17 +34,26 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         meaning: WIDE.verdict + widest.min("proved within bounds".len()) + 2,
         ..WIDE
     };
-    let line = |row: &PropertyResult| {
+    let mut hints = IndexMap::<String, String>::new();
+    let mut line = |row: &PropertyResult| {
         let style = |word: &str| match row.status {
             Status::Good => paint.good(word),
             status if status.is_failure() => paint.bad(word),
             _ => paint.note(word),
         };
-        let meaning = if verbose {
+        let mut meaning = if verbose {
             meaning(row)
         } else {
             brief_meaning(row)
         };
+        if let (Verdict::Unknown(_), Some(hint)) = (&row.verdict, annotations::obstacle(row)) {
+            let first = hints
+                .entry(hint.clone())
+                .or_insert_with(|| row.name().to_owned());
+            if first != row.name() {
+                meaning = meaning.replace(&hint, &format!("see {first}"));
+            }
+        }
         columns.line(row.name(), row.word(), style, &meaning)
     };
     let mut groups = IndexMap::<_, String>::new();

@@ -17,6 +17,7 @@ mod empty_checks;
 mod encodings;
 mod explore;
 mod format_5;
+mod hints;
 mod informational;
 mod limits;
 mod lsp;

@@ -196,7 +196,7 @@ fn recipes_pass_and_fail_as_stated() {
         assert_eq!(code, i32::from(claim != "passes"), "{printed}");
         codes.push(code);
     }
-    assert_eq!(codes, [0, 1, 0, 1, 0, 1, 0, 0]);
+    assert_eq!(codes, [0, 1, 0, 1, 0, 1, 0, 0, 0, 1, 0, 1]);
 }
 
 /// A model whose clients call each operation of this service in turn.
