@@ -8,7 +8,7 @@ use crate::report::sanitise::Sanitised;
 use crate::report::{Invocation, Replayed, trace_format};
 use crate::{Error, TraceFormat};
 
-/// An execution that violates a property. `Display` prints its timeline and explanation.
+/// An execution that violates a property. `Display` prints its explanation and timeline.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Counterexample<'a> {
@@ -53,6 +53,6 @@ impl Counterexample<'_> {
 impl fmt::Display for Counterexample<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let timeline = self.case.timeline(timeline::Style::default(), false);
-        f.write_str(Sanitised::plain(&format!("{timeline}\n{}", self.explanation())).as_str())
+        f.write_str(Sanitised::plain(&format!("{}\n\n{timeline}", self.explanation())).as_str())
     }
 }

@@ -5,12 +5,13 @@ use std::time::Duration;
 
 use clap::Args;
 use fencepost_loader::ModelFile;
-use fencepost_lsp::{Ending, Host, serve};
-use fencepost_search::{Fast, Limits};
+use fencepost_lsp::{Ending, Host, Verdicts, serve};
+use fencepost_search::{Fast, Limits, Verdict};
 
 use super::{CliError, CliResult};
 use crate::PropertyId;
 use crate::check::{Budget, PlanError, Query, Request, RuntimeError};
+use crate::report::explanation::explain_row;
 
 const MANUAL: &[&str] = &[
     include_str!("../../docs/reference/language.md"),
@@ -59,11 +60,7 @@ impl Lsp {
     }
 }
 
-fn check(
-    file: &ModelFile,
-    variant: &str,
-    properties: &[PropertyId],
-) -> Result<Vec<(PropertyId, String)>, String> {
+fn check(file: &ModelFile, variant: &str, properties: &[PropertyId]) -> Result<Verdicts, String> {
     let plan = Request::new(file, &[], properties).plan(Some(variant));
     let plan = plan.map_err(|error| PlanError::from(error).render(false))?;
     let limits = Limits {
@@ -84,5 +81,12 @@ fn check(
                 })
             })
     };
-    Budget::new(&limits).run_one(plan, search)?.decided()
+    let check = Budget::new(&limits).run_one(plan, search)?;
+    let violated = check
+        .rows_by_weight()
+        .find(|it| matches!(it.verdict, Verdict::Violated(_)));
+    Ok(Verdicts {
+        words: check.decided()?,
+        violation: violated.and_then(|row| Some((row.id, explain_row(row, &row.trace()?)))),
+    })
 }

@@ -14,6 +14,7 @@ use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, Property
 use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
+use fencepost_trace::rounding::Rounding;
 use fencepost_trace::svg::Diagram;
 use serde::Serialize;
 
@@ -21,7 +22,7 @@ use super::address::fragment;
 use super::position::{Action, Observed, Position};
 use super::source::{self, CodeBlock};
 use crate::check::{CheckResult, PropertyResult};
-use crate::report::explanation::explain;
+use crate::report::explanation::explain_row;
 
 /// The timeline page's script depends on the serialised field names.
 #[derive(Debug, Serialize)]
@@ -42,6 +43,8 @@ pub(super) struct Content {
     /// The empty trace and the timed counterexamples, in `product`.
     #[serde(skip)]
     pub replays: Vec<Arc<Trace>>,
+    #[serde(skip)]
+    pub rounding: Rounding,
 }
 
 /// The verdict on one property.
@@ -87,6 +90,7 @@ impl Content {
             product: product.clone(),
             observers: Vec::new(),
             shortcuts: HashMap::new(),
+            rounding: Rounding::default(),
             replays: vec![Arc::new(Trace::beginning(&product))],
         };
         content.add(&product, &items);
@@ -101,6 +105,7 @@ impl Content {
                 content.observers.push(product.clone());
             }
         }
+        content.rounding = Rounding::of_all(content.replays.iter().map(|it| &**it));
         content
     }
 
@@ -142,7 +147,7 @@ impl Content {
                 id: row.id,
                 verdict: row.verdict.clone(),
                 explanation: match row.trace() {
-                    Some(trace) => Some(explain(row.model(), &trace, row.marker())),
+                    Some(trace) => Some(explain_row(row, &trace)),
                     None => crate::report::annotations::obstacle(row),
                 },
             };

@@ -62,7 +62,9 @@ impl PathView {
             let details = content.details(trace, steps.clone());
             StateView {
                 time: trace.time_before(steps.end),
-                when: time::short(trace.program(), trace.time_before(steps.end)),
+                when: content
+                    .rounding
+                    .apply(&time::short(trace.program(), trace.time_before(steps.end))),
                 steps: steps.end,
                 table: describe_node(trace, now),
                 description: StateDescription::new(trace, before, now).after(&details),
@@ -79,7 +81,9 @@ impl PathView {
         let mut steps = 0..0;
         for (action, target) in path.iter().zip(&positions[1..]) {
             steps = steps.end..steps.end + action.events.len();
-            let what = trace.describe_episode(steps.clone());
+            let what = content
+                .rounding
+                .apply(&trace.describe_episode(steps.clone()));
             view.steps.push(Step::new(
                 content,
                 what,

@@ -5,7 +5,7 @@ use fencepost_search::Counterexample;
 use fencepost_trace::{Metadata, Trace, timeline};
 
 use super::command::Invocation;
-use super::explanation::explain;
+use super::explanation::explain_row;
 use crate::check::{CheckResult, PropertyResult};
 
 /// A counterexample, or the example of a note or goal.
@@ -35,7 +35,7 @@ impl<'a> Replayed<'a> {
 
     /// A prose explanation of the violation.
     pub(crate) fn explanation(&self) -> String {
-        explain(self.row.model(), &self.trace, self.row.marker())
+        explain_row(self.row, &self.trace)
     }
 }
 
@@ -58,7 +58,7 @@ pub(super) fn metadata(row: &PropertyResult, trace: &Trace, invocation: &Invocat
         world: plan.model.line(),
         property: row.name(),
         verdict: row.verdict.word(),
-        explanation: explain(row.model(), trace, row.marker()),
+        explanation: explain_row(row, trace),
         faults: trace.faults().to_string(),
         command: invocation.recheck(plan, row.id),
     }

@@ -4,17 +4,44 @@ use fencepost_loader::Model;
 use fencepost_semantics::property::Property;
 use fencepost_trace::Trace;
 use fencepost_trace::escape::printable;
+use fencepost_trace::explanation::Explanation;
+use fencepost_trace::timeline::View;
 
 use super::annotations::advice;
+use super::options::wrapped;
+use crate::check::PropertyResult;
 
-pub(crate) fn explain(model: &Model, trace: &Trace, property: Property) -> String {
-    let text = fencepost_trace::explanation::explain(trace, property);
-    match condition(model, trace) {
-        Some((file, line, _)) => format!("{text} The condition is at {}:{line}.", printable(file)),
-        None => match advice(model, trace, property) {
-            Some(advice) => format!("{text} {advice}."),
-            None => text,
-        },
+fn of(model: &Model, file: &str, trace: &Trace, property: Property) -> Explanation {
+    let view = View {
+        sources: &model.sources,
+        file,
+        verbose: false,
+    };
+    let mut explanation = Explanation::of(trace, property, view);
+    explanation.notes.extend(match condition(model, trace) {
+        Some((file, line, _)) => Some(format!("The condition is at {}:{line}.", printable(file))),
+        None => advice(model, trace, property).map(|it| format!("{it}.")),
+    });
+    explanation
+}
+
+/// The cause and the notes in one paragraph. `file` is the origin of the model file.
+pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: Property) -> String {
+    of(model, file, trace, property).paragraph()
+}
+
+/// [`explain`] for the counterexample of a row.
+pub(crate) fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
+    explain(row.model(), &row.plan.origin, trace, row.marker())
+}
+
+/// The cause above a timeline, and the notes below it.
+pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> String {
+    let explanation = of(row.model(), &row.plan.origin, trace, row.marker());
+    let text = format!("{}\n\n{timeline}", wrapped(&explanation.cause, "", ""));
+    match &explanation.notes[..] {
+        [] => text,
+        notes => format!("{text}\n{}\n", wrapped(&notes.join(" "), "", "")),
     }
 }
 

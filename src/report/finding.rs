@@ -1,4 +1,4 @@
-//! The counterexample section of the text report: timeline, explanation and commands to reproduce it.
+//! The counterexample section of the text report: cause, timeline and commands to reproduce it.
 
 use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
@@ -10,18 +10,17 @@ use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::explore;
-use crate::report::explanation::explain;
+use crate::report::explanation::{around, explain_row};
 
-/// The timeline and explanation, without commands.
+/// The cause and the timeline, without commands.
 pub(super) fn narrative(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
     let drawing = view(row, false).draw(&trace, row.marker(), timeline::Style::default());
-    let words = wrapped(&explain(row.model(), &trace, row.marker()), "", "");
-    Some(format!("{drawing}\n{words}\n"))
+    Some(around(&drawing, row, &trace))
 }
 
 pub(super) fn explanation(row: &PropertyResult) -> Option<String> {
-    Some(explain(row.model(), &row.trace()?, row.marker()))
+    Some(explain_row(row, &row.trace()?))
 }
 
 /// The counterexamples and examples of the selected rows, the weightiest first.
@@ -120,8 +119,8 @@ fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool, verbos
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
-    let narrative = wrapped(&case.explanation(), "", "");
-    format!("\n{heading}\n{drawing}\n{narrative}\n{}", advice_on(row))
+    let narrative = around(&drawing, row, &case.trace);
+    format!("\n{heading}\n{narrative}{}", advice_on(row))
 }
 
 /// "the cheapest counterexample to lost-update: 1 pause, 20 steps".

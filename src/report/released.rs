@@ -233,7 +233,12 @@ impl<'a> Case<'a> {
     /// A prose explanation of the violation.
     #[must_use]
     pub fn explanation(&self) -> String {
-        explain(&self.run.job.model, &self.trace, self.row.property)
+        explain(
+            &self.run.job.model,
+            &self.run.job.origin,
+            &self.trace,
+            self.row.property,
+        )
     }
 
     /// Metadata for exported traces.

@@ -76,7 +76,7 @@ pub fn run_in_detail(
         drawing(execution, &others, &view, options),
         all().map(|it| verdicts(it, options)).collect::<String>(),
         all()
-            .map(|it| explanations(it, options))
+            .map(|it| explanations(it, view.file, options))
             .collect::<String>(),
         wrapped(CAVEAT, "", ""),
     )
@@ -171,7 +171,7 @@ fn verdict(execution: &Execution, property: Property, options: &ReportOptions) -
 }
 
 /// One explanation per tick in which a property is first violated.
-fn explanations(execution: &Execution, options: &ReportOptions) -> String {
+fn explanations(execution: &Execution, file: &str, options: &ReportOptions) -> String {
     let mut by_tick: BTreeMap<u64, Vec<Property>> = BTreeMap::new();
     for property in execution.violations().iter() {
         if let Some(tick) = execution.violated_at(property).first() {
@@ -180,11 +180,16 @@ fn explanations(execution: &Execution, options: &ReportOptions) -> String {
     }
     let explanations = by_tick
         .values()
-        .map(|properties| story(execution, properties, options));
+        .map(|properties| story(execution, file, properties, options));
     explanations.collect()
 }
 
-fn story(execution: &Execution, properties: &[Property], options: &ReportOptions) -> String {
+fn story(
+    execution: &Execution,
+    file: &str,
+    properties: &[Property],
+    options: &ReportOptions,
+) -> String {
     let paint = Paint {
         color: options.color,
     };
@@ -204,7 +209,7 @@ fn story(execution: &Execution, properties: &[Property], options: &ReportOptions
     };
     let first = properties.first().copied();
     let story = first.map_or(String::new(), |first| {
-        explain(&execution.model, &execution.trace, first)
+        explain(&execution.model, file, &execution.trace, first)
     });
     let advice = first
         .and_then(|first| advice(first, execution.model.fencing()?))

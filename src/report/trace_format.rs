@@ -3,12 +3,12 @@
 use fencepost_trace::{itf, json, mermaid, svg, timeline};
 
 use super::case::metadata;
-use super::{Invocation, Replayed, finding, wrapped};
+use super::{Invocation, Replayed, explanation, finding};
 
 /// An output format for counterexamples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TraceFormat {
-    /// A text table with time running down, followed by an explanation.
+    /// The cause, and a text table with time running down.
     Timeline,
     /// An image with time running to the right.
     Svg,
@@ -103,9 +103,9 @@ pub(crate) fn draw(
 fn text(case: &Replayed<'_>, invocation: &Invocation) -> String {
     let drawing = case.timeline(timeline::Style::default(), false);
     format!(
-        "{}\n\n{drawing}\n{}\n\nShow it again:  {}\n",
+        "{}\n\n{}\nShow it again:  {}\n",
         finding::title(case.row, &case.trace),
-        wrapped(&case.explanation(), "", ""),
+        explanation::around(&drawing, case.row, &case.trace),
         invocation.recheck(&case.row.plan, case.row.id)
     )
 }

@@ -6,7 +6,7 @@ use fencepost_test_support::effort::sample;
 
 use crate::process::{check_text, fencepost, stderr, stdout};
 
-/// The counterexample in a report, and the table that it starts with.
+/// The counterexample in a report, and its table.
 fn counterexample(arguments: &[&str]) -> (String, String) {
     let output = fencepost(&[&["check", "--threads", "1"], arguments].concat());
     parts(&stdout(&output), &stderr(&output))
@@ -18,7 +18,7 @@ fn parts(report: &str, errors: &str) -> (String, String) {
         .unwrap_or_else(|| panic!("{report}{errors}"));
     let table = text
         .split("\n\n")
-        .next()
+        .nth(1)
         .unwrap()
         .split("\nFolded")
         .next()
@@ -28,6 +28,16 @@ fn parts(report: &str, errors: &str) -> (String, String) {
 
 fn on_one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The paragraph between a counterexample's heading and its table.
+fn cause(text: &str) -> String {
+    let paragraph = text.split("\n\n").next().unwrap();
+    let heading = paragraph
+        .lines()
+        .position(|it| it.contains(" step"))
+        .unwrap();
+    on_one_line(&Vec::from_iter(paragraph.lines().skip(heading + 1)).join(" "))
 }
 
 /// The text of each column of a table, read downwards.
@@ -120,7 +130,8 @@ fn every_case_shows_its_bug() {
         .collect();
     assert_eq!(files, BUGS.iter().map(|it| it.0.to_string()).collect());
     for (model, variant, property, expected) in sample(BUGS) {
-        let (_, table) = counterexample(&[model, "--variant", variant, "--property", property]);
+        let (text, table) = counterexample(&[model, "--variant", variant, "--property", property]);
+        assert!(cause(&text).split(' ').count() <= 80, "{text}");
         assert_rows(&table, expected);
     }
 }
@@ -135,7 +146,7 @@ const MISMATCH: [&str; 3] = [
 fn a_release_without_effect_is_shown_with_its_argument_and_line() {
     let (text, table) = counterexample(&MISMATCH);
     assert_rows(&table, &["acquires (s = 0) calls release (s = 1)", "25 28"]);
-    let told = "worker calls release (s = 1) but keeps its lease";
+    let told = "does not free the lock, after `if owner is caller and session is s` (line 17)";
     assert!(on_one_line(&text).contains(told), "{text}");
 }
 
@@ -166,48 +177,72 @@ fn a_renewal_that_shortens_a_lease_is_named() {
     }
 }
 
-#[test]
-fn heartbeats_are_folded_unless_verbose() {
-    let arguments = [
-        "updates-lost-under-a-lock",
-        "--variant",
-        "as-reported",
-        "--property",
-        "lost-update",
-    ];
-    let (text, table) = counterexample(&arguments);
-    assert_rows(&table, &["adder: calls open; starts heart"]);
-    assert!(!table.contains("heart:"), "{table}");
-    let (folded, rest) = text.split_once("\nLeases granted").unwrap();
-    assert!(
-        on_one_line(folded).contains("B's heart calls keep-alive ×3"),
-        "{text}"
+/// The property reads `level`, which `A` sets after this many calls that nothing depends on.
+fn noisy(calls: usize, options: &[&str]) -> (String, String) {
+    let hums: String = (0..calls)
+        .map(|it| format!("hum{it}: tank.hum\n"))
+        .collect();
+    let model = format!(
+        "name = \"flow\"\n[service.tank]\ncode = '''\nstate\n  level: 0..2\n  step: 0..2\n  noise: yes/no\n\
+         operation fill\n  level = step\noperation widen\n  step = 2\noperation hum\n  noise = not noise\n'''\n\
+         [client.A]\ncode = '''\n{hums}fill: tank.fill\n'''\n\
+         [client.B]\ncode = '''\nwiden: tank.widen\n'''\n[property.low]\nalways = \"tank.level < 2\"\n"
     );
-    assert!(!rest.contains("keep-alive"), "{text}");
-    let (text, table) = counterexample(&[&arguments[..], &["--verbose"]].concat());
-    assert_rows(&table, &["heart: calls keep-alive"]);
-    assert!(!text.contains("Folded"), "{text}");
+    let output = check_text(&model, options);
+    parts(&stdout(&output), &stderr(&output))
 }
 
-/// The property reads `level`. `A` sets it from `step`, which `B` has raised. Nothing depends on `noise`.
 #[test]
-fn a_condition_depends_on_what_flows_into_its_variables() {
-    let model = "name = \"flow\"\n[service.tank]\ncode = '''\nstate\n  level: 0..2\n  step: 0..2\n  noise: yes/no\n\
-                 operation fill\n  level = step\noperation widen\n  step = 2\noperation hum\n  noise = not noise\n'''\n\
-                 [client.A]\ncode = '''\nhum: tank.hum\nagain: tank.hum\nfill: tank.fill\n'''\n\
-                 [client.B]\ncode = '''\nwiden: tank.widen\n'''\n[property.low]\nalways = \"tank.level < 2\"\n";
-    let output = check_text(model, &[]);
-    let (text, table) = parts(&stdout(&output), &stderr(&output));
-    assert_rows(&table, &["step = 2 1 tick level = 2 <-- violates low"]);
+fn unrelated_steps_are_folded_unless_the_trace_is_short_or_verbose() {
+    let (text, table) = noisy(30, &[]);
     assert!(!table.contains("hum"), "{table}");
     assert!(
-        text.contains("Folded (--verbose shows all): A calls hum ×2."),
+        text.contains("Folded (--verbose shows all): A calls hum ×30."),
         "{text}"
     );
-    assert!(
-        on_one_line(&text).contains("At tick 0, B calls widen. At tick 2, A calls fill."),
-        "{text}"
+    for (text, table) in [noisy(2, &[]), noisy(30, &["--verbose"])] {
+        assert!(table.contains("hum") && !text.contains("Folded"), "{text}");
+    }
+}
+
+#[test]
+fn a_condition_depends_on_what_flows_into_its_variables() {
+    let (text, _) = noisy(2, &[]);
+    let expected =
+        "B's `widen` sets `step` to 2 at tick 0. A's `fill` sets `level` to 2 at tick 2.";
+    assert!(cause(&text).starts_with(expected), "{text}");
+}
+
+#[test]
+fn a_write_that_comes_too_late_for_a_read_is_shown() {
+    assert_shown(
+        "late-unlink",
+        &["calls unlink"],
+        &["B's `load` reads `index[1]` at tick 4, before A's `unlink` sets it to unlinked"],
     );
+}
+
+#[test]
+fn a_blocked_waiter_is_named_with_its_line() {
+    assert_shown(
+        "lost-wakeup",
+        &["calls subscribe"],
+        &[
+            "A's `unlock` reads `listeners` at tick 2, before B's `subscribe`",
+            "B waits for ever at `await freed` (line 38)",
+        ],
+    );
+}
+
+#[test]
+fn the_faults_that_are_off_are_listed_only_for_proofs_and_verbose() {
+    let lists = |options: &[&str]| {
+        let output = fencepost(&[&["check", "--fencing", "off"], options].concat());
+        on_one_line(&stdout(&output)).contains("faults off")
+    };
+    assert!(!lists(&["--property", "lost-update"]));
+    assert!(lists(&["--property", "lost-update", "--verbose"]));
+    assert!(lists(&[]));
 }
 
 #[test]
@@ -245,13 +280,16 @@ fn the_counterexample_of_the_study_guide_takes_at_most_32_lines() {
     assert!(story.lines().skip(1).count() <= 32, "{story}");
 }
 
-/// Checks a file of `tests/cli/models` for texts in the table of its counterexample, and after it.
+/// Checks a file of `tests/cli/models` for texts in the table of its counterexample, and in its cause.
 fn assert_shown(model: &str, rows: &[&str], sentences: &[&str]) {
     let (text, table) = counterexample(&[&format!("tests/cli/models/{model}.toml")]);
     assert_rows(&table, rows);
-    let rest = on_one_line(&text[table.len()..]);
+
     for sentence in sentences {
-        assert!(rest.contains(sentence), "no {sentence:?} in\n{text}");
+        assert!(
+            cause(&text).contains(sentence),
+            "no {sentence:?} in\n{text}"
+        );
     }
 }
 
@@ -260,19 +298,19 @@ fn a_step_that_disables_a_rule_is_shown() {
     assert_shown(
         "rule-disabled-stuck-lock",
         &["calls pin", "pinned = yes"],
-        &["admin calls pin", "s sets pinned = yes"],
+        &["admin's `pin` sets `pinned` to yes"],
     );
     assert_shown(
         "rule-disabled-response",
         &["calls block", "blocked = yes"],
-        &["admin calls block", "s sets blocked = yes"],
+        &["admin's `block` sets `blocked` to yes"],
     );
 }
 
 #[test]
 fn an_assignment_that_makes_a_thread_skip_a_call_is_shown() {
     let texts = ["sets quiet = yes", "finds quiet = yes"];
-    assert_shown("flag-silences-heartbeat", &texts, &texts);
+    assert_shown("flag-silences-heartbeat", &texts, &["sets `quiet` to yes"]);
 }
 
 #[test]
@@ -281,8 +319,9 @@ fn an_assignment_that_blocks_a_thread_is_shown() {
         "blocked-wait-until",
         &["sets busy = yes"],
         &[
-            "sets busy = yes",
-            "stays at a `wait until` for ever, with busy = yes",
+            "sets `busy` to yes",
+            "waits for ever at `wait until",
+            "with busy = yes",
         ],
     );
 }
@@ -298,8 +337,8 @@ fn a_table_entry_is_named_by_the_word_of_its_choice() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn the_paragraph_and_the_drawings_have_the_assignments() {
-    assert_shown("slow-holder", &["sets slow = yes"], &["sets slow = yes"]);
+fn the_cause_and_the_drawings_have_the_assignments() {
+    assert_shown("slow-holder", &["sets slow = yes"], &["sets `slow` to yes"]);
     for (format, end) in [("svg", "until t="), ("mermaid", " to ")] {
         let model = "tests/cli/models/slow-holder.toml";
         let drawing = stdout(&fencepost(&[

@@ -39,7 +39,7 @@ fn an_overlap_names_the_limit_that_it_exceeds() {
 fn starvation_names_the_waiter_and_states_the_polling_assumption() {
     let assumption = "a poller eventually wins";
     let unfair = report("waiter-overtaken --variant reported");
-    assert!(unfair.contains("never gets it, while"), "{unfair}");
+    assert!(unfair.contains("never gets the lock, while"), "{unfair}");
     assert!(!unfair.contains(assumption), "{unfair}");
     assert!(report("waiter-overtaken --variant fair-polling").contains(assumption));
 }

@@ -37,7 +37,7 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
             "lease expiry first",
             "with the fewest faults",
             "[1 ms, 30.001 s)",
-            "At 30.001 s,",
+            "expires at 30.001 s,",
         ],
     );
     assert_eq!(
@@ -64,7 +64,7 @@ fn every_readable_format_folds_a_busy_loop() {
     shows(
         &run(&format!("check {BUSY} --format github")),
         1,
-        &["At 3 s,"],
+        &["at 3 s"],
     );
     let directory = tempfile::tempdir().unwrap();
     let page = directory.path().join("report.html");
@@ -141,8 +141,9 @@ fn an_explanation_counts_repeated_faults() {
         &check_text(model, &[]),
         1,
         &[
-            "is lost (the first of 9 times, until 900 ms)",
-            "fails: deadline = over",
+            "A's `ping` is lost 10 times from 0 s to 900 ms",
+            "A's ping: 9 lost, 100 ms",
+            "A fails `assert deadline is running` (line 14): deadline = over",
         ],
     );
     assert_no_ticks(&text);

@@ -89,8 +89,10 @@ fn one_report_has_all_verdicts_with_values_and_locations() {
             "pool: FAILED (violated: assertions, exclusive, prompt, reused)",
             "full reached",
             "5 searches",
-            "used = 2. The condition is at model.toml:10.",
-            "`pool.used <= 1` is false: pool.used = 2. The condition is at model.toml:23.",
+            "used = 2.",
+            "The condition is at model.toml:10.",
+            "`pool.used <= 1` is false: pool.used = 2.",
+            "The condition is at model.toml:23.",
             "fencepost explore model.toml --property exclusive",
         ],
     );

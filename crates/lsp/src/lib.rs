@@ -18,8 +18,17 @@ use fencepost_semantics::property::PropertyId;
 
 pub use server::{Ending, serve};
 
-/// Checks these properties in a variant. Returns each one's verdict as `expect` spells it, or why there is none.
-pub type Check = fn(&ModelFile, &str, &[PropertyId]) -> Result<Vec<(PropertyId, String)>, String>;
+/// Checks these properties in a variant. Returns their verdicts, or why there is none.
+pub type Check = fn(&ModelFile, &str, &[PropertyId]) -> Result<Verdicts, String>;
+
+/// The result of a [`Check`].
+#[derive(Clone, Debug)]
+pub struct Verdicts {
+    /// Each property's verdict, as `expect` spells it.
+    pub words: Vec<(PropertyId, String)>,
+    /// The most serious violation, with its cause.
+    pub violation: Option<(PropertyId, String)>,
+}
 
 /// What the server takes from the command.
 #[derive(Clone, Copy, Debug)]

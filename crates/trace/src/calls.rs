@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use fencepost_language::program::{
-    Instruction, Link, Operation, Program, ServerId, ServiceId, ThreadId, Variable,
+    ClientId, Instruction, Link, Machine, Operation, Program, ServerId, ServiceId, ThreadId,
+    Variable,
 };
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::interpreter::{
@@ -51,6 +52,21 @@ impl Call {
     ) -> impl Iterator<Item = (&'a Variable, &'a Value)> {
         let code = &program.codes[usize::from(self.callee(program).code)];
         code.locals.iter().zip(&self.arguments)
+    }
+
+    /// Whether the adversary or a partition drops the message, or a server sent it to one that is down.
+    pub(crate) fn is_lost(&self, program: &Program, before: &Frame) -> bool {
+        let (state, to) = (
+            &before.node.state,
+            Machine::Server(self.service, self.server),
+        );
+        let request = message(program, before, self.thread)
+            .filter(|it| !self.is_new && matches!(it.1.way, DeliveryStage::Asks { .. }));
+        matches!(self.stage, Stage::RequestLost | Stage::ReplyLost)
+            || request.is_some_and(|(link, _)| {
+                !state.reaches(program, program.origin(link.from), to)
+                    || link.from.server.is_some() && !state.is_up(to)
+            })
     }
 
     pub(crate) fn has_callee_of(&self, other: &Call) -> bool {
@@ -121,6 +137,21 @@ pub(crate) fn of_step(trace: &Trace, position: usize) -> Vec<Call> {
         calls.splice(..0, resumed);
     }
     calls
+}
+
+/// The notices that a partition drops in a step, each with its recipient.
+pub(crate) fn lost_notices(trace: &Trace, position: usize) -> Vec<(ClientId, u8)> {
+    let node = &trace.before(position).node;
+    if node.state.partition.is_none() {
+        return Vec::new();
+    }
+    let signals = trace.model.signals(node, &trace.steps[position].event);
+    let signals = signals.expect("the step has been replayed before");
+    let lost = signals.into_iter().filter_map(|(_, signal)| match signal {
+        Signal::NoticeLost(client, notice) => Some((client, notice)),
+        _ => None,
+    });
+    lost.collect()
 }
 
 /// The request that an event continues, with the stage that it reaches if nothing is observed.

@@ -6,13 +6,11 @@ use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Value};
 
 use crate::phrase::plain;
-use crate::{Trace, variables};
+use crate::{Frame, Trace, variables};
 
 /// The new value of a variable or table entry of a service.
 pub(crate) struct ServiceChange<'a> {
     pub owner: VariableOwner,
-    /// The position of the variable among those of its owner.
-    pub variable: usize,
     /// "lease[A]".
     pub name: String,
     pub ty: &'a Type,
@@ -62,7 +60,6 @@ pub(crate) fn of_service(
                 if value != variables::describe(trace, trace.before(position), ty, old, 0) {
                     changes.push(ServiceChange {
                         owner,
-                        variable: index,
                         name,
                         ty,
                         value,
@@ -93,7 +90,7 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
         if is_of_service(&location) || old == new || !variables::is_declared(variable) {
             continue;
         }
-        let (name, ty) = part(program, variable, &location.path);
+        let (name, ty) = part(program, &location);
         let lines = &program.codes[usize::from(code)].lines;
         stores.retain(|it| it.location != location);
         stores.push(Store {
@@ -108,30 +105,49 @@ pub(crate) fn stores(trace: &Trace, position: usize) -> Vec<Store> {
 
 /// The names and values of the client's and node's variables that a step reads before it writes them.
 pub(crate) fn inputs(trace: &Trace, position: usize) -> Vec<(String, String)> {
-    let (program, before) = (trace.program(), trace.before(position));
+    let before = trace.before(position);
     let (mut inputs, mut known) = (Vec::new(), Vec::<Location>::new());
     for entry in trace.journal(position) {
         let is_load = matches!(entry, Entry::Load(_));
         let (Entry::Load(location) | Entry::Store { location, .. }) = entry else {
             continue;
         };
-        if let Scope::State(owner @ (VariableOwner::Client(_) | VariableOwner::Node(_))) =
-            location.scope
+        if let Scope::State(VariableOwner::Client(_) | VariableOwner::Node(_)) = location.scope
             && is_load
             && !known.iter().any(|it| it.overlaps(&location))
         {
-            let whole = &before.node.state.of(owner)[usize::from(location.variable)];
-            let value = location.path.iter().fold(whole, |value, at| match value {
-                Value::Table(parts) | Value::Record(parts) => &parts[*at],
-                Value::List(members) => members.first().unwrap_or(&Value::None),
-                none => none,
-            });
-            let (name, ty) = part(program, declaration(program, &location), &location.path);
-            inputs.push((name, variables::describe(trace, before, ty, value, 0)));
+            inputs.extend(binding(trace, before, &location));
         }
         known.push(location);
     }
     inputs
+}
+
+/// The type and value of a location, unless it is a local of an operation, rule or handler.
+pub(crate) fn content<'a>(
+    program: &'a Program,
+    now: &'a Frame,
+    location: &Location,
+) -> Option<(&'a Type, &'a Value)> {
+    let values: &[Value] = match location.scope {
+        Scope::State(owner) => now.node.state.of(owner),
+        Scope::Thread(thread) => &now.node.state.threads[usize::from(thread)].locals,
+        Scope::Routine(_) => return None,
+    };
+    let whole = values.get(usize::from(location.variable))?;
+    let value = location.path.iter().fold(whole, |value, at| match value {
+        Value::Table(parts) | Value::Record(parts) => &parts[*at],
+        Value::List(members) => members.first().unwrap_or(&Value::None),
+        none => none,
+    });
+    Some((part(program, location).1, value))
+}
+
+/// The name of a location and its [`content`], as text.
+pub(crate) fn binding(trace: &Trace, now: &Frame, location: &Location) -> Option<(String, String)> {
+    let (ty, value) = content(trace.program(), now, location)?;
+    let (name, _) = part(trace.program(), location);
+    Some((name, variables::describe(trace, now, ty, value, 0)))
 }
 
 pub(crate) fn is_of_service(location: &Location) -> bool {
@@ -150,8 +166,9 @@ pub(crate) fn declaration<'a>(program: &'a Program, location: &Location) -> &'a 
     &variables[usize::from(location.variable)]
 }
 
-/// The name and type of a table entry or record field.
-fn part<'a>(program: &Program, variable: &'a Variable, path: &[usize]) -> (String, &'a Type) {
+/// The name and type of a variable, table entry or record field.
+pub(crate) fn part<'a>(program: &'a Program, location: &Location) -> (String, &'a Type) {
+    let (variable, path) = (declaration(program, location), &location.path);
     let whole = (plain(&variable.name), &variable.ty);
     path.iter().fold(whole, |(name, ty), &at| match ty {
         Type::Table(_, of) => {

@@ -252,7 +252,7 @@ impl Trace {
     }
 }
 
-fn source_line(sources: &[Source], source: u16, span: &Span) -> Option<SourceLine> {
+pub(crate) fn source_line(sources: &[Source], source: u16, span: &Span) -> Option<SourceLine> {
     let text = sources.get(usize::from(source))?;
     let index = text.code().get(..span.start)?.matches('\n').count();
     Some(SourceLine {

@@ -11,6 +11,7 @@ use std::ops::Range;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::{Event, Observation};
 
+use crate::losses::LossRuns;
 use crate::{Step, Trace, describe_event, time};
 
 /// Fewer similar steps are shown one by one.
@@ -18,7 +19,7 @@ pub(crate) const MIN_REPEATS: usize = 4;
 
 impl Step {
     /// Whether this is a delay or the expiry of a timer, without a visible effect.
-    fn is_silent(&self) -> bool {
+    pub(crate) fn is_silent(&self) -> bool {
         self.event.as_time().is_some() && self.seen.is_empty() && self.violated.is_empty()
     }
 
@@ -62,6 +63,13 @@ impl Trace {
                 is_separate[*position] |=
                     class.len() < MIN_REPEATS || index == 0 || index == class.len() - 1;
             }
+        }
+        let losses = LossRuns::of(self);
+        for position in positions
+            .iter()
+            .filter(|it| losses.covers(**it) || losses.starting_at(**it).is_some())
+        {
+            is_separate[*position] = self.program().timing.is_none();
         }
         let is_silent = |position: &usize| self.steps[*position].is_silent();
         let mut episodes = Vec::new();

@@ -5,9 +5,9 @@
 //! work for any model. In a timed program, every absolute "tick" is a nanosecond.
 //!
 //! - Construction: `replay`, `leases`.
-//! - Analysis: `calls`, `changes`, `episodes`, `rule`, `queries`, `slice`.
+//! - Analysis: `calls`, `changes`, `episodes`, `losses`, `rule`, `queries`, `slice`.
 //! - The model's own text and data for each step: [`details`].
-//! - Wording: `narrate` for steps, `time` for instants and durations, `phrase` for names.
+//! - Wording: `narrate` for steps, `time` and `rounding` for instants and durations, `phrase` for names.
 //! - Human-readable formats: [`timeline`], [`explanation`], [`svg`], [`mermaid`].
 //! - Machine-readable formats: [`json`] and [`itf`], built from `snapshot` and [`view`].
 
@@ -24,12 +24,14 @@ mod frame;
 pub mod itf;
 pub mod json;
 mod leases;
+mod losses;
 pub mod mermaid;
 mod metadata;
 mod narrate;
 mod phrase;
 mod queries;
 mod replay;
+pub mod rounding;
 mod rule;
 mod slice;
 mod snapshot;

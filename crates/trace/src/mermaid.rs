@@ -8,6 +8,7 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::Property;
 
 use super::narrate::network::Delivery;
+use super::rounding::Rounding;
 use super::timeline;
 use super::timeline::cell::{Cell, NBSP, TextStyle};
 use super::timeline::row::Row;
@@ -36,7 +37,7 @@ pub fn draw(trace: &Trace, property: Property) -> String {
             }
         }
     }
-    diagram.text
+    Rounding::of(trace).apply(&diagram.text)
 }
 
 struct Diagram<'a> {
@@ -157,11 +158,7 @@ impl Diagram<'_> {
                 self.put(&format!("{callee}--x{client}: {tick} {sentence}"));
             }
             Some(client) => {
-                let arrow = if delivery.outcome.is_none() {
-                    "-x"
-                } else {
-                    "->>"
-                };
+                let arrow = if !delivery.arrives() { "-x" } else { "->>" };
                 self.put(&format!("{client}{arrow}{callee}: {tick} {sentence}"));
             }
             None => self.note_at(&callee, tick, &delivery.sentence(program)),

@@ -10,7 +10,7 @@ use fencepost_language::program::{
 use fencepost_semantics::interpreter::{Event, Observation};
 use fencepost_semantics::property::{Property, PropertyInfo};
 
-use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace};
+use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time, variables};
 
 /// Leases that differ only in their server.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -182,6 +182,57 @@ impl Trace {
         let seen = self.steps.iter().rposition(|step| step.seen_at() <= tick);
         let after = seen.map_or(0, |position| position + 1);
         holders(self.program(), self.before(after), lock)
+    }
+
+    /// The lock of which a client loses its quorum in a step, according to the servers.
+    pub(crate) fn lost_lock(&self, position: usize, client: ClientId) -> Option<LockId> {
+        let mut locks = (0..).take(self.program().locks.len());
+        locks.find(|it| {
+            self.has_quorum(position, client, *it) && !self.has_quorum(position + 1, client, *it)
+        })
+    }
+
+    /// When a server expired a lease, if that is later than it had promised.
+    pub(crate) fn late_expiry(&self, lease: &LeaseGroup) -> Option<u64> {
+        let promised = lease
+            .end
+            .filter(|_| lease.ended == Some(LeaseEnd::Expired))?;
+        let expiry = Observation::Expired {
+            lock: lease.lock,
+            server: lease.servers[0],
+            client: lease.client,
+        };
+        let step = self
+            .steps
+            .iter()
+            .find(|it| it.seen_at() >= promised && it.seen.contains(&expiry))?;
+        Some(step.seen_at()).filter(|it| *it > promised)
+    }
+
+    /// Whether enough servers record a client as holder before a step.
+    pub(crate) fn has_quorum(&self, position: usize, client: ClientId, lock: LockId) -> bool {
+        let program = self.program();
+        !program.sharing.is_implicit()
+            && holders(program, self.before(position), lock).contains(&client)
+    }
+
+    /// The longest duration of the `wait` at which a thread's step ends, if that is longer than a step.
+    pub(crate) fn wait_after(&self, position: usize) -> Option<u64> {
+        let (program, step) = (self.program(), &self.steps[position]);
+        let thread = step.thread()?;
+        let waits = matches!(
+            variables::line(program, &step.after, thread)?,
+            Instruction::Wait { .. }
+        );
+        let countdown = step.after.node.state.threads[usize::from(thread)].left;
+        let one_step = program
+            .timing
+            .as_ref()
+            .map_or(1, |it| it.step.unsigned_abs());
+        (waits
+            && !variables::begins_first_wait(program, self.before(position), &step.after, thread))
+        .then(|| time::left(program, &step.after, countdown))
+        .filter(|it| *it > one_step)
     }
 
     /// Whether no two leases of one server overlap, other than as a shared grant allows.

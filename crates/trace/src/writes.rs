@@ -51,11 +51,14 @@ impl Trace {
             Observation::WriteRefused(thread, data) => (
                 *thread,
                 *data,
-                Some(refusal::reason(
-                    self,
-                    position,
-                    self.program().data[usize::from(*data)].service,
-                )),
+                Some(
+                    refusal::reason(
+                        self,
+                        position,
+                        self.program().data[usize::from(*data)].service,
+                    )
+                    .unwrap_or_default(),
+                ),
             ),
             _ => return None,
         };

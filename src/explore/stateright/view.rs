@@ -31,6 +31,7 @@ pub(super) fn label(state: &State) -> String {
             time::short(trace.program(), trace.last_tick())
         );
     }
+    let action = state.content.rounding.apply(&action);
     state
         .violated()
         .into_iter()

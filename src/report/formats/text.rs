@@ -306,7 +306,12 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) 
         let model = format!("Model: {}.", check.plan.model.line());
         let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
     }
-    let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
+    let mut assumptions = Assumptions::of_configuration(check);
+    // More faults cannot remove a counterexample.
+    if !verbose && check.rows().all(|it| it.verdict.counterexample().is_some()) {
+        assumptions.faults_off.clear();
+    }
+    let assumptions = format!("Assumptions: {assumptions}.");
     let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     text += &never_taken(check, verbose);
     text + &findings(check, |_| true, options, verbose)

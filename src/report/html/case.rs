@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use fencepost_trace::escape::markup;
+use fencepost_trace::rounding::Rounding;
 use fencepost_trace::svg::Diagram;
 use fencepost_trace::timeline::{self, audit};
 use fencepost_trace::{capital, time};
@@ -22,16 +23,17 @@ pub(super) fn section(
     diagram: &Diagram,
     invocation: &Invocation,
 ) -> String {
+    let rounding = Rounding::of(&case.trace);
     [
         format!("<section class=\"case\" id=\"{id}\">\n"),
         heading(case),
         explanation(case, invocation),
         "<div class=\"execution\">\n".to_string(),
         drawing(case, diagram),
-        steps(case),
+        rounding.apply(&steps(case)),
         "</div>\n".to_string(),
-        writes(case),
-        leases(case),
+        rounding.apply(&writes(case)),
+        rounding.apply(&leases(case)),
         "</section>\n".to_string(),
     ]
     .concat()

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use fencepost_semantics::property::{PropertyInfo, PropertySet};
+use fencepost_trace::rounding::Rounding;
 use fencepost_trace::state_tables::StateTables;
 use fencepost_trace::svg::Diagram;
 use fencepost_trace::{capital, time};
@@ -37,6 +38,7 @@ impl<'a> Moves<'a> {
             .violation(case.row.marker())
             .unwrap_or(trace.steps.len());
         let (end, name) = (trace.steps.len(), case.row.name());
+        let rounding = Rounding::of(trace);
         let steps = episodes.iter().filter_map(|it| {
             let mut title = format!(
                 "{} of {end}, {}: {}{}",
@@ -52,7 +54,7 @@ impl<'a> Moves<'a> {
             let place = diagram.y_range(it.clone())?;
             let details = trace.details(it.end - 1, &case.row.model().sources).rows();
             Some(Move {
-                title,
+                title: rounding.apply(&title),
                 details,
                 place,
             })

@@ -77,14 +77,14 @@ fn a_lost_release_is_described_as_lost() {
         &[
             "calls release: no answer",
             "A's release: lost",
-            "A's release is lost.",
+            "A's `release` is lost at tick 1.",
         ],
         &["lease ends"],
     );
     let delayed = "[network.lock]\ndelay = [1, 1]\n[network.lock.release]\nloss = 1\n";
     assert_mentions(
         &violation_text(&lock("", HOLDS, delayed), StuckLock),
-        &["At tick 4, A's release (sent at tick 3) is lost"],
+        &["A's `release` is lost at tick 4"],
         &["lease ends"],
     );
 }

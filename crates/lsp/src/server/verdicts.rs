@@ -2,12 +2,12 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-use fencepost_semantics::property::PropertyId;
 use gen_lsp_types::{self as lsp, MessageType, Uri};
 use lsp_server::{ErrorCode, Request};
 
 use super::requests::{Failure, parse};
 use super::{DEFECT, Event, Server};
+use crate::Verdicts;
 use crate::features::{actions, expectations};
 
 /// The end of a check.
@@ -16,7 +16,7 @@ pub(super) struct Checked {
     variant: String,
     /// Of the model and its code files, when the check began.
     texts: Vec<String>,
-    verdicts: Result<Vec<(PropertyId, String)>, String>,
+    verdicts: Result<Verdicts, String>,
 }
 
 impl Server {
@@ -85,10 +85,12 @@ impl Server {
                 let method = "workspace/applyEdit".to_owned();
                 self.outbox
                     .push(Request::new(self.requests_sent.into(), method, params).into());
-                self.show(
-                    MessageType::Info,
-                    "Added the verdicts. Keep them only if they are what you expect.",
-                );
+                let mut message =
+                    "Added the verdicts. Keep them only if they are what you expect.".to_owned();
+                if let Some((property, cause)) = checked.verdicts.ok().and_then(|it| it.violation) {
+                    message += &format!(" `{property}` is violated: {cause}");
+                }
+                self.show(MessageType::Info, &message);
             }
             Err(reason) => {
                 let message = format!("No verdicts for `{}`: {reason}", checked.variant);
@@ -98,7 +100,7 @@ impl Server {
     }
 
     fn edit(&self, checked: &Checked) -> Result<lsp::WorkspaceEdit, String> {
-        let verdicts = checked.verdicts.clone()?;
+        let verdicts = checked.verdicts.clone()?.words;
         let analysis = self.workspace.analysis(&checked.uri);
         let unchanged = analysis.filter(|_| self.texts(&checked.uri) == checked.texts);
         let edit = unchanged.and_then(|analysis| {

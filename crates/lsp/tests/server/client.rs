@@ -17,10 +17,11 @@ const HOST: Host = Host {
         include_str!("../../../../docs/guides/user-properties.md"),
     ],
     check: |_, _, properties| {
-        Ok(properties
-            .iter()
-            .map(|it| (*it, "unknown".to_owned()))
-            .collect())
+        let words = properties.iter().map(|it| (*it, "unknown".to_owned()));
+        Ok(fencepost_lsp::Verdicts {
+            words: words.collect(),
+            violation: None,
+        })
     },
 };
 

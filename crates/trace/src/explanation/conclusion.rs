@@ -6,38 +6,50 @@ use fencepost_language::program::{ClientId, Machine, ThreadId};
 use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Starvation, Witness};
 use fencepost_semantics::interpreter::Observation;
 
+use super::context::Context;
 use crate::phrase::{self, listed, plain};
-use crate::{Trace, time, variables};
+use crate::{Step, time, variables};
 
-pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
-    let (program, words) = (trace.program(), Words(trace));
+/// What to write if the model does not say what its author means.
+pub(super) fn notes(context: &Context<'_>, witness: &Witness) -> Vec<String> {
+    match witness {
+        Witness::GrantOverlap(_, it) | Witness::DoubleGrant(it) => context.shortened(it),
+        Witness::LostUpdate(it) if it.has_no_basis => vec![
+            "Nothing was read for the write, so it starts from the initial value. If that is not meant, write `blind`, or `from` a snapshot.".to_owned(),
+        ],
+        Witness::StaleRead(it) if it.has_no_basis => vec![
+            "The thread has read nothing, so it serves the initial value. If that is not meant, `serve` a snapshot.".to_owned(),
+        ],
+        _ => Vec::new(),
+    }
+}
+
+pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
+    let program = context.program;
     match witness {
         Witness::GrantOverlap(server, it) => {
-            words.overlap(it, "lease")
+            context.overlap(it, "lease")
                 + &phrase::on_some(program, it.new.lock, &[*server])
-                + &words.permits(it)
-                + &words.shortened(it)
+                + &context.permits(it)
         }
-        Witness::DoubleGrant(it) => {
-            words.overlap(it, "grant") + &words.permits(it) + &words.shortened(it)
-        }
+        Witness::DoubleGrant(it) => context.overlap(it, "grant") + &context.permits(it),
         Witness::BeliefOverlap(it) if it.others[0].lock != it.new.lock => {
             let acts = |it: &Claim| {
                 format!(
                     "{} acts as holder{}",
-                    words.party(it.client, it.rival),
+                    context.party(it.client, it.rival),
                     phrase::of_lock(program, it.lock)
                 )
             };
             let holders: Vec<_> = witness.claims().iter().map(acts).collect();
-            format!("Now {}{}", listed(&holders), words.permits(it))
+            format!("Now {}{}", listed(&holders), context.permits(it))
         }
         Witness::BeliefOverlap(it) => {
             let since = |it: &Claim| {
                 format!(
                     "{} since {}",
-                    words.party(it.client, it.rival),
-                    words.time(it.step)
+                    context.party(it.client, it.rival),
+                    context.time(it.step)
                 )
             };
             let holders: Vec<_> = witness.claims().iter().map(since).collect();
@@ -51,129 +63,123 @@ pub(super) fn of(trace: &Trace, witness: &Witness) -> String {
                 },
                 phrase::lock(program, it.new.lock),
                 listed(&holders),
-                words.permits(it)
+                context.permits(it)
             )
         }
         Witness::TokenOrder([(older, high), (newer, low)]) => format!(
             "{} uses token {low} {}, which is not higher than the token {high} that {} uses {}.",
-            words.name(newer.client),
-            words.under(newer, "newer "),
-            words.name(older.client),
-            words.under(older, "")
+            context.name(newer.client),
+            context.under(newer, "newer "),
+            context.name(older.client),
+            context.under(older, "")
         ),
         Witness::ForeignRelease(call, lease) => {
-            let (call, lease) = (words.action(call, "call"), words.claim(lease, "lease"));
+            let (call, lease) = (context.action(call, "call"), context.claim(lease, "lease"));
             format!("{call} has ended {lease}, which was still valid.")
         }
         Witness::StaleOverwrite(_, [newer, stale]) => format!(
-            "{}'s write {} has overwritten {}'s write {}.",
-            words.name(stale.client),
-            words.under(stale, ""),
-            words.name(newer.client),
-            words.under(newer, "newer ")
+            "{} overwrites {}, which has the newer grant.",
+            context.action(stale, "write"),
+            context.action(newer, "write")
         ),
         Witness::LostUpdate(it) => {
-            let (write, version) = (words.action(&it.used, "write"), words.version(it));
-            let advice = if it.has_no_basis {
-                " Nothing was read for it, so it starts from the initial value. If that is not meant, write `blind`, or `from` a snapshot."
-            } else {
-                ""
-            };
-            format!("{write} is based on {version}, so that update is lost.{advice}")
+            let (write, version) = (context.action(&it.used, "write"), context.version(it));
+            format!("{write} is based on {version}, so that update is lost.")
         }
         Witness::StaleRead(it) => format!(
-            "{} has served {}.{}",
-            words.name(it.used.client),
-            words.version(it),
-            if it.has_no_basis {
-                " Its thread has read nothing, so that is the initial value. If that is not meant, `serve` a snapshot."
-            } else {
-                ""
-            }
+            "At {}, {} serves {}.",
+            context.time(it.used.step),
+            context.author(&it.used),
+            context.version(it),
         ),
         Witness::DuplicateEffect(effect, both) => {
             let [first, second] =
-                both.map(|it| format!("{} at {}", words.name(it.client), words.time(it.step)));
+                both.map(|it| format!("{} at {}", context.author(&it), context.time(it.step)));
             let effect = plain(&program.effects[usize::from(*effect)]);
             format!(
                 "The effect {effect} was performed twice for one job: by {first} and by {second}."
             )
         }
         Witness::FalseRejection(_, write) => {
-            let (name, under) = (words.name(write.client), words.under(write, ""));
+            let (name, under) = (context.name(write.client), context.under(write, ""));
             format!(
                 "{name}'s write {under} was not applied, although that grant is the newest and still valid."
             )
         }
         Witness::UnlockedWrite(_, write) => {
-            let (write, name) = (words.action(write, "write"), words.name(write.client));
+            let (write, name) = (context.action(write, "write"), context.name(write.client));
             format!("{write} was accepted while {name} had no valid grant.")
         }
         Witness::BeliefWithoutEnd(it) => {
-            let (name, lock) = (words.name(it.client), phrase::lock(program, it.lock));
+            let (name, lock) = (context.name(it.client), phrase::lock(program, it.lock));
             format!(
                 "{} {name} acts as holder of {lock} for ever, without a quorum of valid leases.",
-                words.loop_start()
+                context.loop_start()
             )
         }
         Witness::RivalRelease(thread, call, lease) => format!(
             "{}'s call at {} has ended {}, which was still valid.",
             phrase::thread(program, *thread),
-            words.time(call.issued),
-            words.claim(lease, "lease")
+            context.time(call.issued),
+            context.claim(lease, "lease")
         ),
         Witness::Diverged(_, [first, second]) => format!(
             "{} and {} were both acknowledged, but neither is based on the other, so the replicas have lost an update.",
-            words.action(first, "write"),
-            words.action(second, "write")
+            context.action(first, "write"),
+            context.action(second, "write")
         ),
         Witness::FailingLeader(it) => format!(
             "{} {} stays holder of {}, but its writes fail or hang for ever.",
-            words.loop_start(),
-            words.name(it.client),
+            context.loop_start(),
+            context.name(it.client),
             phrase::lock(program, it.lock)
         ),
         Witness::LeakedLock(it) => format!(
             "{} {} keeps {} without being a healthy holder.{}",
-            words.loop_start(),
-            words.name(it.holders[0].client),
+            context.loop_start(),
+            context.name(it.holders[0].client),
             phrase::lock(program, it.lock),
-            words.keepers(it)
+            context.keepers(it)
         ),
         Witness::LeakedMinorities(it) => format!(
             "{} no quorum of {} is free: clients that have no quorum and no longer ask keep too many servers.{}",
-            words.loop_start(),
+            context.loop_start(),
             phrase::lock(program, it.lock),
-            words.keepers(it)
+            context.keepers(it)
         ),
         Witness::UserProperty => "This decides the property.".to_string(),
-        Witness::StuckLock(it) => words.contention(it, "nobody gets it again"),
-        Witness::Starvation(it) => words.starvation(it),
-        Witness::NoWorkDone(it) => words.contention(it, "no write is accepted"),
+        Witness::StuckLock(it) => context.contention(it, "nobody gets it again"),
+        Witness::Starvation(it) => context.starvation(it),
+        Witness::NoWorkDone(it) => context.contention(it, "no write is accepted"),
     }
 }
 
-struct Words<'a>(&'a Trace);
-
-impl Words<'_> {
-    fn name(&self, client: ClientId) -> String {
-        phrase::name(self.0.program(), client)
+impl Context<'_> {
+    /// The client, or its thread if the violation involves another of its threads.
+    fn author(&self, action: &Action) -> String {
+        let own = self.trace.steps[action.issued].thread();
+        let accesses = |it: &Observation| {
+            matches!(
+                it,
+                Observation::Wrote { .. } | Observation::Effect { .. } | Observation::Sent { .. }
+            )
+        };
+        let steps = self.slice.witness.iter().map(|it| &self.trace.steps[*it]);
+        let mut threads = steps
+            .filter(|it| it.seen.iter().any(accesses))
+            .filter_map(Step::thread);
+        let has_sibling =
+            threads.any(|it| Some(it) != own && self.program.client_of(it) == action.client);
+        self.party(action.client, own.filter(|_| has_sibling))
     }
 
     fn party(&self, client: ClientId, rival: Option<ThreadId>) -> String {
-        rival.map_or_else(
-            || self.name(client),
-            |it| phrase::thread(self.0.program(), it),
-        )
-    }
-
-    fn time(&self, step: usize) -> String {
-        time::instant(self.0.program(), self.0.steps[step].seen_at())
+        rival.map_or_else(|| self.name(client), |it| phrase::thread(self.program, it))
     }
 
     /// "A's lease from tick 0".
     fn claim(&self, claim: &Claim, noun: &str) -> String {
-        let of = phrase::of_lock(self.0.program(), claim.lock);
+        let of = phrase::of_lock(self.program, claim.lock);
         format!(
             "{}'s {noun}{of} from {}",
             self.party(claim.client, claim.rival),
@@ -181,17 +187,12 @@ impl Words<'_> {
         )
     }
 
-    /// "A's write at tick 3", "A's write sent at tick 2".
+    /// "A's write at tick 3".
     fn action(&self, action: &Action, noun: &str) -> String {
-        let sent = if action.issued == action.step {
-            ""
-        } else {
-            " sent"
-        };
         format!(
-            "{}'s {noun}{sent} at {}",
-            self.name(action.client),
-            self.time(action.issued)
+            "{}'s {noun} at {}",
+            self.author(action),
+            self.time(action.step)
         )
     }
 
@@ -217,8 +218,8 @@ impl Words<'_> {
     }
 
     /// Names the renewal after which a server ended an earlier lease of a conflict before its promise.
-    fn shortened(&self, conflict: &Conflict) -> String {
-        let (trace, program) = (self.0, self.0.program());
+    fn shortened(&self, conflict: &Conflict) -> Vec<String> {
+        let (trace, program) = (self.trace, self.program);
         let of_claim = |claim: &Claim| {
             let (mut ends, mut shortened) = (BTreeMap::new(), None);
             for (position, step) in trace
@@ -250,7 +251,7 @@ impl Words<'_> {
                 shortened.filter(|it| it.1 <= trace.steps[conflict.new.step].seen_at())?;
             let lock = &program.locks[usize::from(claim.lock)].name;
             Some(format!(
-                " {}'s renewal at {} made its lease end at {}, but a renewal never shortens a promise. \
+                "{}'s renewal at {} made its lease end at {}, but a renewal never shortens a promise. \
                  If the holder gives up the rest, write `revoke {}` before the assignment.",
                 self.name(claim.client),
                 self.time(position),
@@ -261,21 +262,36 @@ impl Words<'_> {
         conflict.others.iter().filter_map(of_claim).collect()
     }
 
-    /// "a version of the value that lacks B's write at tick 3".
+    /// "a value read at tick 1 that lacks B's write at tick 3".
     fn version(&self, outdated: &OutdatedUse) -> String {
-        let data = phrase::data(self.0.program(), outdated.data);
+        // The witness names the first replica of a replicated value, whichever was used.
+        let field = &self.program.data[usize::from(outdated.data)];
+        let mut data = phrase::data(self.program, outdated.data);
+        if let Some(server) = field.server {
+            data = data.replacen(&format!("[{}].", u16::from(server) + 1), ".", 1);
+        }
+        let reads = |it: &Action| {
+            self.trace.steps[it.step]
+                .seen
+                .iter()
+                .any(|it| matches!(it, Observation::Read(..)))
+        };
+        let version = match outdated.basis.filter(reads) {
+            Some(read) if self.program.data.len() == 1 => {
+                format!("a value read at {}", self.time(read.step))
+            }
+            Some(read) => format!("a version of {data} read at {}", self.time(read.step)),
+            None => format!("a version of {data}"),
+        };
         match outdated.missed.first() {
-            Some(write) => format!(
-                "a version of {data} that lacks {}",
-                self.action(write, "write")
-            ),
+            Some(write) => format!("{version} that lacks {}", self.action(write, "write")),
             None => format!("an outdated version of {data}"),
         }
     }
 
     /// Ends the sentence about a conflict with the declaration that it breaks, if that is a shared grant's.
     fn permits(&self, conflict: &Conflict) -> String {
-        match self.0.program().sharing.permits(conflict.new.lock) {
+        match self.program.sharing.permits(conflict.new.lock) {
             _ if conflict.others[0].lock != conflict.new.lock => {
                 "; these locks exclude each other.".to_string()
             }
@@ -285,7 +301,7 @@ impl Words<'_> {
     }
 
     fn starvation(&self, starved: &Starvation) -> String {
-        let (program, name) = (self.0.program(), self.party(starved.client, starved.rival));
+        let (program, name) = (self.program, self.party(starved.client, starved.rival));
         let gets = |&(client, lock): &(ClientId, _)| match lock == starved.lock {
             true => format!("{} gets it", self.name(client)),
             false => format!("{} gets {}", self.name(client), phrase::lock(program, lock)),
@@ -301,7 +317,7 @@ impl Words<'_> {
             }
         };
         format!(
-            "{} {name} asks for {} for ever and never gets it, while {} again and again. {detail}",
+            "{} {name} never gets {}, while {} again and again. {detail}",
             self.loop_start(),
             phrase::lock(program, starved.lock),
             listed(&winners)
@@ -309,26 +325,26 @@ impl Words<'_> {
     }
 
     fn loop_start(&self) -> String {
-        let start = self.0.loop_from.map_or(0, |from| self.0.steps[from].tick);
-        format!(
-            "In the loop that starts at {},",
-            time::instant(self.0.program(), start)
-        )
+        let start = self
+            .trace
+            .loop_from
+            .map_or(0, |from| self.trace.steps[from].tick);
+        format!("From {} on,", time::instant(self.program, start))
     }
 
     fn contention(&self, contention: &Contention, result: &str) -> String {
-        let program = self.0.program();
+        let program = self.program;
         let (waiters, lock) = (
             phrase::names(program, &contention.waiters),
             phrase::lock(program, contention.lock),
         );
-        let ask = if contention.waiters.len() == 1 {
-            "asks"
+        let want = if contention.waiters.len() == 1 {
+            "wants"
         } else {
-            "ask"
+            "want"
         };
         format!(
-            "{} {waiters} {ask} for {lock} for ever, and {result}.{}",
+            "{} {waiters} {want} {lock}, but {result}.{}",
             self.loop_start(),
             self.keepers(contention)
         )
@@ -336,7 +352,7 @@ impl Words<'_> {
 
     /// A sentence for each grant that never ends, after a space.
     fn keepers(&self, contention: &Contention) -> String {
-        let (program, end) = (self.0.program(), self.0.before(self.0.steps.len()));
+        let (program, end) = (self.program, self.trace.before(self.trace.steps.len()));
         let mut text = String::new();
         for holder in &contention.holders {
             let client = &program.clients[usize::from(holder.client)];

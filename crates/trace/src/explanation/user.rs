@@ -3,8 +3,8 @@
 use fencepost_semantics::interpreter::Evidence;
 use fencepost_semantics::property::CheckId;
 
-use crate::slice::{Criteria, Slice};
-use crate::{Trace, time};
+use super::context::Context;
+use crate::Trace;
 
 impl Trace {
     /// What decided the user property that the trace monitors, if anything did.
@@ -22,19 +22,34 @@ impl Trace {
     }
 }
 
-/// The slice, then when and how the condition was decided.
-pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
+/// When and how the condition was decided.
+pub(super) fn conclusion(context: &Context<'_>, evidence: &Evidence) -> String {
     let after = |steps: usize| match steps.checked_sub(1) {
-        Some(last) => time::instant(trace.program(), trace.steps[last].seen_at()),
+        Some(last) => context.time(last),
         None => "the start".to_owned(),
     };
-    let criteria = Criteria::of_condition(trace, evidence);
-    let length = criteria.length;
-    let narrative =
-        super::narrative(trace, &Slice::from(trace, criteria)) + &super::blocked_threads(trace);
     let when = match evidence.since {
         Some(steps) => format!("From {}", after(steps)),
-        None => format!("At {}", after(length)),
+        None => format!("At {}", after(context.slice.length)),
+    };
+    let assertion = context
+        .quote_span(evidence.source, &evidence.span)
+        .filter(|_| context.program.selected_property().is_none());
+    let sentence = match assertion.zip(context.slice.length.checked_sub(1)) {
+        Some((assertion, last)) => {
+            let is_in_operation = context.executed(last).iter().any(|it| {
+                let code =
+                    &context.program.codes[usize::from(it.call.callee(context.program).code)];
+                code.source == evidence.source && code.spans.contains(&evidence.span)
+            });
+            let who = if is_in_operation {
+                context.actor(last)
+            } else {
+                context.initiator(last)
+            };
+            format!("{who} fails {assertion}")
+        }
+        None => evidence.sentence.clone(),
     };
     let values: Vec<_> = evidence
         .values
@@ -42,11 +57,7 @@ pub(super) fn explain(trace: &Trace, evidence: &Evidence) -> String {
         .map(|(name, value)| format!("{name} = {value}"))
         .collect();
     match values.is_empty() {
-        true => format!("{narrative}{when}, {}.", evidence.sentence),
-        false => format!(
-            "{narrative}{when}, {}: {}.",
-            evidence.sentence,
-            values.join(", ")
-        ),
+        true => format!("{when}, {sentence}."),
+        false => format!("{when}, {sentence}: {}.", values.join(", ")),
     }
 }

@@ -9,8 +9,6 @@ pub(super) struct Action {
     pub shown: Option<String>,
     /// The text in the step's summary, if it differs.
     pub summary: Option<String>,
-    /// The clause in an explanation, with its subject, if it differs.
-    pub clause: Option<String>,
     pub fails: bool,
 }
 
@@ -32,13 +30,6 @@ impl Action {
     pub(super) fn summary(self, summary: String) -> Action {
         Action {
             summary: Some(summary),
-            ..self
-        }
-    }
-
-    pub(super) fn clause(self, clause: String) -> Action {
-        Action {
-            clause: Some(clause),
             ..self
         }
     }

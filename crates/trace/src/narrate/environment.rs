@@ -31,7 +31,7 @@ impl Narrator<'_> {
                         "{when} acts as holder{}",
                         phrase::of_lock(self.program, lock)
                     );
-                    out.add_clause(format!("{} {text}", self.name(client)));
+                    out.summary.push(format!("{} {text}", self.name(client)));
                     out.row.act(client, &text, TextStyle::Plain);
                 }
                 _ => {}
@@ -76,7 +76,6 @@ impl Narrator<'_> {
                 .interrupted(target, client)
                 .map(|it| format!(" before {it}"));
             let next = next.unwrap_or_default();
-            out.clauses.push(summary.clone() + &next);
             out.summary.push(summary);
             out.row.act(client, &(text + &next), TextStyle::Plain);
         }
@@ -103,7 +102,6 @@ impl Narrator<'_> {
             Machine::Node(_) => self.machines(&[machine]),
         };
         self.at_machine(out, machine, verb);
-        out.clauses.push(format!("{subject_name} {verb}"));
         let forgotten = self.step.seen.iter().filter_map(|seen| match *seen {
             Observation::Cleared { client, .. } if is_server(&machine) => Some(self.name(client)),
             _ => None,
@@ -116,7 +114,7 @@ impl Narrator<'_> {
             .push(format!("{subject_name} {verb}{forgotten}"));
         if !matches!(self.step.event, Event::Crash(_)) {
             for value in self.chosen_values(out, program.open_after_restart(machine)) {
-                out.add_clause(value);
+                out.summary.push(value);
             }
         }
         self.outputs(out);
@@ -149,7 +147,8 @@ impl Narrator<'_> {
             let (subject_name, others) = (self.machines(side), others(side.iter().any(is_server)));
             let is_plural = subject_name.contains(" and ") || subject_name.contains(", ");
             let verb = if is_plural { plural } else { singular };
-            out.add_clause(format!("{subject_name} {verb} {others}{suffix}"));
+            out.summary
+                .push(format!("{subject_name} {verb} {others}{suffix}"));
         }
     }
 
@@ -182,7 +181,6 @@ impl Narrator<'_> {
         if !values.is_empty() {
             out.summary
                 .push(format!("at the beginning {}", listed(&values)));
-            out.clauses.extend_from_slice(&values);
         }
         if values.is_empty() || self.program.adversary.clocks.have_to_be_set() {
             self.clocks(out);
@@ -263,7 +261,6 @@ impl Narrator<'_> {
             true => "all clocks show true time".to_string(),
             false => clauses.join(", "),
         });
-        out.clauses.extend(clauses);
     }
 }
 

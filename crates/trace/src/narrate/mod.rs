@@ -1,4 +1,4 @@
-//! Turns the observations of one step into text: timeline cells, a one-line summary, and clauses for explanations.
+//! Turns the observations of one step into text: timeline cells and a one-line summary.
 //!
 //! Stored schedules select events by a prefix of their summary, and thread steps by a prefix of their lane text.
 //! Append new information to those, or keep the former wording as an alias.
@@ -27,16 +27,12 @@ pub(crate) struct Narration {
     pub row: Row,
     /// The parts of the one-line summary.
     summary: Vec<String>,
-    /// Present-tense clauses, each with its subject.
-    pub clauses: Vec<String>,
     /// Other wordings by which a schedule can select the step.
     aliases: Vec<String>,
     /// Whether a client tests its timer or asks whether it holds the lock.
     pub is_check: bool,
     /// Whether a message or notice is lost.
     pub has_loss: bool,
-    /// Whether a thread only passes labels, tests and assignments.
-    pub is_quiet: bool,
     /// Whether a rule or declared fault runs.
     is_rule: bool,
     /// The counters that are shown beside a protected value.
@@ -48,11 +44,9 @@ impl Narration {
         let mut out = Narration {
             row: Row::at(trace, position),
             summary: Vec::new(),
-            clauses: Vec::new(),
             aliases: Vec::new(),
             is_check: false,
             has_loss: false,
-            is_quiet: false,
             is_rule: false,
             counters: Vec::new(),
         };
@@ -81,12 +75,6 @@ impl Narration {
             .replace(NBSP, " ");
         let parts = summary.split(": ").take(if self.is_rule { 2 } else { 1 });
         parts.collect::<Vec<_>>().join(": ")
-    }
-
-    /// Adds a clause to both the summary and the explanation.
-    fn add_clause(&mut self, clause: String) {
-        self.summary.push(clause.clone());
-        self.clauses.push(clause);
     }
 
     fn cell(&mut self, service: ServiceId, text: String, style: TextStyle) {
@@ -151,7 +139,7 @@ impl Narrator<'_> {
                     self.name(client)
                 );
                 out.row.act(client, &text, TextStyle::Plain);
-                out.add_clause(text);
+                out.summary.push(text);
             }
             Event::Deliver { .. } | Event::Proceed { .. } => self.delivery(out),
             Event::Serve { .. } | Event::Fault { .. } => self.rule(out),

@@ -1,14 +1,24 @@
 //! Narrates deliveries, resumed operations and lost messages.
+//!
+//! Each gets a cell in its service's column of the timeline, and a part of the step's one-line summary.
 
-use fencepost_language::program::{Machine, Program, ServerId, ServiceId};
-use fencepost_semantics::interpreter::signal::Signal;
-use fencepost_semantics::interpreter::{DeliveryStage, Event, Observation, Response};
+use fencepost_language::program::{Program, ServerId, ServiceId};
+use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use super::{Narration, Narrator, grouped, refusal};
 use crate::calls::{self, Call, Stage};
-use crate::phrase::{self, prefixed};
-use crate::time;
+use crate::phrase;
 use crate::timeline::cell::TextStyle;
+
+/// What becomes of a message.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Outcome {
+    /// The receiver executes it, with these effects.
+    Arrives(Vec<String>),
+    Lost,
+    /// It is a reply, and its call has ended.
+    TooLate,
+}
 
 /// A message that arrives or is lost.
 #[derive(Clone, Debug)]
@@ -19,289 +29,199 @@ pub(crate) struct Delivery {
     pub servers: Vec<ServerId>,
     /// "A's write".
     pub what: String,
-    /// The effect at the receiver; `None` if the message is lost.
-    pub outcome: Option<String>,
+    pub outcome: Outcome,
     pub is_reply: bool,
-    /// Whether it is a reply that is lost because its call is over.
-    is_late: bool,
 }
 
 impl Delivery {
+    pub(crate) fn arrives(&self) -> bool {
+        matches!(self.outcome, Outcome::Arrives(_))
+    }
+
     /// "A's set on 1, 2".
     fn subject(&self, program: &Program) -> String {
         self.what.clone() + &phrase::some(program, " on ", self.service, &self.servers)
     }
 
-    /// "A's write arrives: 'A'", "A's write is lost".
+    /// For summaries: "A's write arrives: 'A'", "A's write is lost".
     pub(crate) fn sentence(&self, program: &Program) -> String {
+        let subject = self.subject(program);
         match &self.outcome {
-            Some(outcome) => self.subject(program) + " arrives" + &prefixed(": ", outcome),
-            None => self.subject(program) + " " + self.outcome_text(),
+            Outcome::Arrives(effects) => with_effects(&format!("{subject} arrives"), effects),
+            Outcome::Lost => format!("{subject} is lost"),
+            Outcome::TooLate => format!("{subject} comes too late"),
         }
     }
 
-    /// "A's write: 'A'".
+    /// For cells: "A's write: 'A'", "A's write: lost".
     pub(crate) fn text(&self, program: &Program) -> String {
-        let lost = if self.is_late { "too late" } else { "lost" };
-        self.subject(program) + &prefixed(": ", self.outcome.as_deref().unwrap_or(lost))
-    }
-
-    fn outcome_text(&self) -> &'static str {
-        if self.is_late {
-            "comes too late"
-        } else {
-            "is lost"
+        let subject = self.subject(program);
+        match &self.outcome {
+            Outcome::Arrives(effects) => with_effects(&subject, effects),
+            Outcome::Lost => format!("{subject}: lost"),
+            Outcome::TooLate => format!("{subject}: too late"),
         }
     }
 }
 
+fn with_effects(subject: &str, effects: &[String]) -> String {
+    match effects {
+        [] => subject.to_owned(),
+        _ => format!("{subject}: {}", effects.join(", ")),
+    }
+}
+
 impl Narrator<'_> {
-    /// A message without an outcome.
-    fn message(&self, call: &Call, servers: Vec<ServerId>) -> Delivery {
+    fn message(&self, call: &Call, servers: Vec<ServerId>, outcome: Outcome) -> Delivery {
         let program = self.program;
         let name = self.name(program.client_of(call.thread));
         let operation = phrase::operation(program, call.service, call.operation);
         let message = calls::message(program, self.before, call.thread);
         let from = message.and_then(|(link, _)| link.from.server);
         let is_reply = call.stage == Stage::ReplyLost;
-        let which = match message {
-            _ if is_reply => "the answer to ",
-            Some((_, message)) if message.is_copy => "the second copy of ",
-            _ if self.is_duplicated() => "the first copy of ",
-            _ => "",
+        let request = match from {
+            Some(_) => format!("{operation} for {name}"),
+            None => format!("{name}'s {operation}"),
         };
-        let what = match from {
-            Some(_) => format!("{which}{operation} for {name}"),
-            None => format!("{which}{name}'s {operation}"),
+        let what = match message {
+            _ if is_reply => format!("the answer to {request}"),
+            Some((_, message)) if message.is_copy => format!("the second copy of {request}"),
+            _ if self.observes(|it| matches!(it, Observation::Doubled { .. })) => {
+                format!("the first copy of {request}")
+            }
+            _ => request,
         };
         Delivery {
             from,
             service: call.service,
             servers,
             what,
-            outcome: None,
+            outcome,
             is_reply,
-            is_late: self
-                .before
-                .node
-                .state
-                .ignores_reply(program, &self.step.event),
         }
     }
 
-    fn is_duplicated(&self) -> bool {
-        self.step
-            .seen
-            .iter()
-            .any(|it| matches!(it, Observation::Doubled { .. }))
+    fn observes(&self, is_it: impl Fn(&Observation) -> bool) -> bool {
+        self.step.seen.iter().any(is_it)
     }
 
-    /// Whether the adversary or a partition drops the message, or a server sent it to one that is down.
-    fn is_lost(&self, call: &Call) -> bool {
-        let (state, to) = (
-            &self.before.node.state,
-            Machine::Server(call.service, call.server),
-        );
-        let message = calls::message(self.program, self.before, call.thread);
-        let request =
-            message.filter(|it| !call.is_new && matches!(it.1.way, DeliveryStage::Asks { .. }));
-        matches!(call.stage, Stage::RequestLost | Stage::ReplyLost)
-            || request.is_some_and(|(link, _)| {
-                !state.reaches(self.program, self.program.origin(link.from), to)
-                    || link.from.server.is_some() && !state.is_up(to)
-            })
-    }
-
+    /// Shows the requests, replies and notices that the step loses.
     pub(super) fn losses(&self, out: &mut Narration) {
-        let lost = self.calls.iter().filter(|it| self.is_lost(it));
+        let lost = self
+            .calls
+            .iter()
+            .filter(|it| it.is_lost(self.program, self.before));
         for (_, calls) in grouped(lost.map(|it| ((it.service, it.operation, it.stage), it))) {
-            let lost = self.message(calls[0], calls.iter().map(|it| it.server).collect());
+            let state = &self.before.node.state;
+            let outcome = match state.ignores_reply(self.program, &self.step.event) {
+                true => Outcome::TooLate,
+                false => Outcome::Lost,
+            };
+            let servers = calls.iter().map(|it| it.server).collect();
+            let lost = self.message(calls[0], servers, outcome);
             out.cell(lost.service, lost.text(self.program), TextStyle::Refused);
             out.summary.push(lost.sentence(self.program));
-            out.clauses.push(format!(
-                "{} {}",
-                self.detailed_subject(&lost),
-                lost.outcome_text()
-            ));
             out.has_loss = true;
             if let Event::Deliver { .. } = self.step.event {
                 out.row.delivery = Some(lost);
             }
         }
-        self.lost_notices(out);
-    }
-
-    /// The notices that a partition drops.
-    fn lost_notices(&self, out: &mut Narration) {
-        let node = &self.before.node;
-        if node.state.partition.is_none() {
-            return;
-        }
-        let signals = self.trace.model.signals(node, &self.step.event);
-        for (_, signal) in signals.expect("the step has been replayed before") {
-            if let Signal::NoticeLost(client, notice) = signal {
-                let (notice, name) = (self.notice(notice), self.name(client));
-                out.row
-                    .act(client, &format!("misses: {notice}"), TextStyle::Refused);
-                out.clauses
-                    .push(format!("the notice {notice} to {name} is lost"));
-                out.has_loss = true;
-            }
+        for (client, notice) in calls::lost_notices(self.trace, self.position) {
+            let text = format!("misses: {}", self.notice(notice));
+            out.row.act(client, &text, TextStyle::Refused);
+            out.has_loss = true;
         }
     }
 
-    /// "A's set (servers 1, 2)".
-    fn detailed_subject(&self, message: &Delivery) -> String {
-        let mut details = Vec::new();
-        if self.program.services[usize::from(message.service)].servers > 1 {
-            details.push(crate::variables::servers(
-                self.program,
-                message.service,
-                &message.servers,
-            ));
-        }
-        if let (
-            Event::Deliver {
-                letter: message_id, ..
-            },
-            None,
-            false,
-        ) = (&self.step.event, message.from, message.is_reply)
-        {
-            let sent = &self.trace.steps[self.trace.sent_at(self.position, *message_id)];
-            details.push(format!(
-                "sent at {}",
-                time::instant(self.program, sent.tick)
-            ));
-        }
-        message.what.clone() + &phrase::bracketed(&details)
-    }
-
-    /// A message arrives, or a blocked operation resumes.
+    /// Shows a message that arrives, or a blocked operation that resumes.
     pub(super) fn delivery(&self, out: &mut Narration) {
-        let program = self.program;
-        let Some(call) = self
-            .calls
-            .iter()
-            .find(|it| !it.is_new)
-            .filter(|it| !self.is_lost(it))
-        else {
+        let resumed = self.calls.iter().find(|it| !it.is_new);
+        let Some(call) = resumed.filter(|it| !it.is_lost(self.program, self.before)) else {
             return;
         };
-        let Stage::Executed(response) = call.stage else {
-            // The caller's next step shows the reply.
-            return out.add_clause(format!(
-                "an answer reaches {}",
-                self.name(program.client_of(call.thread))
-            ));
-        };
-        let mut message = self.message(call, vec![call.server]);
-        if self.is_duplicated() {
-            out.clauses
-                .push("the network duplicates a request".to_string());
+        if let Stage::Executed(response) = call.stage {
+            self.execution_row(out, call, response);
+            self.execution_summary(out, call, response);
+            self.outputs(out);
+        } else {
+            // A reply needs no row, because the caller's next step shows it.
+            let caller = self.name(self.program.client_of(call.thread));
+            out.summary.push(format!("an answer reaches {caller}"));
         }
-        let did = self.step.seen.iter().rev().find_map(|seen| match *seen {
-            _ if response == Response::No => Some("is refused".to_string()),
-            Observation::Wrote { data, .. } => Some(format!("stores {}", self.value(data))),
-            Observation::Read(_, data) => Some(format!("returns {}", self.value(data))),
-            _ => None,
-        });
-        let leases = self.lease_events(&self.step.seen);
-        if did.is_some() || self.step.began.is_empty() || self.is_duplicated() {
-            let did = did.as_deref().unwrap_or("is executed");
-            out.clauses
-                .push(format!("{} {did}", self.detailed_subject(&message)));
+    }
+
+    fn execution_row(&self, out: &mut Narration, call: &Call, response: Response) {
+        let resumes = matches!(self.step.event, Event::Proceed { .. });
+        let mut effects = self.effects(call, response, self.assignments(out, call.service));
+        if resumes && effects.is_empty() {
+            effects.push("succeeds without a change".to_owned());
         }
-        let (texts, clauses): (Vec<_>, Vec<_>) =
-            leases.iter().map(|it| self.lease_text(it.0, "")).unzip();
-        out.clauses.extend(clauses);
-        let has_copy = |it: &Observation| matches!(it, Observation::Joined { .. });
-        let has_access =
-            |it: &Observation| matches!(it, Observation::Read(..) | Observation::Wrote { .. });
-        let is_plain = texts.is_empty() && !self.step.seen.iter().any(has_access);
-        let changes = match is_plain || self.step.seen.iter().any(has_copy) {
-            true => self.changes(call.service, true),
-            false => Vec::new(),
-        };
-        let outcome = self.outcome(call, response, texts.clone(), changes);
-        message.outcome =
-            Some(self.outcome(call, response, texts, self.assignments(out, call.service)));
-        let mut text = message.text(program);
-        if matches!(self.step.event, Event::Proceed { .. })
-            && message.outcome.as_deref() == Some("")
-        {
-            text += ": succeeds without a change";
-        }
-        out.cell(call.service, text, self.style());
+        let message = self.message(call, vec![call.server], Outcome::Arrives(effects));
+        out.cell(call.service, message.text(self.program), self.style());
         for grant in self.step.began.iter().filter(|it| it.servers.len() > 1) {
-            out.cell(
-                call.service,
-                format!("{} has a quorum", self.name(grant.client)),
-                TextStyle::Plain,
-            );
+            let text = format!("{} has a quorum", self.name(grant.client));
+            out.cell(call.service, text, TextStyle::Plain);
         }
         out.row.service = Some(call.service);
-        if let Event::Proceed { thread, .. } = self.step.event {
-            let (name, operation) = (
-                phrase::thread(program, thread),
-                phrase::plain(&call.callee(program).name),
-            );
-            let head = match response {
-                Response::Later => format!("{name}'s call goes on"),
-                _ => format!("{name}'s {operation} takes effect"),
-            };
-            let changes = [self.notices(), self.changes(call.service, true)].concat();
-            out.aliases.push(format!("{head}: {}", changes.join(", ")));
-            out.summary.push(head + &prefixed(": ", &outcome));
-        } else {
-            let outcome = Some(outcome);
-            out.summary.push(
-                Delivery {
-                    outcome,
-                    ..message.clone()
-                }
-                .sentence(program),
-            );
-            out.row.delivery = Some(message);
-        }
-        self.outputs(out);
+        out.row.delivery = (!resumes).then_some(message);
     }
 
-    /// What an executed request did. `parts` starts with its lease events.
-    fn outcome(
-        &self,
-        call: &Call,
-        response: Response,
-        mut parts: Vec<String>,
-        changes: Vec<String>,
-    ) -> String {
-        for seen in &self.step.seen {
-            if let Observation::Read(_, data) | Observation::Wrote { data, .. } = *seen {
-                parts.push(self.value(data));
-            }
-        }
-        let is_plain = parts.is_empty();
-        let skips_write = self
-            .step
-            .seen
-            .iter()
-            .any(|it| matches!(it, Observation::WriteRefused(..)));
-        parts.extend(self.notices());
-        parts.extend(changes);
-        parts.extend(self.forwarded(call.service));
+    /// Unlike the row, the summary leaves out the variables that change with a new lease or a protected value.
+    fn execution_summary(&self, out: &mut Narration, call: &Call, response: Response) {
+        let changes = self.changes(call.service, true);
+        let copies_lease = self.observes(|it| matches!(it, Observation::Joined { .. }));
+        let effects = match copies_lease || self.leases_and_values().is_empty() {
+            true => self.effects(call, response, changes.clone()),
+            false => self.effects(call, response, Vec::new()),
+        };
+        let Event::Proceed { thread, .. } = self.step.event else {
+            let message = self.message(call, vec![call.server], Outcome::Arrives(effects));
+            return out.summary.push(message.sentence(self.program));
+        };
+        let name = phrase::thread(self.program, thread);
+        let operation = phrase::plain(&call.callee(self.program).name);
+        let head = match response {
+            Response::Later => format!("{name}'s call goes on"),
+            _ => format!("{name}'s {operation} takes effect"),
+        };
+        let changes = [self.notices(), changes].concat();
+        out.aliases.push(format!("{head}: {}", changes.join(", ")));
+        out.summary.push(with_effects(&head, &effects));
+    }
+
+    /// The leases that the step changes, and the protected values that it reads or writes.
+    fn leases_and_values(&self) -> Vec<String> {
+        let leases = self.lease_events(&self.step.seen).into_iter();
+        let values = self.step.seen.iter().filter_map(|seen| match *seen {
+            Observation::Read(_, data) | Observation::Wrote { data, .. } => Some(self.value(data)),
+            _ => None,
+        });
+        leases
+            .map(|it| self.lease_text(it.0, None))
+            .chain(values)
+            .collect()
+    }
+
+    /// What an executed request does, with these `changes` of variables, and last its answer.
+    fn effects(&self, call: &Call, response: Response, changes: Vec<String>) -> Vec<String> {
+        let mut effects = self.leases_and_values();
+        let has_lease_or_value = !effects.is_empty();
+        let skips_write = self.observes(|it| matches!(it, Observation::WriteRefused(..)));
+        effects.extend(self.notices());
+        effects.extend(changes);
+        effects.extend(self.forwarded(call.service));
         match response {
-            Response::Yes if is_plain && skips_write => parts.push("writes nothing".to_string()),
-            Response::Yes if is_plain => parts.push(self.results(call)),
-            Response::Yes => parts.push(self.other_results(call)),
-            Response::No => parts.extend([
-                "refused".to_string(),
-                refusal::reason(self.trace, self.position, call.service),
-            ]),
-            Response::Silence => parts.push("no answer".to_string()),
-            Response::Later => parts.push("blocks".to_string()),
+            Response::Yes if has_lease_or_value => effects.extend(self.other_results(call)),
+            Response::Yes if skips_write => effects.push("writes nothing".to_owned()),
+            Response::Yes => effects.extend(self.results(call)),
+            Response::No => {
+                effects.push("refused".to_owned());
+                effects.extend(refusal::reason(self.trace, self.position, call.service));
+            }
+            Response::Silence => effects.push("no answer".to_owned()),
+            Response::Later => effects.push("blocks".to_owned()),
         }
-        parts.retain(|it| !it.is_empty());
-        parts.dedup();
-        parts.join(", ")
+        effects.dedup();
+        effects
     }
 }

@@ -20,12 +20,8 @@ pub(super) fn is_control_flow(line: &Instruction) -> bool {
     )
 }
 
-/// Why a service refused in this step, such as "token 1 < bar 2"; empty if unknown.
-pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> String {
-    find(trace, position, service).unwrap_or_default()
-}
-
-fn find(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
+/// Why a service refused in this step, such as "token 1 < bar 2".
+pub(crate) fn reason(trace: &Trace, position: usize, service: ServiceId) -> Option<String> {
     let (program, before) = (trace.program(), trace.before(position));
     let mut calls = calls::of_step(trace, position);
     calls.retain(|it| it.service == service && matches!(it.stage, Stage::Executed(_)));
@@ -91,7 +87,8 @@ impl Guard<'_> {
             let facts: Vec<_> = named
                 .map(|it| format!("{} is {}", it.name, it.text))
                 .collect();
-            return ((one.value == other.value) == was).then(|| facts.join(", "));
+            return (!facts.is_empty() && (one.value == other.value) == was)
+                .then(|| facts.join(", "));
         }
         if (one.number()? < other.number()?) != was {
             return None;

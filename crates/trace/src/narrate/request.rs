@@ -8,7 +8,7 @@ use super::action::Action;
 use super::service::LeaseChange;
 use super::{Narration, Narrator, grouped, refusal};
 use crate::calls::{Call, Stage};
-use crate::phrase::{self, lock_suffix, of_lock, on_some, plain, prefixed};
+use crate::phrase::{self, lock_suffix, of_lock, plain, prefixed};
 use crate::timeline::cell::{TextStyle, non_breaking};
 use crate::{queries, variables};
 
@@ -119,7 +119,6 @@ impl Request<'_> {
             let shown = format!("{sends}{to}{}", self.arguments());
             return vec![
                 Action::new(format!("{sends}{to}{arguments}"))
-                    .clause(format!("{} {shown}", self.narrator.actor(self.client)))
                     .shown(shown)
                     .summary(format!("{sends} to {service}{arguments}")),
             ];
@@ -153,9 +152,12 @@ impl Request<'_> {
     }
 
     /// The text of each different answer, with its servers unless all gave it.
-    fn results(&self, text: impl Fn(&Call) -> String) -> String {
-        let answers = self.calls.iter().map(|it| (text(it), it.server));
-        let answers = grouped(answers.filter(|it| !it.0.is_empty())).into_iter();
+    fn results(&self, text: impl Fn(&Call) -> Option<String>) -> String {
+        let answers = self
+            .calls
+            .iter()
+            .filter_map(|it| Some((text(it)?, it.server)));
+        let answers = grouped(answers).into_iter();
         let with_servers = |(text, servers): (_, Vec<_>)| match servers == self.servers {
             true => text,
             false => format!("{text} on {}", phrase::numbers(&servers)),
@@ -187,22 +189,7 @@ impl Request<'_> {
             format!(" via {operation}")
         };
         let shown = format!("{deed}{via}{arguments}{outcome}");
-        let clause = action
-            .clause
-            .clone()
-            .unwrap_or_else(|| format!("{} {}", self.name(), action.lane));
-        let clause = if clause.ends_with(&format!(" calls {operation}")) {
-            clause + &arguments
-        } else if verb == "asks" {
-            clause.replacen(" and ", &format!("{via}{arguments} and "), 1)
-        } else if !outcome.is_empty() || is_named && arguments.is_empty() {
-            clause
-        } else if is_named && !clause.ends_with(')') {
-            clause + &arguments
-        } else {
-            format!("{clause} via {operation}{arguments}")
-        };
-        action.shown(shown).clause(clause)
+        action.shown(shown)
     }
 
     fn verb(&self) -> String {
@@ -263,7 +250,8 @@ impl Request<'_> {
     /// Shows a refusal in the service's column, and returns its reason, if known.
     fn refusal(&self, out: &mut Narration) -> String {
         let service = self.calls[0].service;
-        let reason = refusal::reason(self.narrator.trace, self.narrator.position, service);
+        let reason = refusal::reason(self.narrator.trace, self.narrator.position, service)
+            .unwrap_or_default();
         out.cell(
             service,
             format!("refused{}", prefixed(": ", &non_breaking(&reason))),
@@ -306,13 +294,9 @@ impl Request<'_> {
         for (lock, servers) in grouped(released) {
             let lane = format!("releases{}", lock_suffix(program, lock));
             let summary = format!("{lane}: {}", share(lock, servers.len()));
-            actions.push(Action::new(lane).summary(summary).clause(format!(
-                "{} calls {}",
-                self.name(),
-                self.operation()
-            )));
+            actions.push(Action::new(lane).summary(summary));
         }
-        for (event @ (lock, client, change), servers) in self.narrator.lease_events(self.seen) {
+        for ((lock, client, change), servers) in self.narrator.lease_events(self.seen) {
             if client != self.client || !matches!(change, LeaseChange::Until(_)) {
                 continue;
             }
@@ -338,10 +322,7 @@ impl Request<'_> {
                 out.aliases.push(format!("is promised{which} {share}"));
                 Action::new(format!("gets {share} leases{}", of_lock(program, lock)))
             };
-            let (_, clause) = self
-                .narrator
-                .lease_text(event, &on_some(program, lock, &servers));
-            actions.push(action.clause(clause));
+            actions.push(action);
         }
         actions
     }
@@ -424,16 +405,9 @@ impl Request<'_> {
             }
         }
         let summary = format!("{verb}: refused{}", prefixed(", ", &reason));
-        let clause = format!(
-            "{}'s {} is refused{}",
-            self.name(),
-            self.operation(),
-            phrase::bracketed(&[reason])
-        );
 
         Action::new(lane + ": refused")
             .summary(summary)
-            .clause(clause)
             .failing(true)
     }
 
@@ -464,11 +438,6 @@ impl Request<'_> {
         Some(
             Action::new(format!("asks{which}, {short}"))
                 .summary(format!("asks{} and {long}", prefixed(" for", &which)))
-                .clause(format!(
-                    "{} asks for {} and {long}",
-                    self.name(),
-                    phrase::lock(program, lock)
-                ))
                 .failing(failure != "waits"),
         )
     }
@@ -505,10 +474,6 @@ impl Request<'_> {
         Some(
             Action::new(lane)
                 .summary(format!("{calls}: it {result}"))
-                .clause(format!(
-                    "{} {calls} but {result}",
-                    self.narrator.actor(self.client)
-                ))
                 .shown(calls),
         )
     }
@@ -555,7 +520,6 @@ impl Request<'_> {
             Action::new(format!("{verb}: {meaning}"))
                 .shown(format!("{verb}{}: {meaning}", self.arguments()))
                 .summary(format!("{verb}: {fact}"))
-                .clause(format!("{} learns that {fact}", self.name()))
                 .failing(!yes),
         )
     }
@@ -586,24 +550,9 @@ impl Request<'_> {
         );
         let details = narrator.with_servers(narrator.arguments(call), call, &self.servers);
         let shown = format!("calls {}{details}", self.operation());
-        let mut facts = vec![
-            details
-                .trim_start_matches(" (")
-                .strip_suffix(')')
-                .unwrap_or_default(),
-            &results,
-            failure,
-        ];
-        facts.retain(|it| !it.is_empty());
-        let facts = phrase::bracketed(&[facts.join("; ")]);
         Action::new(calls.clone() + &prefixed(": ", failure))
             .shown(shown + &prefixed(": ", failure))
             .summary(calls.clone() + &prefixed(": ", &outcome.join(", ")))
-            .clause(format!(
-                "{} calls {}{facts}",
-                narrator.actor(self.client),
-                self.operation()
-            ))
             .failing(!matches!(failure, "" | "waits"))
     }
 }

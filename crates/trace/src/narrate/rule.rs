@@ -17,29 +17,16 @@ impl Narrator<'_> {
             .iter()
             .map(|(variable, value)| self.binding(variable, value));
         let bindings = bracketed(&bindings.collect::<Vec<_>>());
-        let (subject_name, which) = match rule.server {
-            Some(server) => (
-                phrase::server(program, service, server),
-                phrase::which(program, service, server),
-            ),
-            None => (phrase::service(program, service), String::new()),
-        };
+        let which = rule
+            .server
+            .map_or_else(String::new, |it| phrase::which(program, service, it));
         let name = plain(rule.name.unwrap_or("a rule"));
         let (title, head) = match rule.trigger {
-            Some(trigger) => {
-                out.clauses
-                    .push(format!("{subject_name} runs {name}{bindings}"));
-                (format!("runs {name}"), plain(rule.name.unwrap_or(trigger)))
-            }
-            None => {
-                out.clauses.push(format!(
-                    "the fault {name}{bindings} occurs at {subject_name}"
-                ));
-                (
-                    format!("fault: {name}"),
-                    format!("fault, {}", name.replace('-', " ")),
-                )
-            }
+            Some(trigger) => (format!("runs {name}"), plain(rule.name.unwrap_or(trigger))),
+            None => (
+                format!("fault: {name}"),
+                format!("fault, {}", name.replace('-', " ")),
+            ),
         };
         (out.row.service, out.is_rule) = (Some(service), true);
         out.cell(service, format!("{which}{title}{bindings}"), self.style());

@@ -11,7 +11,7 @@ use super::{Narration, Narrator, grouped};
 use crate::calls::{Call, Stage};
 use crate::phrase::{self, bracketed, on_some, plain, prefixed};
 use crate::timeline::cell::{TextStyle, assignment, non_breaking};
-use crate::{Grant, LeaseEnd, LeaseInterval, changes, time, variables};
+use crate::{Grant, changes, time, variables};
 
 /// What happens to a client's lease at one server.
 #[derive(Clone, Copy, PartialEq)]
@@ -78,31 +78,17 @@ impl Narrator<'_> {
             .find(|it| (it.lock, it.client) == (lock, client))
     }
 
-    /// The timeline text and the clause of a lease event. `on` names the servers.
+    /// The text of a lease event. It names the `servers` if they are given and are not all.
     pub(super) fn lease_text(
         &self,
         (lock, client, change): LeaseEvent,
-        on: &str,
-    ) -> (String, String) {
+        servers: Option<&[ServerId]>,
+    ) -> String {
+        let on = servers.map_or_else(String::new, |it| on_some(self.program, lock, it));
         let (name, of) = (self.name(client), phrase::of_lock(self.program, lock));
         let end = match change {
             LeaseChange::Until(end) => end,
-            LeaseChange::Other(verb) => {
-                let text = format!("{name}'s lease{of} {verb}{on}");
-                let is_early = |it: &LeaseInterval| {
-                    (it.lock, it.client) == (lock, client)
-                        && it.ended == Some(LeaseEnd::TooEarly(self.step.seen_at()))
-                };
-                let is_early = verb == "expires" && self.trace.leases.iter().any(is_early);
-                return (
-                    text.clone(),
-                    text + if is_early {
-                        " before its promised end"
-                    } else {
-                        ""
-                    },
-                );
-            }
+            LeaseChange::Other(verb) => return format!("{name}'s lease{of} {verb}{on}"),
         };
         let lease = non_breaking(&time::interval(self.program, self.step.seen_at(), end));
         let grant = self.grant(lock, client);
@@ -110,22 +96,7 @@ impl Narrator<'_> {
             .and_then(|it| it.token)
             .map(|it| non_breaking(&format!("token {it}")));
         let token = prefixed(", ", &token.unwrap_or_default());
-        let clause = match grant {
-            Some(grant) => format!(
-                "{name} acquires {}{} (lease {lease}{token})",
-                phrase::lock(self.program, lock),
-                self.quorum(grant)
-            ),
-            None => format!("{name} gets the lease {lease}{of}{on}"),
-        };
-        (format!("{name} {lease}{of}{on}{token}"), clause)
-    }
-
-    /// " on servers 1, 2 of 3", or nothing if all servers granted.
-    pub(super) fn quorum(&self, grant: &Grant) -> String {
-        let mut servers: Vec<_> = grant.servers.iter().map(|it| it.0).collect();
-        servers.sort_unstable();
-        on_some(self.program, grant.lock, &servers)
+        format!("{name} {lease}{of}{on}{token}")
     }
 
     /// Shows the lease events of the step, and returns their texts.
@@ -133,11 +104,8 @@ impl Narrator<'_> {
         let mut texts = Vec::new();
         for (event @ (lock, client, _), servers) in self.lease_events(&self.step.seen) {
             let service = self.program.locks[usize::from(lock)].service;
-            let (text, clause) = self.lease_text(event, &on_some(self.program, lock, &servers));
+            let text = self.lease_text(event, Some(&servers));
             out.cell(service, text.clone(), TextStyle::Plain);
-            if !out.clauses.iter().any(|it| it.starts_with(&clause)) {
-                out.clauses.push(clause);
-            }
             texts.push(text);
             let Some(grant) = self.grant(lock, client) else {
                 continue;
@@ -335,7 +303,7 @@ impl Narrator<'_> {
     }
 
     /// "returns left = 3". A result is named after the variable that receives it.
-    pub(super) fn results(&self, call: &Call) -> String {
+    pub(super) fn results(&self, call: &Call) -> Option<String> {
         let types = &call.callee(self.program).answers;
         let text = |(index, (ty, value))| match self.receiver(call, index) {
             Some(variable) => self.binding(variable, value),
@@ -347,14 +315,14 @@ impl Narrator<'_> {
             .enumerate()
             .map(text)
             .collect();
-        prefixed("returns ", &results.join(", "))
+        (!results.is_empty()).then(|| format!("returns {}", results.join(", ")))
     }
 
     /// As [`Narrator::results`], beside a lease or an access, which already show counters.
-    pub(super) fn other_results(&self, call: &Call) -> String {
+    pub(super) fn other_results(&self, call: &Call) -> Option<String> {
         let is_shown = |it: &Value| matches!(it, Value::Counter(_) | Value::Snapshot { .. });
         match call.results.iter().all(is_shown) {
-            true => String::new(),
+            true => None,
             false => self.results(call),
         }
     }

@@ -19,7 +19,6 @@ impl Narrator<'_> {
         let fallback = self.fallback(thread);
         out.aliases.push(fallback.lane.clone());
         let stops = self.step.seen.contains(&Observation::Stopped(thread));
-        out.is_quiet = actions.is_empty() && !stops;
         if actions.is_empty() {
             actions.push(self.with_inputs(self.reaches_label(thread).unwrap_or(fallback)));
         }
@@ -43,8 +42,7 @@ impl Narrator<'_> {
         let kind = self.program.clients[usize::from(client)].kind;
         let notice = self
             .notice(self.program.kinds[usize::from(kind)].handlers[usize::from(handler)].notice);
-        let clause = format!("{} receives the notice {notice}", self.name(client));
-        let mut actions = vec![Action::new(format!("hears: {notice}")).clause(clause)];
+        let mut actions = vec![Action::new(format!("hears: {notice}"))];
         actions.extend(self.actions(out, client));
         self.show(out, client, &self.name(client), actions);
         self.leases(out);
@@ -77,10 +75,6 @@ impl Narrator<'_> {
             let shown = action.shown.as_ref().unwrap_or(&action.lane);
             out.row
                 .act(client, shown, TextStyle::refused_if(action.fails));
-            let clause = action
-                .clause
-                .unwrap_or_else(|| format!("{} {}", self.name(client), action.lane));
-            out.clauses.push(clause);
             summary.push(action.summary.unwrap_or(action.lane));
         }
         if !summary.is_empty() {
@@ -158,9 +152,8 @@ impl Narrator<'_> {
                     "finds its timer{} {state}",
                     prefixed(" ", &self.tested_timer(at).unwrap_or_default())
                 );
-                let clause = format!("{} {shown}", self.actor(program.client_of(thread)));
                 let action = Action::new(format!("finds its timer {state}"));
-                return Some(action.shown(shown).clause(clause).failing(!runs));
+                return Some(action.shown(shown).failing(!runs));
             }
             Observation::Started(thread) | Observation::Stopped(thread)
                 if self.step.thread() != Some(thread) =>
@@ -174,8 +167,7 @@ impl Narrator<'_> {
                     "{verb} {}",
                     plain(&program.threads[usize::from(thread)].name)
                 );
-                let clause = format!("{} {text}", self.name(program.client_of(thread)));
-                return Some(Action::new(text).clause(clause));
+                return Some(Action::new(text));
             }
             _ => return None,
         }))
@@ -273,11 +265,9 @@ impl Narrator<'_> {
             _ => ("too few", "gets too few positive answers to"),
         };
         let operation = phrase::operation(self.program, call.service, call.operation);
-        let name = self.name(self.program.client_of(thread));
         Some(
             Action::new(format!("{operation}: {result}"))
                 .summary(format!("{verb} {operation}"))
-                .clause(format!("{name} {verb} {operation}"))
                 .failing(true),
         )
     }
@@ -312,7 +302,6 @@ impl Narrator<'_> {
                 .shown("goes on".to_string() + &prefixed(" to ", &next.unwrap_or_default()));
         };
         let text = format!("is at {label}");
-        let clause = format!("{} {text}", phrase::thread(self.program, thread));
-        action.shown(text.clone()).summary(text).clause(clause)
+        action.shown(text.clone()).summary(text)
     }
 }

@@ -17,10 +17,9 @@ pub(crate) struct Criteria {
     pub length: usize,
     /// The steps that make up the violation.
     pub witness: BTreeSet<usize>,
-    /// The faults, and what else changes the standing of the clients concerned.
+    /// The faults, what else changes the standing of the clients concerned, and the steps during which something
+    /// fails to happen.
     pub context: BTreeSet<usize>,
-    /// The steps during which something fails to happen.
-    pub waiting: BTreeSet<usize>,
     /// The variables that a condition reads after `length` steps.
     pub variables: Vec<Location>,
 }
@@ -46,7 +45,6 @@ impl Criteria {
             length,
             witness,
             context: faults.collect(),
-            waiting: BTreeSet::new(),
             variables: Vec::new(),
         }
     }
@@ -60,6 +58,15 @@ impl Criteria {
         criteria
             .context
             .extend(standing(trace, length, witness, &clients));
+        for client in &clients {
+            // These steps show why no thread has renewed the lease or noticed its end.
+            for end in (0..length).filter(|it| trace.lost_lock(*it, *client).is_some()) {
+                let threads = program.clients[usize::from(*client)].threads.clone();
+                let before =
+                    threads.filter_map(|it| trace.steps[..=end].iter().rposition(acts(it)));
+                criteria.context.extend(before);
+            }
+        }
         for claim in witness.claims() {
             // A lease lasts as long as its last renewal says.
             criteria.context.extend(last(&|it| grants(it, &claim)));
@@ -69,11 +76,14 @@ impl Criteria {
                 let handles = |it: &Step| matches!(it.event, Event::Handle { client, .. } if client == claim.client);
                 criteria.context.extend(last(&handles));
                 criteria
-                    .waiting
+                    .context
                     .extend(thread.and_then(|it| last(&acts(it))));
             }
         }
-        if let Some(from) = trace.loop_from.filter(|_| property.is_about_loops()) {
+        if let Some(from) = trace
+            .loop_from
+            .filter(|_| trace.violation(property).is_none())
+        {
             // A client can block the others without a grant, for example in a queue.
             clients.extend(trace.client_ids().filter(|_| witness.claims().is_empty()));
             let threads = clients
@@ -82,7 +92,7 @@ impl Criteria {
             for thread in threads {
                 criteria.context.extend(last(&acts(thread)));
                 criteria
-                    .waiting
+                    .context
                     .extend(trace.steps[..from].iter().rposition(acts(thread)));
             }
             let concerns = |it: &usize| {
@@ -90,7 +100,7 @@ impl Criteria {
                     .client(program)
                     .is_none_or(|it| clients.contains(&it))
             };
-            criteria.waiting.extend((from..length).filter(concerns));
+            criteria.context.extend((from..length).filter(concerns));
         }
         criteria
     }
@@ -105,7 +115,7 @@ impl Criteria {
             .filter_map(|it| it?.checked_sub(1));
         let mut criteria = Criteria::new(trace, length, deciding.collect());
         criteria
-            .waiting
+            .context
             .extend(evidence.since.unwrap_or(length)..length);
         let last = |is_it: &dyn Fn(&Step) -> bool| trace.steps[..length].iter().rposition(is_it);
         let mut read = |scope, variable| {
@@ -139,7 +149,7 @@ impl Criteria {
                         |it: &Step| acts(thread)(it) && it.labels(program).any(|it| it == label);
                     let entered = last(&enters);
                     criteria.context.extend(entered);
-                    criteria.waiting.extend(entered.and(last(&acts(thread))));
+                    criteria.context.extend(entered.and(last(&acts(thread))));
                 }
             }
         }

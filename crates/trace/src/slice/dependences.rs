@@ -3,7 +3,7 @@
 //! Besides control and data dependences, it has potential dependences: a read depends on a step that could have
 //! written the variable but took another branch. Without them, a release that has no effect would not be in a slice.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{
@@ -53,8 +53,8 @@ pub(super) struct Dependences<'a> {
     trace: &'a Trace,
     /// For each step, those that a slice must have with it.
     pub edges: Vec<Vec<(usize, Kind)>>,
-    /// The steps that read a variable which others can write.
-    pub readers: BTreeSet<usize>,
+    /// For a step that follows a `wait`, the step that began the wait.
+    pub waits: BTreeMap<usize, usize>,
     /// The last write of each location.
     stores: Vec<(usize, Location)>,
     /// For each variable and routine, the last step since that write in which the routine left it unwritten.
@@ -72,7 +72,7 @@ impl<'a> Dependences<'a> {
         let mut graph = Dependences {
             trace,
             edges: vec![Vec::new(); length],
-            readers: BTreeSet::new(),
+            waits: BTreeMap::new(),
             stores: Vec::new(),
             omissions: Vec::new(),
             latest: BTreeMap::new(),
@@ -126,6 +126,10 @@ impl<'a> Dependences<'a> {
                 self.add(position, Some(*answer), Kind::Event);
             }
         }
+        let wait = history
+            .last_step
+            .filter(|it| self.trace.wait_after(*it).is_some());
+        self.waits.extend(wait.map(|it| (position, it)));
         let has_failed = step.seen.iter().any(is_refusal)
             || history.has_refusal
                 && !self
@@ -194,8 +198,6 @@ impl<'a> Dependences<'a> {
         for entry in self.trace.journal(position) {
             match entry {
                 Entry::Load(location) => {
-                    self.readers
-                        .extend(matches!(location.scope, Scope::State(_)).then_some(position));
                     for (source, location) in self.sources(&location).collect::<Vec<_>>() {
                         self.add(position, Some(source), Kind::Data(location));
                     }

@@ -70,7 +70,7 @@ impl Guards {
 }
 
 /// Whether the author has declared the variable, and it is no lease, timer or protected value.
-fn is_plain(program: &Program, location: &Location) -> bool {
+pub(crate) fn is_plain(program: &Program, location: &Location) -> bool {
     let variable = changes::declaration(program, location);
     let mut ty = &variable.ty;
     while let Type::Table(_, entry) = ty {

@@ -1,38 +1,43 @@
 //! The dynamic backward slice of a counterexample: the steps on which its violation depends.
 //!
 //! `criteria` selects the steps to start from, and `dependences` relates each step to the others. `guards` adds
-//! the assignments that can keep a step from happening.
+//! the assignments that can keep a step from happening, and `races` those that come too late for a read.
 
 mod criteria;
 mod dependences;
 mod guards;
+mod races;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 
-use fencepost_semantics::interpreter::journal::{Location, Scope};
+use fencepost_semantics::interpreter::journal::Location;
 use fencepost_semantics::property::Property;
 
+use crate::Trace;
 use crate::changes;
 use crate::episodes::MIN_REPEATS;
 use crate::timeline::cell::assignment;
 use crate::timeline::row::Row;
 use crate::witness::witness;
-use crate::{Trace, phrase};
 pub(crate) use criteria::Criteria;
 use dependences::{Dependences, Kind};
 use guards::Guards;
-pub(crate) use guards::awaited;
+pub(crate) use guards::{awaited, is_plain};
+pub(crate) use races::Race;
 
 pub(crate) struct Slice {
     /// All its steps.
     pub steps: BTreeSet<usize>,
-    /// Those without the steps that only lead a thread to the next.
-    pub causes: BTreeSet<usize>,
     /// Those that the witness names.
     pub witness: BTreeSet<usize>,
     /// The stores whose value another of its steps reads.
     stores: Vec<(usize, Location)>,
-    guards: Guards,
+    /// The stores that are read, starting with those nearest to the witness.
+    pub origins: Vec<(usize, Location)>,
+    /// The races that its steps lose, in the order of the writes.
+    pub races: Vec<Race>,
+    /// The number of steps up to the violation.
+    pub length: usize,
 }
 
 impl Slice {
@@ -50,41 +55,37 @@ impl Slice {
 
     pub(crate) fn from(trace: &Trace, criteria: Criteria) -> Slice {
         let dependences = Dependences::of(trace, criteria.length);
-        let mut causes = &criteria.witness | &criteria.context;
         let guards = Guards::of(trace, criteria.length);
-        causes.extend(guards.stores.iter().map(|it| it.0));
-        causes.extend(&guards.tests);
-        let mut stores = guards.stores.clone();
-        for location in &criteria.variables {
-            causes.extend(dependences.sources(location).map(|it| it.0));
-            stores.extend(dependences.sources(location));
-        }
+        let read = criteria.variables.iter();
+        let mut stores: Vec<_> = read.flat_map(|it| dependences.sources(it)).collect();
         let mut steps = BTreeSet::new();
-        let mut todo: Vec<_> = causes.union(&criteria.waiting).copied().collect();
-        while let Some(position) = todo.pop() {
-            if !steps.insert(position) {
-                continue;
-            }
-            for (other, kind) in &dependences.edges[position] {
-                todo.push(*other);
-                match kind {
-                    Kind::Control => {}
-                    Kind::Event => causes.extend([*other]),
-                    Kind::Data(location) => {
-                        causes.insert(*other);
-                        stores.push((*other, location.clone()));
-                    }
-                }
-            }
-        }
-        causes.extend(steps.intersection(&dependences.readers));
+        let first = criteria.witness.iter().rev().copied();
+        let first = first.chain(stores.iter().map(|it| it.0)).collect();
+        stores.extend(follow(&dependences, first, &mut steps));
+        stores.extend(guards.stores.iter().rev().cloned());
+
+        let context = criteria.context.union(&guards.tests).copied();
+        let context = context.chain(guards.stores.iter().map(|it| it.0)).collect();
+        stores.extend(follow(&dependences, context, &mut steps));
+        let origins = stores.clone();
+
+        let mut races = races::of(trace, criteria.length);
+        races.retain(|it| steps.contains(&it.read));
+        let late = races.iter().map(|it| it.write).collect();
+        stores.extend(follow(&dependences, late, &mut steps));
+        stores.extend(races.iter().map(|it| (it.write, it.location.clone())));
         stores.sort_by_key(|it| it.0);
+
+        // A wait can be too short or too long.
+        let waits = steps.iter().filter_map(|it| dependences.waits.get(it));
+        steps.extend(waits.copied().collect::<Vec<_>>());
         Slice {
             steps,
-            causes,
             witness: criteria.witness,
             stores,
-            guards,
+            origins,
+            races,
+            length: criteria.length,
         }
     }
 
@@ -132,31 +133,25 @@ impl Slice {
             .filter(|it| !is_argument(it))
             .collect()
     }
+}
 
-    /// What a step changes at services for a later guard or test, as clauses: "lock sets pinned = yes".
-    pub(crate) fn guarded_changes(&self, trace: &Trace, position: usize) -> Vec<String> {
-        let stores = self.guards.stores.iter().filter(|it| it.0 == position);
-        let stores: Vec<_> = stores
-            .map(|it| (it.1.scope, usize::from(it.1.variable)))
-            .collect();
-        let clause = |service| {
-            let mut texts = Vec::new();
-            for it in changes::of_service(trace, position, service) {
-                let text = assignment(&it.name, &it.value);
-                if stores.contains(&(Scope::State(it.owner), it.variable)) && !texts.contains(&text)
-                {
-                    texts.push(text);
-                }
+/// Adds the steps in `todo` and all that they depend on. Returns the stores that these read, breadth first.
+fn follow(
+    dependences: &Dependences<'_>,
+    mut todo: VecDeque<usize>,
+    steps: &mut BTreeSet<usize>,
+) -> Vec<(usize, Location)> {
+    let mut stores = Vec::new();
+    while let Some(position) = todo.pop_front() {
+        if !steps.insert(position) {
+            continue;
+        }
+        for (other, kind) in &dependences.edges[position] {
+            todo.push_back(*other);
+            if let Kind::Data(location) = kind {
+                stores.push((*other, location.clone()));
             }
-            let name = phrase::service(trace.program(), service);
-            (!texts.is_empty()).then(|| format!("{name} sets {}", texts.join(", ")))
-        };
-        let services = (0..).take(trace.program().services.len());
-        services.filter_map(clause).collect()
+        }
     }
-
-    /// Whether a step has no effect after it tests a variable that has changed.
-    pub(crate) fn is_test(&self, position: usize) -> bool {
-        self.guards.tests.contains(&position)
-    }
+    stores
 }

@@ -101,13 +101,12 @@ impl Figures {
     /// Draws the message that ends with this stage of a call, and marks its execution.
     fn add_call(&mut self, rows: &Rows<'_>, tracked: &Tracked) {
         let (call, program) = (&tracked.call, rows.trace.program());
-        let Some(row) = rows.index(tracked.position) else {
+        let row = rows.index(tracked.position);
+        let Some(row) = row.filter(|_| !rows.losses.covers(tracked.position)) else {
             return;
         };
         let sent = rows.index(tracked.previous.map_or(tracked.position, |it| it.0));
-        // A partition drops a message without an observation.
-        let delivery = rows.all[row].delivery.as_ref();
-        let is_dropped = !call.is_new && delivery.is_some_and(|it| it.outcome.is_none());
+        let is_dropped = call.is_lost(program, rows.trace.before(tracked.position));
         let (is_reply, fate) = match call.stage {
             Stage::Sent => return,
             Stage::Executed(_) if !is_dropped => (false, Fate::Arrives),

@@ -6,6 +6,8 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::property::{Property, PropertyInfo};
 
 use super::paint::{Canvas, Colour, LINE, MARGIN, lines_height};
+use crate::losses::LossRuns;
+use crate::rounding::Rounding;
 use crate::timeline::cell::{Cell, TextStyle};
 use crate::timeline::row::Row;
 use crate::timeline::rows::Line;
@@ -46,6 +48,8 @@ pub(super) struct Rows<'a> {
     remarks: Vec<(usize, String)>,
     /// The steps on which a counterexample's violation depends.
     slice: Option<BTreeSet<usize>>,
+    pub losses: LossRuns,
+    rounding: Rounding,
 }
 
 impl<'a> Rows<'a> {
@@ -58,10 +62,11 @@ impl<'a> Rows<'a> {
             ),
         };
         let (mut all, mut remarks) = (Vec::new(), Vec::new());
+        let rounding = Rounding::of(trace);
         for line in lines {
             match line {
                 Line::Row(row) => all.push(row),
-                Line::Remark(text) => remarks.push((all.len(), text)),
+                Line::Remark(text) => remarks.push((all.len(), rounding.apply(&text))),
             }
         }
         Rows {
@@ -69,6 +74,8 @@ impl<'a> Rows<'a> {
             all,
             remarks,
             slice,
+            losses: LossRuns::of(trace),
+            rounding,
         }
     }
 
@@ -118,7 +125,8 @@ impl<'a> Rows<'a> {
     pub(super) fn time_label(&self, index: usize) -> Option<String> {
         let tick = self.all[index].tick;
         let is_new = self.all[..index].last().is_none_or(|it| it.tick != tick);
-        is_new.then(|| format!("t={}", time::short(self.trace.program(), tick)))
+        let time = time::short(self.trace.program(), tick);
+        is_new.then(|| format!("t={}", self.rounding.apply(&time)))
     }
 
     /// A row's paragraphs: what clients do, what services do, violations, and skewed clocks.
@@ -162,6 +170,9 @@ impl<'a> Rows<'a> {
             };
             let readings: Vec<_> = skewed.iter().map(reading).collect();
             texts.push(Text::new(readings.join(", "), TextStyle::Idle));
+        }
+        for text in &mut texts {
+            text.rest = self.rounding.apply(&text.rest);
         }
         texts
     }

@@ -9,7 +9,8 @@ use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
-use crate::explanation::explain;
+use crate::explanation::{Explanation, MAX_WORDS, explain};
+use crate::losses::LossRuns;
 use crate::slice::Slice;
 use crate::timeline;
 use crate::timeline::rows::Line;
@@ -68,13 +69,10 @@ pub(super) fn check(trace: &Trace, property: Property) {
         explain(trace, property),
         timeline::lines(trace, trace.model.asked),
     );
-    let sentence = |tick: u64| {
-        let start = format!("At tick {tick}, ");
-        explanation
-            .split(". ")
-            .find(|it| it.starts_with(&start))
-            .unwrap_or("")
-    };
+    let cause = Explanation::of(trace, property, timeline::View::default()).cause;
+    assert!(cause.split(' ').count() <= MAX_WORDS, "{cause}");
+    assert_observed(trace, &cause);
+    let losses = LossRuns::of(trace);
     let assert_shown = |position: usize, words: &[&str]| {
         let tick = trace.steps[position].seen_at();
         let row = lines
@@ -88,57 +86,66 @@ pub(super) fn check(trace: &Trace, property: Property) {
         assert_eq!((row.tick, row.folded), (tick, None), "{explanation}");
         let cells = row.services.iter().flat_map(|it| &it.0).map(|it| &*it.0);
         let row: Vec<_> = row.actions.iter().map(|it| &*it.1).chain(cells).collect();
-        for text in [&row.join(" "), sentence(tick)] {
-            assert!(
-                words.iter().any(|it| text.contains(it)),
-                "no {words:?} in {text:?}: {explanation}"
-            );
-        }
+        let text = row.join(" ");
+        assert!(
+            words.iter().any(|it| text.contains(it)),
+            "no {words:?} in {text:?}: {explanation}"
+        );
     };
     for (position, step) in trace.steps.iter().enumerate() {
-        if step.faults > 0 {
+        if step.faults > 0 && !losses.covers(position) {
             assert_shown(position, &[fault_word(trace.program(), step)]);
         }
-        assert_observed(trace, step.seen_at(), sentence(step.seen_at()));
     }
     for (position, words) in witness_words(&witness(trace, property).expect(&explanation)) {
         assert_shown(position, words);
     }
 }
 
-/// What a sentence says of a client was observed at that instant.
-fn assert_observed(trace: &Trace, tick: u64, sentence: &str) {
+/// Each event that a cause dates was observed of that client at that tick.
+fn assert_observed(trace: &Trace, cause: &str) {
+    const EVENTS: [&str; 5] = [
+        " acquires the lock",
+        "'s write",
+        " begins to act as holder",
+        " acts as holder",
+        "'s lease",
+    ];
     let program = trace.program();
-    let steps = trace.steps.iter().filter(|it| it.seen_at() == tick);
-    let observed: Vec<_> = steps
-        .flat_map(|it| &it.seen)
-        .filter_map(|seen| {
-            Some(match *seen {
-                Observation::Granted { client, .. } => (client, " acquires"),
-                Observation::Expired { client, .. } => (client, "'s lease expires"),
+    let mut observed = Vec::new();
+    for step in &trace.steps {
+        for seen in &step.seen {
+            let (client, events) = match *seen {
+                Observation::Granted { client, .. } | Observation::Joined { client, .. } => {
+                    (client, 0..1)
+                }
+                Observation::Wrote { thread, .. } => (program.client_of(thread), 1..2),
                 Observation::Held {
                     client, now: true, ..
-                } => (client, " acts as holder"),
-                Observation::Dropped(client, _) => (client, " stops acting"),
-                Observation::Read(thread, _) => (program.client_of(thread), " reads"),
-                Observation::Wrote { thread, .. } => (program.client_of(thread), " writes"),
-                Observation::Effect { thread, .. } => (program.client_of(thread), " performs"),
-                _ => return None,
-            })
-        })
-        .collect();
+                }
+                | Observation::Believes {
+                    client, now: true, ..
+                } => (client, 2..4),
+                Observation::Cleared { client, .. } => (client, 4..5),
+                _ => continue,
+            };
+            observed.extend(
+                EVENTS[events]
+                    .iter()
+                    .map(|it| (client, *it, step.seen_at())),
+            );
+        }
+    }
     for (id, client) in (0..).zip(&program.clients) {
-        for verb in [
-            " acquires",
-            "'s lease expires",
-            " acts as holder",
-            " stops acting",
-            " reads",
-            " writes",
-            " performs",
-        ] {
-            let is_stated = sentence.contains(&format!(" {}{verb}", client.name));
-            assert!(!is_stated || observed.contains(&(id, verb)), "{sentence}");
+        for event in EVENTS {
+            let verb = if event == "'s lease" { "ends " } else { "" };
+            for rest in cause
+                .split(&format!("{verb}{}{event} at tick ", client.name))
+                .skip(1)
+            {
+                let tick = rest.split([' ', ',', '.']).next().unwrap().parse().unwrap();
+                assert!(observed.contains(&(id, event, tick)), "{event}: {cause}");
+            }
         }
     }
 }
@@ -216,7 +223,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn every_fault_and_witness_has_a_row_and_is_named() {
+fn every_fault_and_witness_has_a_row_and_the_cause_is_short_and_true() {
     let mut checked = 0;
     for trace in random_traces() {
         for property in trace.model.asked.iter() {

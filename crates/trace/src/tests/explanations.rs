@@ -43,15 +43,15 @@ fn report(model: &str, property: Property, expected: &[&str]) -> String {
 
 snapshot_tests! {
     a_belief_dates_from_the_latest_hold: "node-of-old-session", BeliefOverlap,
-        ["At tick 3, A stops acting as holder", "A since tick 6"];
+        ["A begins to act as holder at tick 6", "A since tick 6"];
     a_minority_of_leases_is_not_a_denial: "quorum-of-reachable", BeliefOverlap,
-        ["B's ping (servers 3-5 of 5) is lost", "B gets the lease [2, 6) on servers 1, 2 of 5"];
+        ["B's `ping` on servers 3-5 is lost", "B acts as holder at tick 2 without a grant"];
     a_stuck_lock_needs_no_holder: "fair-lock-drift", StuckLock,
-        ["B crashes", "A asks for the lock for ever"];
+        ["B crashes", "A repeats `acquire`, which is refused"];
     a_stale_copy_names_its_server: "zombie-controller", StaleRead,
-        ["At tick 2, A writes 'A' on server 2", "A calls alter (server 1; returns"];
+        ["A's `elect` on server 1 sets `cache`", "lacks A's write at tick 2"];
     a_client_can_overwrite_its_own_write: "late-produce", StaleOverwrite,
-        ["(sent at tick 2)", "grant from tick 1 has overwritten", "newer grant from tick 8"];
+        ["sent at tick 2, is still in flight", "overwrites A's write"];
     an_effect_is_shown_beside_a_release: "prefetch-outwaits", DuplicateEffect,
-        ["A performs handle for 1", "B's lease of sqs.lease[1] ends"];
+        ["sqs.lease[1] from tick 1 expires at tick 9", "by A at tick 10 and by B at tick 11"];
 }

@@ -54,11 +54,6 @@ fn initial_values_are_described() {
                 [client.guest]\ncopies = 2\ncode = '''\nloop\n  wait any\n  enter: house.enter\n'''\n";
     let trace = violation(text, Property::GrantOverlap);
     assert_eq!(events(&trace)[0], "at the beginning house.door = 2");
-    let explanation = explain(&trace, Property::GrantOverlap);
-    assert!(
-        explanation.starts_with("At tick 0, house.door = 2"),
-        "{explanation}"
-    );
     let timeline = timeline(&trace, Property::GrantOverlap);
     assert!(timeline.contains("starts with door = 2"), "{timeline}");
 }
@@ -83,7 +78,7 @@ fn a_notice_that_a_partition_drops_is_named() {
         Property::DuplicateEffect,
     );
     assert!(
-        explanation.contains("the notice paid to A is lost"),
+        explanation.contains("The notice `paid` to A is lost"),
         "{explanation}"
     );
 }
@@ -192,7 +187,7 @@ fn a_grant_begins_with_its_quorum() {
     assert!(timeline.contains("all 3 servers"), "{timeline}");
     let explanation = explain(&trace, Property::BeliefOverlap);
     assert!(
-        explanation.contains("on servers 1, 2 of 3 (lease [1, 3))"),
+        explanation.contains("acquires the lock on servers 1, 2 of 3"),
         "{explanation}"
     );
 }
@@ -208,7 +203,7 @@ fn a_read_under_an_earlier_grant_is_named() {
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
     let explanation = explain(&trace, Property::LostUpdate);
-    for expected in ["At tick 3, B reads ''", "so that update is lost"] {
+    for expected in ["a value read at tick 3", "so that update is lost"] {
         assert!(explanation.contains(expected), "{explanation}");
     }
 }

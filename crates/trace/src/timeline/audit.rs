@@ -3,17 +3,19 @@
 
 use super::cell::{padded, width};
 use crate::queries::LeaseGroup;
+use crate::rounding::Rounding;
 use crate::wrap::fill;
 use crate::{LeaseEnd, Trace, phrase, time};
 
 const INDENT: &str = "  ";
 const GAP: &str = "  ";
 
-pub(super) fn draw(trace: &Trace, columns: usize) -> String {
+pub(super) fn draw(trace: &Trace, rounding: &Rounding, columns: usize) -> String {
     if trace.leases.is_empty() {
         return format!("{}\n", verdict(trace));
     }
-    let rows = rows(trace);
+    let rows = rows(trace).into_iter();
+    let rows: Vec<_> = rows.map(|row| row.map(|it| rounding.apply(&it))).collect();
     let mut text = "Leases granted, as half-open intervals:\n".to_string();
     for line in lines(&rows, columns) {
         text.push_str(line.trim_end());
@@ -55,7 +57,10 @@ fn ending(trace: &Trace, group: &LeaseGroup) -> String {
     let name = |client| phrase::name(trace.program(), client);
     let at = |instant: u64| time::short(trace.program(), instant);
     match group.ended {
-        Some(LeaseEnd::Expired) => "expired".to_string(),
+        Some(LeaseEnd::Expired) => match trace.late_expiry(group) {
+            Some(tick) => format!("expired at {}", at(tick)),
+            None => "expired".to_string(),
+        },
         Some(LeaseEnd::TooEarly(tick)) => format!("expired at {}, too early", at(tick)),
         Some(LeaseEnd::Released) if is_in_time(group) => "released".to_string(),
         Some(LeaseEnd::Released) => "released late".to_string(),

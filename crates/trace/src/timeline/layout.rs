@@ -1,7 +1,7 @@
 //! Lays out timeline rows in columns that fit the terminal.
 //!
 //! With few clients, each lane holds text. With more, lanes show only markers and one shared column
-//! has the text.
+//! has the text. A long table whose columns are too narrow for their text becomes a list, with one wide column.
 
 use std::collections::BTreeMap;
 
@@ -10,11 +10,15 @@ use fencepost_language::program::ClientId;
 use super::cell::{Cell, TextStyle, non_breaking, padded, width};
 use super::row::Row;
 use super::rows::Line;
+use crate::rounding::Rounding;
 use crate::{Trace, clocks, phrase, time};
 
 const MAX_TEXT_LANES: usize = 3;
 const NARROW_LANE: usize = 3;
 const NARROWEST_COLUMN: usize = 4;
+
+/// A table with more lines becomes a list, if that saves a quarter of them.
+const LONG_TABLE: usize = 40;
 
 #[derive(Clone)]
 pub(super) struct Layout {
@@ -28,6 +32,8 @@ pub(super) struct Layout {
     /// The source line of each step that has one, by position. Without any, there is no such column.
     source_lines: BTreeMap<usize, usize>,
     has_words: bool,
+    /// Whether one column stands for all clients and services.
+    is_list: bool,
 }
 
 impl Layout {
@@ -48,6 +54,7 @@ impl Layout {
             width,
             color,
             source_lines,
+            is_list: false,
             has_words: clients.len() <= MAX_TEXT_LANES,
             clients,
             clocks: clocks::skewed(trace),
@@ -57,12 +64,42 @@ impl Layout {
         }
     }
 
-    pub(super) fn draw(&self, trace: &Trace, rows: &[Line]) -> String {
-        let lines: Vec<_> = rows
+    pub(super) fn draw(&self, trace: &Trace, rows: &[Line], rounding: &Rounding) -> String {
+        let table = self.table(trace, rows, rounding);
+        let height = table.lines().count();
+        if height <= LONG_TABLE {
+            return table;
+        }
+        let mut list = Layout {
+            is_list: true,
+            has_words: true,
+            ..self.clone()
+        };
+        if trace.program().timing.is_some() {
+            list.clocks.clear();
+        }
+        let list = list.table(trace, rows, rounding);
+        if list.lines().count() * 4 <= height * 3 {
+            list
+        } else {
+            table
+        }
+    }
+
+    fn table(&self, trace: &Trace, rows: &[Line], rounding: &Rounding) -> String {
+        let rounded = |Cell(texts)| {
+            Cell(
+                texts
+                    .iter()
+                    .map(|it| (rounding.apply(&it.0), it.1))
+                    .collect(),
+            )
+        };
+        let lines: Vec<Result<Vec<_>, _>> = rows
             .iter()
             .map(|line| match line {
-                Line::Row(row) => Ok(self.cells(trace, row)),
-                Line::Remark(text) => Err(text),
+                Line::Row(row) => Ok(self.cells(trace, row).into_iter().map(rounded).collect()),
+                Line::Remark(text) => Err(rounding.apply(text)),
             })
             .collect();
         let titles = self.titles(trace);
@@ -83,12 +120,12 @@ impl Layout {
             &longest_words,
             &widest(Cell::longest_number),
         );
-        // The readings of a timed model have nine decimals, and can leave no room for the words.
+        // The readings of a timed model can leave no room for the words.
         let breaks_words = widths.iter().zip(&longest_words).any(|it| it.0 < it.1);
         if breaks_words && !self.clocks.is_empty() && trace.program().timing.is_some() {
             let mut narrower = self.clone();
             narrower.clocks.clear();
-            return narrower.draw(trace, rows) + "No room for the clocks' readings.\n";
+            return narrower.table(trace, rows, rounding) + "No room for the clocks' readings.\n";
         }
         let mut text = String::new();
         self.put(&mut text, &titles, &widths);
@@ -123,6 +160,10 @@ impl Layout {
             title(&clocks::clock(trace.program(), number))
         }));
         titles.extend(self.has_source().then(|| title("line")));
+        if self.is_list {
+            titles.extend(["who", "what happens"].map(title));
+            return titles;
+        }
         titles.extend(names);
         if !self.has_words {
             titles.push(title("what happens"));
@@ -153,6 +194,10 @@ impl Layout {
                 line.map(usize::to_string).unwrap_or_default(),
                 TextStyle::Idle,
             ));
+        }
+        if self.is_list {
+            cells.extend(list_entry(trace, row));
+            return cells;
         }
         for client in &self.clients {
             cells.push(self.lane(row, *client));
@@ -260,6 +305,39 @@ fn words(trace: &Trace, row: &Row) -> Cell {
         cell.push(format!("{name} {text}"), *style);
     }
     cell
+}
+
+/// The first client or service of a row, and all its texts: "A" and "acquires | lock service: A [0, 10)".
+fn list_entry(trace: &Trace, row: &Row) -> [Cell; 2] {
+    let program = trace.program();
+    let clients = row
+        .actions
+        .iter()
+        .map(|(client, text, style)| (phrase::name(program, *client), text.clone(), *style));
+    let (mut parts, mut marks) = (clients.collect::<Vec<_>>(), Vec::new());
+    for (service, Cell(texts)) in (0..).zip(&row.services) {
+        let is_mark =
+            |it: &(String, TextStyle)| matches!(it.1, TextStyle::Violation | TextStyle::Note);
+        let (own_marks, texts): (Vec<_>, Vec<_>) = texts.iter().cloned().partition(is_mark);
+        marks.extend(own_marks);
+        let (texts, styles): (Vec<_>, Vec<_>) = texts.into_iter().unzip();
+        parts.extend(
+            styles
+                .first()
+                .map(|it| (phrase::service(program, service), texts.join("; "), *it)),
+        );
+    }
+    let mut parts = parts.into_iter();
+    let (who, first, style) = parts.next().unwrap_or_default();
+    let text = parts.fold(first, |all, (who, text, _)| {
+        format!("{all} | {who}: {text}")
+    });
+    let mut what = Cell::new(text, style);
+    what.0.extend(marks);
+    match style {
+        TextStyle::Idle => [Cell::default(), what],
+        _ => [Cell::plain(who), what],
+    }
 }
 
 /// Narrows the widest columns, down to their minimum, until the total fits.

@@ -4,14 +4,26 @@ use fencepost_semantics::interpreter::Observation;
 
 use super::cell::assignment;
 use super::rows::Line;
+use crate::rounding::Rounding;
 use crate::value::is_abridged;
 use crate::wrap::fill;
-use crate::{Trace, time, variables};
+use crate::{LeaseEnd, Trace, time, variables};
 
-pub(super) fn draw(trace: &Trace, lines: &[Line], has_source: bool, width: usize) -> String {
+pub(super) fn draw(
+    trace: &Trace,
+    lines: &[Line],
+    rounding: &Rounding,
+    has_source: bool,
+    width: usize,
+) -> String {
     let mut entries = entries(trace, lines);
     entries.extend(has_source.then(|| "line: in the model file".to_string()));
-    let text = entries.join("; ");
+    entries.extend(
+        rounding
+            .changes_instants()
+            .then(|| "times are rounded (--verbose is exact)".to_string()),
+    );
+    let text = rounding.apply(&entries.join("; "));
     let options = textwrap::Options::new(width)
         .initial_indent("Legend: ")
         .subsequent_indent("        ");
@@ -27,6 +39,15 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
     if let Some(lease) = trace.leases.first() {
         let interval = time::interval(program, lease.start, lease.at_first);
         entries.push(match lease.at_first {
+            Some(end)
+                if matches!(lease.ended, Some(LeaseEnd::TooEarly(_)))
+                    || trace.late_expiry(&trace.lease_groups()[0]).is_some() =>
+            {
+                format!(
+                    "{interval}: a lease that is promised until {}",
+                    time::instant(program, end)
+                )
+            }
             Some(end) => format!(
                 "{interval}: a lease that has expired at {}",
                 time::instant(program, end)

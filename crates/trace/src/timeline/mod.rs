@@ -16,6 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_loader::Source;
 use fencepost_semantics::property::{Property, PropertySet};
 
+use super::rounding::Rounding;
 use super::wrap::fill;
 use super::{Trace, time};
 use layout::Layout;
@@ -102,6 +103,10 @@ impl View<'_> {
     fn render(&self, selection: &Selection<'_>, style: Style) -> String {
         let (trace, width) = (selection.trace, style.width.max(NARROWEST));
         let lines = selected_lines(selection);
+        let rounding = match self.verbose {
+            true => Rounding::default(),
+            false => Rounding::of(trace),
+        };
         let layout = Layout::new(
             trace,
             &lines,
@@ -109,18 +114,24 @@ impl View<'_> {
             style.color,
             self.source_lines(trace, &lines),
         );
-        let mut text = layout.draw(trace, &lines);
+        let mut text = layout.draw(trace, &lines, &rounding);
         if let Some(folded) = selection.folded() {
             text += &(fill(
-                &folded,
+                &rounding.apply(&folded),
                 textwrap::Options::new(width).subsequent_indent("  "),
             ) + "\n");
         }
         text.push('\n');
-        text.push_str(&audit::draw(trace, width));
+        text.push_str(&audit::draw(trace, &rounding, width));
         if style.legend {
             text.push('\n');
-            text.push_str(&legend::draw(trace, &lines, layout.has_source(), width));
+            text.push_str(&legend::draw(
+                trace,
+                &lines,
+                &rounding,
+                layout.has_source(),
+                width,
+            ));
         }
         if self.verbose {
             text.push('\n');

@@ -5,14 +5,18 @@ use std::collections::BTreeSet;
 
 use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
 
-use super::cell::{NBSP, TextStyle, non_breaking};
+use super::cell::{Cell, NBSP, TextStyle, non_breaking};
 use super::row::Row;
-use crate::Trace;
+use crate::losses::LossRuns;
 use crate::narrate::{Narration, grouped};
 use crate::slice::Slice;
+use crate::{Trace, time};
 
 /// The summary of the folded steps names this many kinds.
 const MAX_KINDS: usize = 3;
+
+/// A trace with at most this many rows is shown whole.
+const SHORT_TRACE: usize = 24;
 
 pub(super) struct Selection<'a> {
     pub trace: &'a Trace,
@@ -23,6 +27,7 @@ pub(super) struct Selection<'a> {
     other_slices: Vec<(&'a Trace, Slice)>,
     /// `None` if all steps are shown.
     shown: Option<BTreeSet<usize>>,
+    pub losses: LossRuns,
 }
 
 impl<'a> Selection<'a> {
@@ -52,6 +57,7 @@ impl<'a> Selection<'a> {
             slice: None,
             other_slices,
             shown: None,
+            losses: LossRuns::of(trace),
         }
     }
 
@@ -60,13 +66,19 @@ impl<'a> Selection<'a> {
         let slice = Slice::of(trace, property);
         // The steps after a violation cannot be judged by it.
         let later = trace.length_until(property)..trace.steps.len();
-        let shown = slice.as_ref().filter(|_| folds);
+        let mut rows = (0..trace.steps.len())
+            .map(|it| Narration::of(trace, it).row)
+            .filter(|it| !it.is_empty());
+        let shown = slice
+            .as_ref()
+            .filter(|_| folds && rows.nth(SHORT_TRACE).is_some());
         Selection {
             trace,
             marked: vec![(trace, [property].into_iter().collect())],
             other_slices: Vec::new(),
             shown: shown.map(|it| it.shown(trace).into_iter().chain(later).collect()),
             slice,
+            losses: LossRuns::of(trace),
         }
     }
 
@@ -84,7 +96,7 @@ impl<'a> Selection<'a> {
     }
 
     pub(super) fn shows(&self, position: usize) -> bool {
-        self.shown.as_ref().is_none_or(|it| it.contains(&position))
+        !self.losses.covers(position) && self.shown.as_ref().is_none_or(|it| it.contains(&position))
     }
 
     /// The row of a step; empty if the step is folded.
@@ -94,6 +106,11 @@ impl<'a> Selection<'a> {
             return Row::at(trace, position);
         }
         let mut row = Narration::of(trace, position).row;
+        if let Some(run) = self.losses.starting_at(position) {
+            row.services[usize::from(run.call.service)] =
+                Cell::new(run.text(trace), TextStyle::Refused);
+            row.delivery = None;
+        }
         let own = self.slice.iter().map(|it| (trace, it));
         let mut assignments = Vec::new();
         for (trace, slice) in own.chain(self.other_slices.iter().map(|it| (it.0, &it.1))) {
@@ -106,6 +123,14 @@ impl<'a> Selection<'a> {
             let text = format!("sets {}", assignments.join(", "));
             row.act(client, &text, TextStyle::Plain);
             row.is_poll = false;
+        }
+        if let Some((client, wait)) = client
+            .zip(trace.wait_after(position))
+            .filter(|_| !row.is_poll && trace.steps[position].violated.is_empty())
+        {
+            let up_to = trace.program().timing.as_ref().map_or("", |_| "up to ");
+            let text = format!("waits {up_to}{}", time::duration(trace.program(), wait));
+            row.act(client, &text, TextStyle::Plain);
         }
         for (trace, marked) in &self.marked {
             for property in trace.steps[position].violated.iter() {
@@ -120,7 +145,8 @@ impl<'a> Selection<'a> {
     /// A sentence on the steps that would have had a row, the most frequent kinds first.
     pub(super) fn folded(&self) -> Option<String> {
         let trace = self.trace;
-        let hidden = (0..trace.steps.len()).filter(|it| !self.shows(*it));
+        let hidden =
+            (0..trace.steps.len()).filter(|it| !self.shows(*it) && !self.losses.covers(*it));
         let gists = trace.similar(hidden).into_iter().filter_map(|class| {
             let narration = Narration::of(trace, class[0]);
             (!narration.row.is_empty()).then(|| (narration.gist(), trace.occurrences(&class)))

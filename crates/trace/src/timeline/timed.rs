@@ -8,6 +8,7 @@ use super::cell::NBSP;
 use super::row::Row;
 use super::rows::{LOOP_START, Line, idle_line, merge};
 use super::selection::Selection;
+use crate::episodes::MIN_REPEATS;
 use crate::narrate::Narration;
 
 /// A wait gets a row if it is longer than a step and than the trace's duration divided by this.
@@ -29,7 +30,11 @@ pub(super) fn rows(selection: &Selection<'_>, timing: &Timing) -> Vec<Line> {
     };
     // `shown` is the position after the last row.
     let (mut lines, mut shown) = (Vec::new(), 0);
-    for episode in trace.episodes() {
+    for episode in trace
+        .episodes()
+        .into_iter()
+        .flat_map(|it| parts(selection, it))
+    {
         if trace.loop_from == Some(episode.start) {
             lines.extend(wait(shown, trace.time_before(episode.start), long));
             lines.push(Line::Remark(LOOP_START.to_string()));
@@ -50,6 +55,23 @@ pub(super) fn rows(selection: &Selection<'_>, timing: &Timing) -> Vec<Line> {
     }
     lines.extend(wait(shown, trace.last_tick(), 0));
     lines
+}
+
+/// Splits an episode around the start of a run of losses, and into single steps where too few are shown to count them.
+fn parts(selection: &Selection<'_>, episode: Range<usize>) -> Vec<Range<usize>> {
+    let positions: Vec<_> = episode.collect();
+    let is_ordinary = |it: &usize| selection.losses.starting_at(*it).is_none();
+    let is_visible =
+        |it: &&usize| selection.shows(**it) && !selection.trace.steps[**it].is_silent();
+    let mut parts = Vec::new();
+    for part in positions.chunk_by(|one, next| is_ordinary(one) && is_ordinary(next)) {
+        let size = match part.iter().filter(is_visible).count() {
+            1..MIN_REPEATS => 1,
+            _ => part.len(),
+        };
+        parts.extend(part.chunks(size).map(|it| it[0]..it[0] + it.len()));
+    }
+    parts
 }
 
 fn repetition(selection: &Selection<'_>, episode: Range<usize>) -> Row {

@@ -1,0 +1,201 @@
+//! What all parts of an explanation look up: the slice, the calls, and the names of steps and statements.
+
+use std::ops::Range;
+
+use fencepost_language::program::{ClientId, CodeId, Instruction, Pc, Program, ThreadId};
+use fencepost_language::syntax::ast::Span;
+use fencepost_semantics::interpreter::journal::{Entry, Location};
+use fencepost_semantics::interpreter::{Event, Observation};
+
+use crate::calls::{self, Call, Stage, Tracked};
+use crate::details::source_line;
+use crate::phrase::{self, plain};
+use crate::rule::Rule;
+use crate::slice::Slice;
+use crate::timeline::View;
+use crate::{Trace, time};
+
+pub(super) struct Context<'a> {
+    pub trace: &'a Trace,
+    pub program: &'a Program,
+    pub slice: Slice,
+    /// The calls up to the violation.
+    pub calls: Vec<Tracked>,
+    view: View<'a>,
+}
+
+impl<'a> Context<'a> {
+    pub(super) fn new(trace: &'a Trace, view: View<'a>, slice: Slice) -> Context<'a> {
+        let mut calls = calls::tracked(trace);
+        calls.retain(|it| it.position < slice.length);
+        Context {
+            trace,
+            program: trace.program(),
+            slice,
+            calls,
+            view,
+        }
+    }
+
+    pub(super) fn name(&self, client: ClientId) -> String {
+        phrase::name(self.program, client)
+    }
+
+    pub(super) fn threads(&self, client: ClientId) -> Range<ThreadId> {
+        self.program.clients[usize::from(client)].threads.clone()
+    }
+
+    pub(super) fn tick(&self, position: usize) -> u64 {
+        self.trace.steps[position].seen_at()
+    }
+
+    pub(super) fn time(&self, position: usize) -> String {
+        time::instant(self.program, self.tick(position))
+    }
+
+    /// "at tick 2", "from tick 2 to tick 5", or without an end "from tick 2 on".
+    pub(super) fn period(&self, from: usize, to: Option<usize>) -> String {
+        match to {
+            Some(to) if self.tick(to) == self.tick(from) => format!("at {}", self.time(from)),
+            Some(to) => format!("from {} to {}", self.time(from), self.time(to)),
+            None => format!("from {} on", self.time(from)),
+        }
+    }
+
+    /// The steps in a range that have such an observation.
+    pub(super) fn observing(
+        &self,
+        range: Range<usize>,
+        is_it: impl Fn(&Observation) -> bool,
+    ) -> impl DoubleEndedIterator<Item = usize> {
+        range.filter(move |it| self.trace.steps[*it].seen.iter().any(&is_it))
+    }
+
+    /// The steps in a range in which a thread runs its own code.
+    pub(super) fn steps_of(
+        &self,
+        thread: ThreadId,
+        range: Range<usize>,
+    ) -> impl DoubleEndedIterator<Item = usize> {
+        range.filter(move |it| matches!(self.trace.steps[*it].event, Event::Act { thread: it, .. } if it == thread))
+    }
+
+    pub(super) fn is_lost(&self, it: &Tracked) -> bool {
+        it.call
+            .is_lost(self.program, self.trace.before(it.position))
+    }
+
+    /// The requests that servers execute in a step. Empty if they are for different operations.
+    pub(super) fn executed(&self, position: usize) -> Vec<&Tracked> {
+        let from = self.calls.partition_point(|it| it.position < position);
+        let own = self.calls[from..]
+            .iter()
+            .take_while(|it| it.position == position);
+        let own: Vec<_> = own
+            .filter(|it| matches!(it.call.stage, Stage::Executed(_)) && !self.is_lost(it))
+            .collect();
+        match own.iter().all(|it| it.call.has_callee_of(&own[0].call)) {
+            true => own,
+            false => Vec::new(),
+        }
+    }
+
+    /// The step in which a request was made.
+    pub(super) fn issued(&self, request: &Tracked) -> usize {
+        let first = self.calls.iter().find(|it| it.id == request.id);
+        first.unwrap_or(request).position
+    }
+
+    /// "A's `write`".
+    pub(super) fn request(&self, call: &Call) -> String {
+        let client = self.name(self.program.client_of(call.thread));
+        format!("{client}'s `{}`", plain(&call.callee(self.program).name))
+    }
+
+    /// " on server 2", " on servers 1-3", or nothing if the requests go to all servers.
+    pub(super) fn on_servers(&self, requests: &[&Tracked]) -> String {
+        let mut servers: Vec<_> = requests.iter().map(|it| it.call.server).collect();
+        servers.sort_unstable();
+        servers.dedup();
+        let on = if servers.len() == 1 {
+            " on server "
+        } else {
+            " on servers "
+        };
+        phrase::some(self.program, on, requests[0].call.service, &servers)
+    }
+
+    /// What runs in a step: "A's `write`", "etcd's rule `expire`", "A's heart".
+    pub(super) fn actor(&self, position: usize) -> String {
+        match &self.executed(position)[..] {
+            requests @ [first, ..] => self.request(&first.call) + &self.on_servers(requests),
+            [] => self.initiator(position),
+        }
+    }
+
+    /// The thread, handler, rule or fault that takes a step.
+    pub(super) fn initiator(&self, position: usize) -> String {
+        let (program, step) = (self.program, &self.trace.steps[position]);
+        if let Some(rule) = Rule::of(program, &step.event) {
+            let owner = match rule.server {
+                Some(server) => phrase::server(program, rule.service, server),
+                None => phrase::service(program, rule.service),
+            };
+            let kind = rule.trigger.map_or("fault", |_| "rule");
+            let name = plain(rule.name.or(rule.trigger).unwrap_or_default());
+            return format!("{owner}'s {kind} `{name}`");
+        }
+        match (&step.event, step.client(program)) {
+            (Event::Act { thread, .. }, _) => phrase::thread(program, *thread),
+            (Event::Handle { client, .. }, _) => format!("{}'s handler", self.name(*client)),
+            (Event::Crash(machine), _) => {
+                format!("{}'s crash", plain(&program.machine_name(*machine)))
+            }
+            (Event::Restart { machine, .. } | Event::Recover { machine, .. }, _) => {
+                format!("{}'s restart", plain(&program.machine_name(*machine)))
+            }
+            (_, Some(client)) => self.name(client),
+            (_, None) => "The environment".to_owned(),
+        }
+    }
+
+    pub(super) fn instruction(&self, (code, pc): (CodeId, Pc)) -> Option<&'a Instruction> {
+        self.program.codes[usize::from(code)]
+            .lines
+            .get(usize::from(pc))
+    }
+
+    /// Where a thread stands before a step, unless it is stopped.
+    pub(super) fn place(&self, thread: ThreadId, position: usize) -> Option<(CodeId, Pc)> {
+        let state = &self.trace.before(position).node.state.threads[usize::from(thread)];
+        state
+            .running
+            .then_some((self.program.threads[usize::from(thread)].code, state.pc))
+    }
+
+    /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.
+    pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
+        let code = &self.program.codes[usize::from(code)];
+        self.quote_span(code.source, code.spans.get(usize::from(pc))?)
+    }
+
+    pub(super) fn quote_span(&self, source: u16, span: &Span) -> Option<String> {
+        let line = source_line(self.view.sources, source, span).filter(|_| !span.is_empty())?;
+        let text = line.text.split('#').next()?.trim();
+        let labelled = text.split_once(": ").filter(|it| !it.0.contains(' '));
+        let text = labelled.map_or(text, |it| it.1.trim());
+        // A line number refers to the model file, as in the timeline.
+        let origin = self.view.sources[usize::from(source)].origin();
+        Some(match origin != self.view.file {
+            true => format!("`{text}`"),
+            false => format!("`{text}` (line {})", line.line),
+        })
+    }
+
+    /// The last step before `end` that writes a location.
+    pub(super) fn last_store(&self, target: &Location, end: usize) -> Option<usize> {
+        let writes =
+            |it: &Entry| matches!(it, Entry::Store { location, .. } if location.overlaps(target));
+        (0..end).rfind(|it| self.trace.journal(*it).iter().any(writes))
+    }
+}

@@ -1,0 +1,206 @@
+//! The faults of a trace as facts, one for each run of like faults.
+
+use fencepost_language::program::Type;
+use fencepost_language::program::clocks::Rate;
+use fencepost_semantics::interpreter::{Event, Observation};
+
+use super::context::Context;
+use super::facts::{Fact, Rank};
+use super::parties::Party;
+use crate::calls::{self, Stage, Tracked};
+use crate::narrate::{Narration, grouped};
+use crate::phrase::{self, capital, plain, prefixed};
+use crate::{changes, clocks, describe_event, time};
+
+pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
+    let mut facts = lost_messages(context);
+    let positions = 0..context.slice.length;
+    // The end of a lease names the fault that causes it.
+    let others = positions.clone().filter(|it| {
+        matches!(
+            context.trace.steps[*it].event,
+            Event::Jump { .. } | Event::Deliver { .. }
+        ) || parties.iter().all(|party| party.lost != Some(*it))
+    });
+    for (text, all) in grouped(others.filter_map(|it| Some((event(context, it)?, it)))) {
+        let (first, last) = (all[0], all[all.len() - 1]);
+        let text = match all.len() {
+            1 => format!(
+                "{text} {}{}",
+                context.period(first, end(context, first)),
+                effects(context, first)
+            ),
+            count => format!(
+                "{text} {count} times {}",
+                context.period(first, end(context, last))
+            ),
+        };
+        facts.push(Fact::new(Rank::Cause, first, text));
+    }
+    for position in positions {
+        for (client, notice) in calls::lost_notices(context.trace, position) {
+            let notice = plain(&context.program.notices[usize::from(notice)].name);
+            let text = format!("The notice `{notice}` to {} is lost", context.name(client));
+            facts.push(Fact::new(Rank::Cause, position, text));
+        }
+    }
+    facts.extend(skew(context));
+    facts
+}
+
+/// A fault other than a loss, without its time.
+fn event(context: &Context<'_>, position: usize) -> Option<String> {
+    let step = &context.trace.steps[position];
+    match step.event {
+        _ if step.faults == 0 => None,
+        Event::Pause(target) => {
+            let row = Narration::of(context.trace, position).row;
+            let (client, text, _) = row.actions.first()?;
+            let possessive = phrase::part_of(context.program, target).map_or("", |_| "'s");
+            Some(format!("{}{possessive} {text}", context.name(*client)))
+        }
+        Event::Crash(machine) => Some(format!(
+            "{} crashes",
+            plain(&context.program.machine_name(machine))
+        )),
+        Event::Restart { machine, .. } => Some(format!(
+            "{} restarts",
+            plain(&context.program.machine_name(machine))
+        )),
+        Event::Part { .. } | Event::Jump { .. } => describe_event(context.trace, position)
+            .split("; ")
+            .next()
+            .map(sentence_case),
+        Event::Fault { .. } => Some(format!("{} occurs", context.initiator(position))),
+        _ if step
+            .seen
+            .iter()
+            .any(|it| matches!(it, Observation::Doubled { .. })) =>
+        {
+            Some(format!(
+                "The network duplicates {}",
+                context.actor(position)
+            ))
+        }
+        _ => None,
+    }
+}
+
+/// Capitalises an article, but no name from the model.
+fn sentence_case(text: &str) -> String {
+    if text.starts_with("the ") {
+        capital(text)
+    } else {
+        text.to_owned()
+    }
+}
+
+/// The step in which a fault ends; `None` if it lasts.
+fn end(context: &Context<'_>, position: usize) -> Option<usize> {
+    let later = position..context.slice.length;
+    match context.trace.steps[position].event {
+        Event::Pause(target) => context
+            .observing(later, |it| *it == Observation::Resumed(target))
+            .next(),
+        Event::Part { .. } => context
+            .observing(later, |it| matches!(it, Observation::Rejoined(_)))
+            .next(),
+        _ => Some(position),
+    }
+}
+
+/// ", which leaves bar = 0".
+fn effects(context: &Context<'_>, position: usize) -> String {
+    const MAX_CHANGES: usize = 2;
+    let services = (0..).take(context.program.services.len());
+    let changes = services.flat_map(|it| changes::of_service(context.trace, position, it));
+    let changes = changes.filter(|it| !matches!(it.ty, Type::Grant(_)));
+    let changes: Vec<_> = changes
+        .take(MAX_CHANGES)
+        .map(|it| format!("{} = {}", it.name, it.value))
+        .collect();
+    prefixed(", which leaves ", &changes.join(", "))
+}
+
+/// The lost requests and the lost answers, grouped by client and operation.
+pub(super) fn losses<'a>(context: &'a Context<'_>) -> impl Iterator<Item = Vec<&'a Tracked>> {
+    let lost = context.calls.iter().filter(|it| context.is_lost(it));
+    let key = |it: &Tracked| {
+        (
+            context.request(&it.call),
+            it.call.service,
+            it.call.stage == Stage::ReplyLost,
+            is_late(context, it),
+        )
+    };
+    grouped(lost.map(|it| (key(it), it)))
+        .into_iter()
+        .map(|it| it.1)
+}
+
+fn is_late(context: &Context<'_>, reply: &Tracked) -> bool {
+    let state = &context.trace.before(reply.position).node.state;
+    state.ignores_reply(context.program, &context.trace.steps[reply.position].event)
+}
+
+fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
+    let fact = |all: Vec<&Tracked>| {
+        let (first, last) = (all[0], all[all.len() - 1]);
+        let mut subject = context.request(&first.call) + &context.on_servers(&all);
+        if first.call.stage == Stage::ReplyLost {
+            subject = format!("The answer to {subject}");
+        }
+        let fate = if is_late(context, first) {
+            "comes too late"
+        } else {
+            "is lost"
+        };
+        let mut attempts: Vec<_> = all.iter().map(|it| context.issued(it)).collect();
+        attempts.sort_unstable();
+        attempts.dedup();
+        let period = context.period(first.position, Some(last.position));
+        let text = match context.trace.occurrences(&attempts) {
+            1 => format!("{subject} {fate} {period}"),
+            count => format!("{subject} {fate} {count} times {period}"),
+        };
+        // A partition has a fact of its own.
+        let is_fault = all
+            .iter()
+            .any(|it| context.trace.steps[it.position].faults > 0);
+        Fact::new(
+            if is_fault { Rank::Cause } else { Rank::Detail },
+            first.position,
+            text,
+        )
+    };
+    losses(context).map(fact).collect()
+}
+
+/// The clocks that are wrong from the start, unless all are equally so.
+fn skew(context: &Context<'_>) -> Option<Fact> {
+    let program = context.program;
+    let (mut texts, mut rank, mut settings) = (Vec::new(), Rank::Background, Vec::new());
+    for seen in &context.trace.steps.first()?.seen {
+        let Observation::ClockSet { clock, rate, ahead } = *seen else {
+            continue;
+        };
+        let clock = plain(&clocks::clock(program, clock));
+        settings.push((rate, ahead));
+        if ahead != 0 {
+            let distance = time::duration(program, time::signed(program, ahead).unsigned_abs());
+            texts.push(format!(
+                "{clock} is {distance} {}",
+                if ahead > 0 { "ahead" } else { "behind" }
+            ));
+            rank = Rank::Cause;
+        } else if rate != Rate::TRUE {
+            texts.push(format!(
+                "{clock} runs {}",
+                if rate.own > rate.of { "fast" } else { "slow" }
+            ));
+        }
+    }
+    let is_uniform = settings.len() > 1 && settings.iter().all(|it| *it == settings[0]);
+    (!texts.is_empty() && !is_uniform)
+        .then(|| Fact::new(rank, 0, sentence_case(&phrase::listed(&texts))))
+}

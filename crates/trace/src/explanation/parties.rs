@@ -1,0 +1,183 @@
+//! The clients of a witness, each with the steps in which it got and lost the lock.
+
+use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_oracle::{Action, Claim, Witness};
+use fencepost_semantics::interpreter::Observation;
+
+use super::context::Context;
+use crate::Frame;
+
+/// A client that relies on a lock.
+pub(super) struct Party {
+    pub client: ClientId,
+    pub thread: Option<ThreadId>,
+    /// `None` if no service grants a lock.
+    pub lock: Option<LockId>,
+    pub action: Option<Action>,
+    /// The step up to which it relies on the lock.
+    pub until: usize,
+    /// The step in which it got the lock.
+    pub acquired: Option<usize>,
+    /// The step in which it lost that grant, if that is before `until`.
+    pub lost: Option<usize>,
+    /// Whether the violation is about what the servers have promised it, and not about what it does.
+    pub is_promised: bool,
+}
+
+impl Party {
+    /// A client that needs the lock from the step `from` on.
+    fn new(
+        context: &Context<'_>,
+        client: ClientId,
+        lock: Option<LockId>,
+        from: usize,
+        until: usize,
+    ) -> Party {
+        let (trace, program) = (context.trace, context.program);
+        let last_grant = trace
+            .grants()
+            .filter(|it| it.client == client && it.step <= until)
+            .last();
+        let only_lock = (program.locks.len() == 1).then_some(0);
+        let lock = lock
+            .or(last_grant.map(|it| it.lock))
+            .or(only_lock)
+            .filter(|_| !program.sharing.is_implicit());
+        let holds = |position| lock.is_some_and(|it| trace.has_quorum(position, client, it));
+        let (mut acquired, mut lost) = tenure(holds, from, until);
+        // A grant that the client has given up says nothing about its next attempt.
+        if let Some((end, lock)) = lost.zip(lock)
+            && trace.steps[end].client(program) == Some(client)
+            && !(end + 1..=until).any(holds)
+            && let Some(wanted) = context
+                .observing(end..until, |it| *it == Observation::Wanted(client, lock))
+                .next()
+            && context
+                .observing(
+                    wanted..until,
+                    |it| matches!(*it, Observation::Held { client: it, .. } if it == client),
+                )
+                .next()
+                .is_some()
+        {
+            (acquired, lost) = (None, None);
+        }
+        Party {
+            client,
+            thread: trace.steps[from].thread(),
+            lock,
+            action: None,
+            until,
+            acquired,
+            lost,
+            is_promised: false,
+        }
+    }
+
+    /// The holder of a lease of one server, or else of a quorum.
+    fn promised(context: &Context<'_>, claim: &Claim, server: Option<ServerId>) -> Party {
+        let (end, client) = (context.slice.length, claim.client);
+        let mut party = Party::new(context, client, Some(claim.lock), claim.step, end);
+        party.is_promised = true;
+        if let Some(server) = server {
+            let field = Frame::field(context.program, claim.lock, server, client);
+            let holds = |at| {
+                context.trace.before(at).holders[usize::from(claim.lock)][field] == Some(client)
+            };
+            (party.acquired, party.lost) = tenure(holds, claim.step, end);
+        }
+        party
+    }
+}
+
+/// The steps in which a client gains and loses the lock that it relies on from the step `from` on. `holds` tells
+/// whether it has the lock before a step.
+fn tenure(
+    holds: impl Fn(usize) -> bool,
+    from: usize,
+    until: usize,
+) -> (Option<usize>, Option<usize>) {
+    let gains = |it: &usize| !holds(*it) && holds(it + 1);
+    let next = (from..until).find(gains).filter(|_| !holds(from + 1));
+    let acquired = next.or_else(|| (0..=from).rfind(gains));
+    (
+        acquired,
+        acquired.and_then(|it| (it..until).find(|it| !holds(it + 1))),
+    )
+}
+
+/// The parties of a witness. If it names none, they are the clients whose last lease ended while they acted as holder.
+pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
+    let (trace, end) = (context.trace, context.slice.length);
+    let of_claim = |it: &Claim| Party::new(context, it.client, Some(it.lock), it.step, end);
+    let during = |it: &Action, from: usize, until: usize| Party {
+        action: Some(*it),
+        thread: trace.steps[it.issued].thread(),
+        ..Party::new(context, it.client, it.grant.map(|it| it.lock), from, until)
+    };
+    let of_action = |it: &Action| during(it, it.grant.map_or(it.issued, |it| it.step), it.step);
+    let promised = |server| {
+        witness
+            .claims()
+            .iter()
+            .map(|it| Party::promised(context, it, server))
+            .collect()
+    };
+    match witness {
+        Witness::GrantOverlap(server, _) => promised(Some(*server)),
+        Witness::DoubleGrant(_) => promised(None),
+        Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) => {
+            witness.claims().iter().map(of_claim).collect()
+        }
+        Witness::LostUpdate(it) | Witness::StaleRead(it) => {
+            let user = during(
+                &it.used,
+                it.basis.map_or(it.used.issued, |it| it.step),
+                it.used.step,
+            );
+            [user]
+                .into_iter()
+                .chain(it.missed.first().map(of_action))
+                .collect()
+        }
+        Witness::DuplicateEffect(_, [first, second]) => {
+            vec![during(first, first.issued, second.step), of_action(second)]
+        }
+        Witness::ForeignRelease(call, lease) | Witness::RivalRelease(_, call, lease) => {
+            vec![
+                of_action(call),
+                Party::new(
+                    context,
+                    lease.client,
+                    Some(lease.lock),
+                    lease.step,
+                    call.step,
+                ),
+            ]
+        }
+        Witness::TokenOrder(_)
+        | Witness::StaleOverwrite(..)
+        | Witness::Diverged(..)
+        | Witness::FalseRejection(..)
+        | Witness::UnlockedWrite(..) => witness.actions().iter().map(of_action).collect(),
+        Witness::StuckLock(_)
+        | Witness::LeakedLock(_)
+        | Witness::LeakedMinorities(_)
+        | Witness::Starvation(_)
+        | Witness::FailingLeader(_) => Vec::new(),
+        Witness::UserProperty | Witness::NoWorkDone(_) => {
+            let deposed = |client| {
+                let (position, lock) = (1..end)
+                    .rev()
+                    .find_map(|it| Some((it, trace.lost_lock(it, client)?)))?;
+                let believes =
+                    trace.steps[position].after.believes[usize::from(client)][usize::from(lock)];
+                believes.then(|| Party {
+                    thread: None,
+                    ..Party::new(context, client, Some(lock), position - 1, end)
+                })
+            };
+            trace.client_ids().filter_map(deposed).collect()
+        }
+    }
+}

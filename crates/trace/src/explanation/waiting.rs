@@ -1,0 +1,190 @@
+//! For a violation of progress: who waits, at which statement, and for what.
+
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
+use fencepost_oracle::Witness;
+use fencepost_semantics::interpreter::journal::Entry;
+use fencepost_semantics::interpreter::{Response, Value};
+
+use super::conditions::last_test;
+use super::context::Context;
+use super::facts::{Fact, Rank};
+use crate::calls::{Stage, Tracked};
+use crate::phrase::{self, plain, prefixed};
+use crate::slice::{awaited, is_plain};
+use crate::{changes, variables};
+
+/// What the threads do in the loop, or else since a response became `pending`.
+pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<usize>) -> Vec<Fact> {
+    let Some(from) = context.trace.loop_from.or(pending) else {
+        return Vec::new();
+    };
+    let holders = witness.claims();
+    let waiters: Vec<ClientId> = match witness {
+        Witness::StuckLock(it) | Witness::NoWorkDone(it) => it.waiters.clone(),
+        Witness::Starvation(it) => vec![it.client],
+        Witness::UserProperty => context.trace.client_ids().collect(),
+        _ => Vec::new(),
+    };
+    let mut facts = Vec::new();
+    if let Witness::StuckLock(it) | Witness::LeakedLock(it) | Witness::NoWorkDone(it) = witness {
+        facts.extend(
+            context
+                .trace
+                .client_ids()
+                .filter_map(|client| kept_lock(context, client, it.lock, from)),
+        );
+    }
+    for (index, client) in waiters
+        .iter()
+        .copied()
+        .chain(holders.iter().map(|it| it.client))
+        .enumerate()
+    {
+        let node = Machine::Node(context.program.clients[usize::from(client)].node);
+        if !context.trace.before(from).node.state.is_up(node) {
+            continue;
+        }
+        let is_holder = index >= waiters.len();
+        let rank = if index == 0 || is_holder {
+            Rank::Cause
+        } else {
+            Rank::Background
+        };
+        for thread in context.threads(client) {
+            let text = match context.steps_of(thread, from..context.slice.length).next() {
+                Some(_) => repeats(context, thread, from, is_holder || holders.is_empty()),
+                None => blocked(context, thread, from, is_holder),
+            };
+            facts.extend(text.map(|it| Fact::new(rank, context.slice.length, it)));
+        }
+    }
+    facts
+}
+
+/// Why the servers record a client as holder throughout the loop: its release has failed, or its lease has no expiry.
+fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize) -> Option<Fact> {
+    let (trace, program) = (context.trace, context.program);
+    let acquired = (0..=context.slice.length)
+        .rfind(|it| !trace.has_quorum(*it, client, lock))
+        .filter(|it| *it < from)?;
+    let releases = |it: &&Tracked| {
+        program.client_of(it.call.thread) == client
+            && it.call.callee(program).can_clear.contains(&lock)
+    };
+    let Some(position) =
+        (acquired + 1..from).rfind(|it| context.executed(*it).first().is_some_and(releases))
+    else {
+        let is_endless = |it: &Entry| matches!(it, Entry::Store { new: Value::Grant { to: Some(it), left: None }, .. } if *it == client);
+        let text = format!(
+            "{} at {} sets no expiry",
+            context.actor(acquired),
+            context.time(acquired)
+        );
+        return trace
+            .journal(acquired)
+            .iter()
+            .any(is_endless)
+            .then(|| Fact::new(Rank::Background, acquired, text));
+    };
+    let changes = changes::of_service(trace, position, program.locks[usize::from(lock)].service);
+    let reason = match changes.first() {
+        Some(it) => Some(format!(", and leaves {} = {}", it.name, it.value)),
+        None => last_test(context, position).map(|it| format!(", after {it}")),
+    };
+    let text = format!(
+        "{} at {} does not free the lock{}",
+        context.actor(position),
+        context.time(position),
+        reason.unwrap_or_default()
+    );
+    Some(Fact::new(Rank::Cause, position, text))
+}
+
+/// Where a thread without further steps stands.
+fn blocked(
+    context: &Context<'_>,
+    thread: ThreadId,
+    from: usize,
+    is_holder: bool,
+) -> Option<String> {
+    let (program, now) = (context.program, context.trace.before(context.slice.length));
+    let place = context
+        .place(thread, from)
+        .filter(|it| Some(*it) == context.place(thread, context.slice.length))?;
+    let what = match context.instruction(place)? {
+        _ if variables::pause_left(program, now, thread).is_some() => return None,
+        Instruction::Await { notice, .. } => format!(
+            "for the notice `{}`",
+            plain(&program.notices[usize::from(*notice)].name)
+        ),
+        Instruction::Call(call) => {
+            format!("for the answer to `{}`", plain(&program.callee(call).name))
+        }
+        Instruction::WaitUntil(_) => "at a `wait until`".to_owned(),
+        Instruction::Wait { .. } => "at a `wait`".to_owned(),
+        Instruction::WaitAny if is_holder => "at a `wait any`".to_owned(),
+        _ => return None,
+    };
+    let read = awaited(program, now, thread).into_iter();
+    let values = read
+        .filter(|it| is_plain(program, it))
+        .filter_map(|it| changes::binding(context.trace, now, &it));
+    let values: Vec<_> = values
+        .map(|(name, value)| format!("{name} = {value}"))
+        .collect();
+    Some(format!(
+        "{} waits{} {}{}",
+        phrase::thread(program, thread),
+        context.trace.loop_from.map_or("", |_| " for ever"),
+        context.quote(place).map_or(what, |it| format!("at {it}")),
+        prefixed(", with ", &values.join(", "))
+    ))
+}
+
+/// The last refused request of a thread that keeps running, or else its last statement.
+fn repeats(
+    context: &Context<'_>,
+    thread: ThreadId,
+    from: usize,
+    with_reason: bool,
+) -> Option<String> {
+    let (program, end) = (context.program, context.slice.length);
+    let name = phrase::thread(program, thread);
+    let verb = context.trace.loop_from.map_or("runs", |_| "repeats");
+    let own = context
+        .calls
+        .iter()
+        .filter(|it| it.position >= from && program.sender(it.call.thread) == thread);
+    let refused = own
+        .clone()
+        .rfind(|it| it.call.stage == Stage::Executed(Response::No));
+    let Some(request) = refused.or(own.clone().next_back()) else {
+        return Some(format!(
+            "{name} {verb} {}",
+            context.quote(context.place(thread, end)?)?
+        ));
+    };
+    let is_call = |it: &&(_, _)| {
+        let call = context.instruction(**it).and_then(Instruction::request);
+        call.is_some_and(|it| {
+            (it.service, it.operation) == (request.call.service, request.call.operation)
+        })
+    };
+    let call = context.trace.steps[context.issued(request)]
+        .lines
+        .iter()
+        .rfind(is_call);
+    let call = call.and_then(|it| context.quote(*it));
+    let call = call.unwrap_or_else(|| format!("`{}`", plain(&request.call.callee(program).name)));
+    let executed = context.executed(request.position);
+    let is_unanimous = executed
+        .iter()
+        .all(|it| it.call.stage == request.call.stage);
+    let result = match (refused, last_test(context, request.position)) {
+        (Some(_), _) if !is_unanimous => ", which some servers refuse".to_owned(),
+        (Some(_), Some(test)) if with_reason => format!(", which is refused after {test}"),
+        (Some(_), _) => ", which is refused".to_owned(),
+        (None, _) => String::new(),
+    };
+    Some(format!("{name} {verb} {call}{result}"))
+}

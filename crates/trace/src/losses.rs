@@ -1,0 +1,141 @@
+//! Finds runs of lost requests, such as the heartbeats during an outage. A run gets one row.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use fencepost_semantics::interpreter::{Event, Observation};
+
+use crate::calls::{self, Call, Stage};
+use crate::episodes::MIN_REPEATS;
+use crate::{Trace, phrase, time};
+
+/// Steps that lose the same request of one thread, while none of its kind arrives.
+pub(crate) struct LossRun {
+    pub call: Call,
+    positions: Vec<usize>,
+}
+
+pub(crate) struct LossRuns {
+    /// By the position of the first loss.
+    runs: BTreeMap<usize, LossRun>,
+    /// The later losses, and the repeated steps in which their thread sends and times out.
+    covered: BTreeSet<usize>,
+}
+
+impl LossRun {
+    /// "A's keep alive: 78 lost, 21 s to 61 s".
+    pub(crate) fn text(&self, trace: &Trace) -> String {
+        let (program, call) = (trace.program(), &self.call);
+        let ends = [0, self.positions.len() - 1].map(|it| self.positions[it]);
+        let [from, to] = ends.map(|it| time::instant(program, trace.steps[it].tick));
+        let servers: Vec<_> = calls::of_step(trace, ends[0])
+            .iter()
+            .map(|it| it.server)
+            .collect();
+        format!(
+            "{}'s {}{}: {} lost, {from} to {to}",
+            phrase::name(program, program.client_of(call.thread)),
+            phrase::operation(program, call.service, call.operation),
+            phrase::some(program, " on ", call.service, &servers),
+            trace.occurrences(&self.positions)
+        )
+    }
+}
+
+impl LossRuns {
+    pub(crate) fn of(trace: &Trace) -> LossRuns {
+        let mut all = LossRuns {
+            runs: BTreeMap::new(),
+            covered: BTreeSet::new(),
+        };
+        let lost: BTreeMap<_, _> = (0..trace.steps.len())
+            .filter_map(|it| Some((it, lost_request(trace, it)?)))
+            .collect();
+        for class in trace.similar(lost.keys().copied()) {
+            let continues = |one: &usize, next: &usize| {
+                lost[one].has_callee_of(&lost[next])
+                    && !trace
+                        .loop_from
+                        .is_some_and(|it| (one + 1..=*next).contains(&it))
+                    && !(one + 1..*next).any(|it| executes(trace, it, &lost[one]))
+            };
+            for positions in class
+                .chunk_by(continues)
+                .filter(|it| it.len() >= MIN_REPEATS)
+            {
+                let call = lost[&positions[0]].clone();
+                all.add(
+                    trace,
+                    LossRun {
+                        call,
+                        positions: positions.to_vec(),
+                    },
+                );
+            }
+        }
+        all
+    }
+
+    fn add(&mut self, trace: &Trace, run: LossRun) {
+        let (first, last) = (run.positions[0], run.positions[run.positions.len() - 1]);
+        let thread = trace.program().sender(run.call.thread);
+        let only_retries = |position: &usize| {
+            let step = &trace.steps[*position];
+            let resends = |it: &Call| it.stage == Stage::Sent && it.has_callee_of(&run.call);
+            matches!(step.event, Event::Act { thread: it, .. } if it == thread)
+                && is_uneventful(trace, *position)
+                && calls::of_step(trace, *position).iter().all(resends)
+        };
+        for class in trace.similar((first + 1..last).filter(only_retries)) {
+            self.covered.extend(&class[1..]);
+        }
+        self.covered.extend(&run.positions[1..]);
+        self.runs.insert(first, run);
+    }
+
+    pub(crate) fn starting_at(&self, position: usize) -> Option<&LossRun> {
+        self.runs.get(&position)
+    }
+
+    /// Whether the row of an earlier loss stands for this step.
+    pub(crate) fn covers(&self, position: usize) -> bool {
+        self.covered.contains(&position)
+    }
+}
+
+/// The request of a step that does nothing but lose it.
+fn lost_request(trace: &Trace, position: usize) -> Option<Call> {
+    let before = trace.before(position);
+    if trace.steps[position].faults == 0 && before.node.state.partition.is_none() {
+        return None;
+    }
+    let calls = calls::of_step(trace, position);
+    let first = calls.first()?;
+    let is_lost = |it: &Call| {
+        it.stage != Stage::ReplyLost
+            && it.has_callee_of(first)
+            && it.is_lost(trace.program(), before)
+    };
+    (calls.iter().all(is_lost) && is_uneventful(trace, position)).then(|| first.clone())
+}
+
+/// Whether no property is about what the client does in a step.
+fn is_uneventful(trace: &Trace, position: usize) -> bool {
+    use Observation::{Believes, Effect, Held, Served};
+    let step = &trace.steps[position];
+    let matters = |it: &_| {
+        matches!(
+            it,
+            Held { .. } | Believes { .. } | Effect { .. } | Served(..)
+        )
+    };
+    step.violated.is_empty() && !step.seen.iter().any(matters)
+}
+
+/// Whether a step executes such a request of the same client.
+fn executes(trace: &Trace, position: usize, call: &Call) -> bool {
+    trace.steps[position].seen.iter().any(|seen| {
+        matches!(*seen, Observation::Called { thread, service, operation, server, .. }
+            if (service, operation, server) == (call.service, call.operation, call.server)
+                && trace.client_of(thread) == trace.client_of(call.thread))
+    })
+}
