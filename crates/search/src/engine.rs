@@ -8,9 +8,9 @@ use fencepost_semantics::property::{CheckId, CheckSet, PropertySet, carrier};
 
 use crate::failure::Failure;
 use crate::findings::Findings;
+use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::log::{Entry, Log};
-use crate::zones::Hints;
 
 /// A program and the properties to check.
 #[derive(Clone, Debug)]

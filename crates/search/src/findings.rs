@@ -12,9 +12,9 @@ use fencepost_semantics::property::{CheckId, CheckSet, Subjects};
 use fencepost_semantics::vacuity;
 
 use crate::counterexample::Counterexample;
+use crate::hints::{LongestPause, Sketch};
 use crate::limits::Limit;
 use crate::log::Log;
-use crate::zones::{LongestPause, Sketch};
 
 /// The evidence behind verdicts. The default value has none, so it proves nothing.
 #[derive(Clone, Debug, Default)]

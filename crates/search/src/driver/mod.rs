@@ -27,10 +27,11 @@ use fencepost_semantics::static_cutoffs::known_in_advance;
 use crate::engine::{Abort, Engine, Pass, Restart, Task, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Bound, Findings, Statistics, Undecided};
+use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::log::Log;
 use crate::reference::Reference;
-use crate::zones::{FIRST_PROBE, Hints, Zones};
+use crate::zones::{FIRST_PROBE, Zones};
 use lassos::lasso_passes;
 #[cfg(test)]
 pub(crate) use pauses::equals_any_pace;

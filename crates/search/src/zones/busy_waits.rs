@@ -4,10 +4,10 @@ use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::edge::EdgeId;
-use super::times::{Clocks, Constraints};
+use super::times::Constraints;
+use crate::hints::{Clocks, Loops};
 
 /// At most this many waits of a path are shortened.
 const MAX_SHORTENED: usize = 16;

@@ -6,15 +6,15 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
-use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::Zone;
 use super::edge::{EdgeId, Effect, LocationId};
-use super::outline::{Entry, Outline, is_automatic, is_movable};
+use super::outline::{is_automatic, is_movable};
 use super::paths::Paths;
 use super::rates::Rates;
 use super::successor::Abstraction;
 use super::witness::{self, Witness};
+use crate::hints::{Entry, Loops, Outline};
 
 /// The zones that one search may use for each event of an outline.
 const ZONES_PER_EVENT: usize = 100;

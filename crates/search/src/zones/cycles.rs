@@ -2,7 +2,6 @@
 
 use std::collections::{HashMap, VecDeque};
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
 use super::dbm::Zone;
@@ -12,6 +11,7 @@ use super::paths::Paths;
 use super::successor::Abstraction;
 use super::witness;
 use crate::Counterexample;
+use crate::hints::Loops;
 
 /// How many cycles are tried from one entry.
 const MAX_CYCLES: usize = 4;

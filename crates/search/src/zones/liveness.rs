@@ -4,7 +4,6 @@ use std::collections::HashMap;
 
 use fencepost_semantics::property::CheckId;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component, Facts};
 use super::edge::LocationId;
@@ -15,6 +14,7 @@ use super::safety::BUDGET;
 use super::successor::Abstraction;
 use super::{Answer, cycles};
 use crate::Counterexample;
+use crate::hints::Loops;
 
 /// The attempts, each with more precise arguments for [`Acceptance::refine`] than the last.
 const ATTEMPTS: [(Loops, Join, usize); 4] = [

@@ -11,38 +11,17 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::property::CheckSet;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::edge::{EdgeId, LocationId};
 use super::error::is_error;
 use super::guided::Distances;
 use super::reach::Reach;
 use super::safety;
-use super::sketch::Sketch;
 use super::windows::Windows;
+use crate::hints::{LongestPause, Loops, PauseRange, Sketch};
 
 /// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
 const EXCESSES: [Nanos; 3] = [1, 8, 64];
-
-/// The lengths of a pause that a caller is interested in.
-#[derive(Clone, Copy, Debug)]
-pub struct PauseRange {
-    /// The longest one.
-    pub longest: Nanos,
-    /// The others are multiples of this.
-    pub resolution: Nanos,
-}
-
-/// The longest pause of a [`PauseRange`] at which the over-approximation has no violation.
-#[derive(Clone, Copy, Debug)]
-pub struct LongestPause {
-    /// Its length.
-    pub length: Nanos,
-    /// The properties whose proofs cover it. For others it is only a guess.
-    pub proved: CheckSet,
-    /// A slightly longer pause, which is probably violated.
-    pub next: Nanos,
-}
 
 /// The longest pause of a timed program, if it has one rule for pauses.
 #[must_use]

@@ -11,9 +11,9 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::edge::{EdgeId, LocationId};
+use crate::hints::Loops;
 
 /// The most locations that the search for one loop visits.
 const MAX_VISITED: usize = 48;

@@ -4,16 +4,7 @@ use fencepost_semantics::interpreter::Event;
 
 use super::automaton::Automaton;
 use super::edge::EdgeId;
-
-#[derive(Debug)]
-pub(super) struct Outline(pub(super) Vec<Entry>);
-
-#[derive(Clone, Debug)]
-pub(super) struct Entry {
-    pub(super) event: Event,
-    /// The hash of the code that it must run. That tells a grant from a refusal, or a reply from a timeout.
-    pub(super) code: Option<u64>,
-}
+use crate::hints::{Entry, Outline};
 
 impl Outline {
     pub(super) fn of(automaton: &Automaton, path: &[EdgeId]) -> Outline {

@@ -6,7 +6,6 @@ use std::collections::{HashMap, VecDeque};
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::{Permutation, Site, TimeEvent};
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::dbm::{Window, Zone};
 use super::edge::{EdgeId, Effect, LocationId, Repetition};
@@ -14,7 +13,8 @@ use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
 use super::successor::Abstraction;
-use super::times::{Clocks, Constraints};
+use super::times::Constraints;
+use crate::hints::{Clocks, Loops};
 
 /// A wait that takes fewer edges lists them all.
 const MIN_EDGES: Nanos = 4_000;

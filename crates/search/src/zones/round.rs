@@ -12,7 +12,6 @@ use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::trap;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::components::{Facts, Known};
 use super::edge::LocationId;
@@ -22,7 +21,6 @@ use super::reach::{Join, Reach};
 use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::scout::Scout;
-use super::sketch::Sketch;
 use super::successor::Abstraction;
 use super::witness::Witness;
 use super::{Answer, liveness, rates, shrink, symmetry};
@@ -30,6 +28,7 @@ use crate::counterexample::Counterexample;
 use crate::engine::{Pass, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Undecided};
+use crate::hints::{Loops, Sketch};
 
 /// Up to this many faults, the over-approximation adds one fault at a time, which bounds the cost of each location.
 const COUNTED_FAULTS: u32 = 6;

@@ -6,16 +6,15 @@ use fencepost_semantics::interpreter::timed::Interchangeable;
 use fencepost_semantics::property::CheckId;
 
 use super::Answer;
-use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
-use super::outline::Outline;
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 use super::symmetry;
 use super::witness::{self, Witness};
+use crate::hints::{Loops, Outline};
 
 /// How many spurious paths end an attempt.
 const MAX_SPURIOUS: usize = 8;

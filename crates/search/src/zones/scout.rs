@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_semantics::property::CheckId;
 
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::edge::LocationId;
 use super::guided::Distances;
@@ -15,6 +14,7 @@ use super::reach::{Join, Reach};
 use super::safety;
 use super::successor::Abstraction;
 use super::witness::Witness;
+use crate::hints::Loops;
 
 pub(super) struct Scout {
     reach: Reach,

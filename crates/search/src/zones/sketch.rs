@@ -5,23 +5,13 @@ use std::sync::Arc;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::timed::Interchangeable;
-use fencepost_semantics::property::{CheckId, CheckSet, Property};
+use fencepost_semantics::property::CheckId;
 
 use super::automaton::{Automaton, INITIAL};
 use super::edge::{EdgeId, LocationId};
 use super::times::{Constraint, Constraints};
-use super::witness::{self, Origin, Witness};
-
-/// The events of a timed counterexample, without its times and the rounds of its busy loops.
-#[derive(Debug)]
-pub struct Sketch {
-    /// The property that it violates.
-    pub property: Property,
-    /// Some events end a timer of their monitors.
-    asked: CheckSet,
-    origin: Origin,
-    pub(super) is_from_large_search: bool,
-}
+use super::witness::{self, Witness};
+use crate::hints::{Origin, Sketch};
 
 impl Sketch {
     /// Takes the sketch from a counterexample to a built-in property.

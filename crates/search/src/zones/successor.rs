@@ -7,11 +7,11 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
-use super::acceleration::Loops;
 use super::automaton::{Action, Automaton, INITIAL};
 use super::dbm::{Window, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
+use crate::hints::Loops;
 
 /// The behaviour that a search adds to the model's.
 #[derive(Clone, Debug)]

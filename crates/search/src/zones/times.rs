@@ -4,9 +4,9 @@ use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::timed::Site;
 
-use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
 use super::edge::EdgeId;
+use crate::hints::{Clocks, Loops};
 
 /// The gaps tried for a strict inequality. Coarse ones give readable times.
 pub(super) const GAPS: [Nanos; 3] = [1_000_000, 1_000, 1];
@@ -51,14 +51,6 @@ impl Constraint {
             rate: Rate::TRUE,
         }
     }
-}
-
-/// The choices that turn a path of the automaton into an execution.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(super) struct Clocks {
-    pub(super) rates: Vec<Rate>,
-    /// Whether a timer that expires after a forward jump does so at the instant of the jump.
-    pub(super) jumps_expire: bool,
 }
 
 impl Constraints {

@@ -11,7 +11,6 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
-use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
 use super::dbm::{Window, Zone};
 use super::edge::{EdgeId, LocationId};
@@ -19,8 +18,9 @@ use super::label::Label;
 use super::paths::Paths;
 use super::rates::Rates;
 use super::successor::Abstraction;
-use super::times::{Clocks, Constraints};
+use super::times::Constraints;
 use super::{busy_waits, repetition};
+use crate::hints::{Clocks, Loops};
 
 /// The search gives up after this many zones.
 const MAX_ZONES: usize = 500_000;

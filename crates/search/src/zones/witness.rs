@@ -8,16 +8,15 @@ use fencepost_semantics::exact_rates;
 use fencepost_semantics::interpreter::timed::TimeEvent;
 use fencepost_semantics::interpreter::{Event, ModelError, ProductState};
 
-use super::acceleration::Loops;
 use super::automaton::{Automaton, INITIAL};
 use super::busy_waits::BusyWait;
 use super::edge::{EdgeId, LocationId, Repetition};
-use super::outline::Outline;
 use super::repetition::SHOWN_ROUNDS;
-use super::times::{Clocks, Constraints};
+use super::times::Constraints;
 use super::unroll::Accelerated;
 use super::{rounding, shrink};
 use crate::Counterexample;
+use crate::hints::{Clocks, Loops, Origin, Outline};
 
 /// How many rounds of a cycle are unrolled to find one that can repeat.
 const ROUNDS: usize = 4;
@@ -27,15 +26,6 @@ const MAX_PERIODS: usize = 16;
 
 /// Shrinking a path costs less than inserting this many edges of busy loops.
 const MANY_EDGES: u64 = 1_000;
-
-/// The accelerated path from which an execution was made.
-#[derive(Debug)]
-pub(super) struct Origin {
-    pub(super) events: Vec<Event>,
-    pub(super) outline: Outline,
-    pub(super) loops: Loops,
-    pub(super) clocks: Clocks,
-}
 
 impl Origin {
     fn new(automaton: &Automaton, path: &[EdgeId], clocks: &Clocks, loops: Loops) -> Origin {

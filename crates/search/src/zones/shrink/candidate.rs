@@ -7,11 +7,10 @@ use fencepost_language::program::timing::Nanos;
 use fencepost_semantics::interpreter::{Event, Product};
 
 use super::script::{Entry, Script};
-use crate::zones::acceleration::Loops;
+use crate::hints::{Clocks, Loops};
 use crate::zones::automaton::Automaton;
 use crate::zones::busy_waits::{self, BusyWait};
 use crate::zones::edge::EdgeId;
-use crate::zones::times::Clocks;
 
 /// An exact clock is worth one more fault in this many. Drift often saves one of a long run of lost messages.
 const FAULTS_PER_CLOCK: u64 = 10;

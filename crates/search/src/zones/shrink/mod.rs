@@ -18,12 +18,11 @@ use self::candidate::{Candidate, Cost, clock_errors};
 use self::edits::Edit;
 use self::replay::Replay;
 use self::script::Script;
-use super::acceleration::Loops;
 use super::automaton::Automaton;
 use super::edge::{EdgeId, LocationId};
-use super::times::Clocks;
-use super::witness::{self, Origin, Witness};
+use super::witness::{self, Witness};
 use crate::cancel::catch;
+use crate::hints::{Clocks, Loops, Origin};
 
 /// The zones that the edits of one path may use.
 const BUDGET: usize = 60_000;

@@ -8,7 +8,7 @@ use fencepost_language::program::ThreadId;
 use fencepost_semantics::interpreter::Event;
 
 use super::script::{ActionKey, Entry, Script, has_deadline, share_client};
-use crate::zones::acceleration::Loops;
+use crate::hints::Loops;
 use crate::zones::automaton::{Action, Automaton, INITIAL};
 use crate::zones::dbm::Zone;
 use crate::zones::edge::{EdgeId, LocationId};

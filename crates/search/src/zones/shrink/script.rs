@@ -6,9 +6,9 @@ use fencepost_language::program::{Pc, ThreadId};
 use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 
+use crate::hints::Clocks;
 use crate::zones::automaton::Automaton;
 use crate::zones::edge::{Edge, EdgeId, LocationId};
-use crate::zones::times::Clocks;
 
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(super) struct Script {

@@ -1,0 +1,85 @@
+//! What one search of a timed program hands to the next. This is only data; the zone engine makes and uses it.
+
+use std::sync::Arc;
+
+use fencepost_language::program::clocks::Rate;
+use fencepost_language::program::timing::Nanos;
+use fencepost_semantics::interpreter::Event;
+use fencepost_semantics::property::{CheckSet, Property};
+
+/// What the checks of similar timed programs pass on to a search, or want from it.
+#[derive(Clone, Debug, Default)]
+pub struct Hints {
+    /// A counterexample that a large search tries first.
+    pub sketch: Option<Arc<Sketch>>,
+    /// The pauses to which a proof of safety is extended, as [`longest_pause`](crate::Findings::longest_pause).
+    pub pauses: Option<PauseRange>,
+}
+
+/// The lengths of a pause that a caller is interested in.
+#[derive(Clone, Copy, Debug)]
+pub struct PauseRange {
+    /// The longest one.
+    pub longest: Nanos,
+    /// The others are multiples of this.
+    pub resolution: Nanos,
+}
+
+/// The longest pause of a [`PauseRange`] at which the over-approximation has no violation.
+#[derive(Clone, Copy, Debug)]
+pub struct LongestPause {
+    /// Its length.
+    pub length: Nanos,
+    /// The properties whose proofs cover it. For others it is only a guess.
+    pub proved: CheckSet,
+    /// A slightly longer pause, which is probably violated.
+    pub next: Nanos,
+}
+
+/// The events of a timed counterexample, without its times and the rounds of its busy loops.
+#[derive(Debug)]
+pub struct Sketch {
+    /// The property that it violates.
+    pub property: Property,
+    /// Some events end a timer of their monitors.
+    pub(crate) asked: CheckSet,
+    pub(crate) origin: Origin,
+    pub(crate) is_from_large_search: bool,
+}
+
+/// The accelerated path from which an execution was made.
+#[derive(Debug)]
+pub(crate) struct Origin {
+    pub(crate) events: Vec<Event>,
+    pub(crate) outline: Outline,
+    pub(crate) loops: Loops,
+    pub(crate) clocks: Clocks,
+}
+
+/// The events of a path, without expiries, wake-ups and `when` rules.
+#[derive(Debug)]
+pub(crate) struct Outline(pub(crate) Vec<Entry>);
+
+#[derive(Clone, Debug)]
+pub(crate) struct Entry {
+    pub(crate) event: Event,
+    /// The hash of the code that it must run. That tells a grant from a refusal, or a reply from a timeout.
+    pub(crate) code: Option<u64>,
+}
+
+/// Which loops are accelerated. Each level includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) enum Loops {
+    None,
+    WithoutWaits,
+    WithoutFaults,
+    All,
+}
+
+/// The choices that turn a path of the automaton into an execution.
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+pub(crate) struct Clocks {
+    pub(crate) rates: Vec<Rate>,
+    /// Whether a timer that expires after a forward jump does so at the instant of the jump.
+    pub(crate) jumps_expire: bool,
+}
