@@ -76,6 +76,7 @@ fn only_adapters_use_the_released_result_types() {
             || is_in(&["src/search", "src/compat.rs", "src/lib.rs"]);
         let is_released = match word {
             "Job" | "PassCriterion" | "check_of" | "checks_of" | "compat" => true,
+            "carrier" => !is_in(&["src/schedule/execution.rs"]),
             // These have types of their own with the same names.
             "Run" => !is_in(&["src/cli/mod.rs", "src/cli/run.rs"]),
             "Case" => !is_in(&JUNIT_WRITERS),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
 use fencepost_search::{Limit, Statistics, Undecided, Verdict};
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
+use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
 
@@ -265,19 +265,14 @@ impl PropertyResult {
         &self.search.query.model
     }
 
-    /// The property under which a trace marks the violation. Never print its name.
-    pub(crate) fn marker(&self) -> Property {
-        self.search.query.carrier(self.id)
+    /// Its key in searches and traces.
+    pub(crate) fn check(&self) -> CheckId {
+        self.search.query.check(self.id)
     }
 
     /// The replayed counterexample or example, if there is one.
     pub(crate) fn trace(&self) -> Option<Trace> {
-        let found = self.verdict.counterexample()?;
-        if self.id.is_leak(&self.model().program) {
-            let query = Query::new(self.model().select(self.id)?, vec![self.id]);
-            return Some(Search::new(query, Default::default()).trace(found));
-        }
-        Some(self.search.trace(found))
+        Some(self.search.trace(self.verdict.counterexample()?))
     }
 
     /// Whether it would fail the check, but the format of the model file is too old for that.

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use fencepost_loader::Source;
 use fencepost_search::{Counterexample, Verdict};
 use fencepost_semantics::interpreter::{Event, Product, ProductState};
-use fencepost_semantics::property::{Property, PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyId, PropertyInfo, PropertySet};
 use fencepost_trace::Trace;
 use fencepost_trace::details::StepDetails;
 use fencepost_trace::escape::json_in_html;
@@ -65,7 +65,7 @@ pub(super) struct Entry {
     trace: Option<Arc<Trace>>,
     /// The property under which that search marks the violation.
     #[serde(skip)]
-    marker: Option<Property>,
+    check: CheckId,
 }
 
 /// A verdict to show.
@@ -101,7 +101,7 @@ impl Content {
             let can_follow = content.findings[first..]
                 .iter()
                 .all(|it| it.path.is_some() == it.trace.is_some());
-            if can_follow && product.asked.iter().any(|it| !it.is_about_loops()) {
+            if can_follow && product.asked.checks().iter().any(|it| !it.is_liveness()) {
                 content.observers.push(product.clone());
             }
         }
@@ -176,7 +176,7 @@ impl Content {
     pub(super) fn diagram(&self, trace: &Arc<Trace>) -> Diagram {
         let mut findings = self.findings.iter();
         let own = findings.find(|it| it.trace.as_ref().is_some_and(|it| Arc::ptr_eq(it, trace)));
-        Diagram::of(trace, own.and_then(|it| it.marker), "")
+        Diagram::of(trace, own.map(|it| it.check), "")
     }
 
     /// The code and data of an action's last step; empty if it has no steps.
@@ -214,9 +214,11 @@ impl Content {
                     product,
                     product
                         .asked
+                        .checks()
                         .iter()
-                        .filter(|it| !it.is_about_loops())
-                        .collect(),
+                        .filter(|it| !it.is_liveness())
+                        .collect::<CheckSet>()
+                        .into(),
                 )
             })
     }
@@ -254,6 +256,7 @@ impl Content {
 
 fn resolve(product: &Product, properties: PropertySet) -> impl Iterator<Item = PropertyInfo<'_>> {
     properties
+        .checks()
         .iter()
         .map(|it| PropertyInfo::of(&product.world.program, it))
 }
@@ -294,8 +297,7 @@ impl Entry {
             explanation: finding.explanation.clone(),
             path,
             trace,
-            marker: (searched.asked.iter())
-                .find(|it| PropertyInfo::of(&searched.world.program, *it).id == finding.id),
+            check: CheckId::of(&searched.world.program, finding.id),
         }
     }
 }

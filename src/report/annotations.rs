@@ -6,7 +6,7 @@ use fencepost_oracle::Witness;
 use fencepost_search::{Undecided, Verdict};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{CheckId, Property};
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
@@ -132,19 +132,19 @@ fn site(program: &Program, cutoff: Cutoff) -> Option<(CodeId, Pc, LockId)> {
 }
 
 /// What to write if a counterexample only shows that the model has not stated its intent. Has no full stop.
-pub(super) fn advice(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+pub(super) fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     shared_hold(model, trace, property)
         .or_else(|| missing_mark(model, trace, property))
         .or_else(|| of_witness(model, trace, property))
 }
 
-fn witness(program: &Program, trace: &Trace, property: Property) -> Option<Witness> {
+fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
     let events = trace.steps.iter().map(|it| it.event.clone());
     fencepost_oracle::witness(program, property, events.collect(), trace.loop_from).ok()
 }
 
 /// For a violation that is none if threads share their holds and do not nest them.
-fn shared_hold(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     let program = &model.program;
     program.annotations().contenders.first_key_value()?;
     witness(program, trace, property)?;
@@ -181,12 +181,12 @@ fn shared_hold(model: &Model, trace: &Trace, property: Property) -> Option<Strin
     Some(Vec::from_iter(nests.into_iter().chain(shares)).join(". "))
 }
 
-fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or leave `work-done` out of `require`";
     let program = &model.program;
-    if !property.is_about_loops()
-        && property != Property::LostUpdate
-        && property != Property::FalseRejection
+    if !property.is_liveness()
+        && property != Property::LostUpdate.into()
+        && property != Property::FalseRejection.into()
     {
         return None;
     }
@@ -195,7 +195,7 @@ fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String
         .iter()
         .flat_map(|it| &trace.steps[*it..])
         .flat_map(|it| &it.seen);
-    match witness(trace.program(), trace, property)? {
+    match witness(program, trace, property)? {
         Witness::LeakedMinorities(_) => Some(
             "Release at all servers after a failed attempt too, or let the leases expire"
                 .to_owned(),
@@ -224,7 +224,7 @@ fn of_witness(model: &Model, trace: &Trace, property: Property) -> Option<String
 }
 
 /// For a lasso with a holder that no mark makes healthy, where that holder stays. Has no full stop.
-fn missing_mark(model: &Model, trace: &Trace, property: Property) -> Option<String> {
+fn missing_mark(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     let program = &model.program;
     let places = fencepost_trace::explanation::unmarked_holders(trace, property)
         .into_iter()
@@ -261,9 +261,9 @@ pub(super) fn of_row(row: &PropertyResult) -> Option<String> {
     match row.verdict {
         Verdict::Unknown(_) => obstacle(row),
         _ if row.id == Property::ForeignRelease.into() => {
-            shared_hold(row.model(), &row.trace()?, row.marker()).or_else(|| late_release(row))
+            shared_hold(row.model(), &row.trace()?, row.check()).or_else(|| late_release(row))
         }
-        _ => advice(row.model(), &row.trace()?, row.marker()),
+        _ => advice(row.model(), &row.trace()?, row.check()),
     }
 }
 

@@ -30,7 +30,7 @@ impl<'a> Replayed<'a> {
 
     /// The timeline, with the line numbers of the model file. With `verbose`, it has every step in detail.
     pub(crate) fn timeline(&self, style: timeline::Style, verbose: bool) -> String {
-        view(self.row, verbose).draw(&self.trace, self.row.marker(), style)
+        view(self.row, verbose).draw(&self.trace, self.row.check(), style)
     }
 
     /// A prose explanation of the violation.

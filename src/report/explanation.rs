@@ -1,7 +1,7 @@
 //! A trace's explanation, with the source location of a user property's condition or of a missing annotation.
 
 use fencepost_loader::Model;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 use fencepost_trace::Trace;
 use fencepost_trace::escape::printable;
 use fencepost_trace::explanation::Explanation;
@@ -11,7 +11,7 @@ use super::annotations::advice;
 use super::options::wrapped;
 use crate::check::PropertyResult;
 
-fn of(model: &Model, file: &str, trace: &Trace, property: Property) -> Explanation {
+fn of(model: &Model, file: &str, trace: &Trace, property: CheckId) -> Explanation {
     let view = View {
         sources: &model.sources,
         file,
@@ -26,18 +26,18 @@ fn of(model: &Model, file: &str, trace: &Trace, property: Property) -> Explanati
 }
 
 /// The cause and the notes in one paragraph. `file` is the origin of the model file.
-pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: Property) -> String {
+pub(crate) fn explain(model: &Model, file: &str, trace: &Trace, property: CheckId) -> String {
     of(model, file, trace, property).paragraph()
 }
 
 /// [`explain`] for the counterexample of a row.
 pub(crate) fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
-    explain(row.model(), &row.plan.origin, trace, row.marker())
+    explain(row.model(), &row.plan.origin, trace, row.check())
 }
 
 /// The cause above a timeline, and the notes below it.
 pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> String {
-    let explanation = of(row.model(), &row.plan.origin, trace, row.marker());
+    let explanation = of(row.model(), &row.plan.origin, trace, row.check());
     let text = format!("{}\n\n{timeline}", wrapped(&explanation.cause, "", ""));
     match &explanation.notes[..] {
         [] => text,

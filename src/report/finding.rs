@@ -15,7 +15,7 @@ use crate::report::explanation::{around, explain_row};
 /// The cause and the timeline, without commands.
 pub(super) fn narrative(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
-    let drawing = view(row, false).draw(&trace, row.marker(), timeline::Style::default());
+    let drawing = view(row, false).draw(&trace, row.check(), timeline::Style::default());
     Some(around(&drawing, row, &trace))
 }
 

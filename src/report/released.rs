@@ -237,7 +237,7 @@ impl<'a> Case<'a> {
             &self.run.job.model,
             &self.run.job.origin,
             &self.trace,
-            self.row.property,
+            self.row.property.into(),
         )
     }
 

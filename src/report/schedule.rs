@@ -127,9 +127,13 @@ fn drawing(
     };
     let others: Vec<_> = others
         .iter()
-        .map(|it| (&it.trace, it.violations()))
+        .map(|it| (&it.trace, it.violated_checks()))
         .collect();
-    view.draw_replays((&execution.trace, execution.violations()), &others, style)
+    view.draw_replays(
+        (&execution.trace, execution.violated_checks()),
+        &others,
+        style,
+    )
 }
 
 fn verdicts(execution: &Execution, options: &ReportOptions) -> String {
@@ -209,7 +213,7 @@ fn story(
     };
     let first = properties.first().copied();
     let story = first.map_or(String::new(), |first| {
-        explain(&execution.model, file, &execution.trace, first)
+        explain(&execution.model, file, &execution.trace, first.into())
     });
     let advice = first
         .and_then(|first| advice(first, execution.model.fencing()?))

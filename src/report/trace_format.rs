@@ -86,11 +86,11 @@ pub(crate) fn draw(
     let trace = &case.trace;
     Ok(match format {
         TraceFormat::Timeline => text(case, invocation),
-        TraceFormat::Svg => svg::Diagram::of(trace, Some(case.row.marker()), "").svg,
+        TraceFormat::Svg => svg::Diagram::of(trace, Some(case.row.check()), "").svg,
         TraceFormat::Html => {
             super::html::page::render(std::slice::from_ref(case.check), invocation)?
         }
-        TraceFormat::Mermaid => mermaid::draw(trace, case.row.marker()),
+        TraceFormat::Mermaid => mermaid::draw(trace, case.row.check()),
         TraceFormat::Itf => itf::draw(trace, &metadata(case.row, trace, invocation)),
         TraceFormat::Json => json::draw_with_parameters(
             trace,

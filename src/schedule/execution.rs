@@ -5,7 +5,9 @@ use std::sync::Arc;
 use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
-use fencepost_semantics::property::{CheckSet, Property, PropertyId, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{
+    CheckSet, Property, PropertyId, PropertyInfo, PropertySet, carrier,
+};
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
 use super::{Obstacle, Plan, execute};
@@ -80,6 +82,10 @@ impl Execution {
         })
     }
 
+    pub(crate) fn violated_checks(&self) -> CheckSet {
+        carrier::resolve_all(&self.model.program, self.violations())
+    }
+
     pub(crate) fn info(&self, property: Property) -> PropertyInfo<'_> {
         PropertyInfo::of(&self.model.program, property)
     }
@@ -144,8 +150,13 @@ impl Execution {
     fn violating_loop(&self, property: Property) -> Option<u64> {
         let from = self.trace.loop_from.filter(|_| property.is_about_loops())?;
         let events = self.trace.steps.iter().map(|it| it.event.clone());
-        fencepost_oracle::witness(&self.model.program, property, events.collect(), Some(from))
-            .ok()?;
+        fencepost_oracle::witness(
+            &self.model.program,
+            carrier::resolve(&self.model.program, property),
+            events.collect(),
+            Some(from),
+        )
+        .ok()?;
         Some(self.trace.steps[from].tick)
     }
 

@@ -23,6 +23,12 @@ fn assert_check(model: &str, arguments: &[&str], code: i32, phrase: &str) -> Str
 }
 
 #[test]
+fn a_violation_fails_an_older_file_if_the_assumed_annotations_decide_nothing() {
+    let model = model("cli/older/two-writes-of-two-replicas");
+    assert_check(&model, &[], 1, "FAILED (violated: lost-update)");
+}
+
+#[test]
 fn a_finding_that_may_be_intended_only_warns_in_format_4() {
     for (name, code, phrase) in [
         ("waiters-give-up", 1, "leaked-lock violated"),

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use fencepost_language::document::wording::counted;
 use fencepost_language::program::{ClientId, ServiceId};
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{CheckId, carrier};
 
 use super::narrate::network::Delivery;
 use super::rounding::Rounding;
@@ -17,7 +17,8 @@ use super::{Trace, clocks, phrase, time};
 
 /// The diagram, with the violation of `property` highlighted.
 #[must_use]
-pub fn draw(trace: &Trace, property: Property) -> String {
+pub fn draw(trace: &Trace, property: impl Into<CheckId>) -> String {
+    let property = carrier::resolve(trace.program(), property);
     let mut diagram = Diagram {
         trace,
         text: "sequenceDiagram\n".to_string(),
@@ -50,7 +51,7 @@ struct Diagram<'a> {
 }
 
 impl Diagram<'_> {
-    fn title(&mut self, property: Property) {
+    fn title(&mut self, property: CheckId) {
         let steps = counted(self.trace.steps.len(), "step");
         let faults = self.trace.faults();
         self.put(&format!(

@@ -8,7 +8,7 @@ use fencepost_language::program::{
     ThreadId,
 };
 use fencepost_semantics::interpreter::{Event, Observation};
-use fencepost_semantics::property::{Property, PropertyInfo};
+use fencepost_semantics::property::{CheckId, PropertyInfo, carrier};
 
 use super::{DataValue, Frame, Grant, LeaseEnd, LeaseInterval, Step, Trace, time, variables};
 
@@ -139,14 +139,15 @@ impl Trace {
 
     /// The position of the first step that violates the property.
     #[must_use]
-    pub fn violation(&self, property: Property) -> Option<usize> {
+    pub fn violation(&self, property: impl Into<CheckId>) -> Option<usize> {
+        let property = carrier::resolve(self.program(), property);
         self.steps
             .iter()
-            .position(|step| step.violated.contains(property))
+            .position(|step| step.violated.checks().contains(property))
     }
 
     /// The number of steps up to the first violation of a safety property; otherwise all.
-    pub(crate) fn length_until(&self, property: Property) -> usize {
+    pub(crate) fn length_until(&self, property: CheckId) -> usize {
         self.violation(property)
             .map_or(self.steps.len(), |it| it + 1)
     }
@@ -402,7 +403,7 @@ impl Trace {
 
     /// The name under which this trace shows a property.
     #[must_use]
-    pub fn property_name(&self, property: Property) -> &'static str {
+    pub fn property_name(&self, property: impl Into<CheckId>) -> &'static str {
         PropertyInfo::of(self.program(), property).name()
     }
 

@@ -163,6 +163,7 @@ fn violations_line(
     let names: Vec<_> = now
         .node
         .violated
+        .checks()
         .iter()
         .map(|it| PropertyInfo::of(trace.program(), it))
         .filter(kind)

@@ -74,6 +74,7 @@ pub fn steps(trace: &Trace) -> Vec<StepView> {
             .map_or(String::new(), |value| trace.show(value)),
         violated: step
             .violated
+            .checks()
             .iter()
             .map(|it| trace.property_name(it))
             .collect(),

@@ -1,24 +1,20 @@
 //! Asks the oracle why a trace violates a property.
 
 use fencepost_oracle::Witness;
-use fencepost_semantics::property::{Property, carrier};
+use fencepost_semantics::property::CheckId;
 
 use crate::Trace;
 
 /// The oracle's witness of the first violation.
-pub(crate) fn witness(trace: &Trace, property: Property) -> Result<Witness, String> {
+pub(crate) fn witness(trace: &Trace, property: CheckId) -> Result<Witness, String> {
     let events = trace.steps[..trace.length_until(property)]
         .iter()
         .map(|it| it.event.clone());
     let loop_from = trace
         .loop_from
         .filter(|_| trace.violation(property).is_none());
-    let witness = fencepost_oracle::witness(
-        trace.program(),
-        carrier::resolve(trace.program(), property),
-        events.collect(),
-        loop_from,
-    )?;
+    let witness =
+        fencepost_oracle::witness(trace.program(), property, events.collect(), loop_from)?;
     match witness
         .steps()
         .last()

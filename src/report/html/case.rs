@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use fencepost_semantics::property::CheckSet;
 use fencepost_trace::escape::markup;
 use fencepost_trace::rounding::Rounding;
 use fencepost_trace::svg::Diagram;
@@ -70,7 +71,7 @@ fn drawing(case: &Replayed<'_>, diagram: &Diagram) -> String {
     } else {
         ""
     };
-    let marked = [case.row.marker()].into_iter().collect();
+    let marked = CheckSet::from_iter([case.row.check()]).into();
     let text = timeline::draw_marked(&case.trace, marked, timeline::Style::default());
     format!(
         "<div class=\"drawing{tall}\" tabindex=\"0\" role=\"region\" aria-label=\"Timeline\">{}</div>\n\

@@ -35,7 +35,7 @@ impl<'a> Moves<'a> {
     pub(super) fn of(case: &Replayed<'_>, id: &'a str, diagram: &Diagram) -> Moves<'a> {
         let (trace, episodes) = (&case.trace, case.trace.episodes());
         let violation = trace
-            .violation(case.row.marker())
+            .violation(case.row.check())
             .unwrap_or(trace.steps.len());
         let (end, name) = (trace.steps.len(), case.row.name());
         let rounding = Rounding::of(trace);
@@ -94,11 +94,11 @@ fn labels(
     case: &Replayed<'_>,
     violated: PropertySet,
 ) -> impl Iterator<Item = (&'static str, String)> {
-    violated.iter().map(
-        |property| match PropertyInfo::of(case.trace.program(), property) {
+    violated.checks().iter().map(|property| {
+        match PropertyInfo::of(case.trace.program(), property) {
             it if it.is_goal() => ("note", format!("reaches {}", it.id)),
             it if it.has_examples() => ("note", format!("note: {}", it.id)),
             it => ("violation", format!("violates {}", it.id)),
-        },
-    )
+        }
+    })
 }

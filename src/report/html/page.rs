@@ -37,7 +37,7 @@ pub fn render(checks: &[CheckResult], invocation: &Invocation) -> serde_json::Re
         for row in check.rows_by_weight() {
             if let Some(case) = Replayed::of(check, row) {
                 let id = &ids[&row.id];
-                let diagram = Diagram::of(&case.trace, Some(row.marker()), &format!("-{id}"));
+                let diagram = Diagram::of(&case.trace, Some(row.check()), &format!("-{id}"));
                 cases += &case::section(&case, id, &diagram, invocation);
                 moves.push(Moves::of(&case, id, &diagram));
             }

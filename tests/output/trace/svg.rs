@@ -137,7 +137,7 @@ fn a_message_that_has_not_arrived_is_drawn_and_listed() {
 fn steps_on_which_the_violation_does_not_depend_are_grey() {
     let model = of_catalogue("writer-beside-a-reader", "reported", &[]);
     let trace = violation(&model, Property::GrantOverlap);
-    let sliced = svg::Diagram::of(&trace, Some(Property::GrantOverlap), "").svg;
+    let sliced = svg::Diagram::of(&trace, Some(Property::GrantOverlap.into()), "").svg;
     // A grey row has no bold subject.
     assert!(sliced.contains(">A: reads "), "{sliced}");
     assert!(sliced.contains(">B:</tspan> "), "{sliced}");

@@ -11,7 +11,7 @@ use super::automaton::{Automaton, INITIAL};
 use super::edge::{EdgeId, LocationId};
 use super::times::{Constraint, Constraints};
 use super::witness::{self, Witness};
-use crate::hints::{Origin, Sketch};
+use crate::hints::Sketch;
 
 impl Sketch {
     /// Takes the sketch from a counterexample to a built-in property.

@@ -18,7 +18,7 @@ mod waiting;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{CheckId, Property, carrier};
 
 use crate::Trace;
 use crate::rounding::Rounding;
@@ -43,7 +43,7 @@ pub struct Explanation {
 impl Explanation {
     /// Quotes the model's code if the view has its sources.
     #[must_use]
-    pub fn of(trace: &Trace, property: Property, view: View<'_>) -> Explanation {
+    pub fn of(trace: &Trace, property: CheckId, view: View<'_>) -> Explanation {
         let name = trace.property_name(property);
         let without_cause = |cause| Explanation {
             cause,
@@ -103,13 +103,14 @@ impl Explanation {
 /// Explains in one paragraph why the trace violates the property.
 #[must_use]
 pub fn explain(trace: &Trace, property: Property) -> String {
+    let property = carrier::resolve(trace.program(), property);
     Explanation::of(trace, property, View::default()).paragraph()
 }
 
 /// In a counterexample to progress, the threads of the holders that lack only a mark, each with the instruction at
 /// which it stays or the last one of the loop that it repeats.
 #[must_use]
-pub fn unmarked_holders(trace: &Trace, property: Property) -> Vec<(ThreadId, Pc)> {
+pub fn unmarked_holders(trace: &Trace, property: CheckId) -> Vec<(ThreadId, Pc)> {
     match trace.loop_from.and_then(|_| witness(trace, property).ok()) {
         Some(Witness::StuckLock(it) | Witness::LeakedLock(it) | Witness::NoWorkDone(it)) => {
             it.unmarked

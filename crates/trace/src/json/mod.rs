@@ -67,7 +67,8 @@ fn document(
                 .collect(),
         }
     });
-    let witness = Property::from_name(metadata.property).and_then(|it| witness(trace, it).ok());
+    let witness =
+        Property::from_name(metadata.property).and_then(|it| witness(trace, it.into()).ok());
     let document = Document {
         format: FORMAT,
         fencepost: env!("CARGO_PKG_VERSION"),

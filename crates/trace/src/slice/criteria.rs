@@ -7,7 +7,7 @@ use fencepost_language::program::{ClientId, ThreadId};
 use fencepost_oracle::{Claim, Witness};
 use fencepost_semantics::interpreter::journal::{Location, Scope};
 use fencepost_semantics::interpreter::{Event, Evidence, Observation};
-use fencepost_semantics::property::{Property, belief_change};
+use fencepost_semantics::property::{CheckId, belief_change};
 
 use crate::narrate::Narration;
 use crate::{Step, Trace, queries};
@@ -49,7 +49,7 @@ impl Criteria {
         }
     }
 
-    pub(crate) fn of_witness(trace: &Trace, property: Property, witness: &Witness) -> Criteria {
+    pub(crate) fn of_witness(trace: &Trace, property: CheckId, witness: &Witness) -> Criteria {
         let (program, length) = (trace.program(), trace.length_until(property));
         let mut criteria = Criteria::new(trace, length, witness.steps());
         criteria.witness.extend(trace.violation(property));

@@ -11,7 +11,7 @@ mod races;
 use std::collections::{BTreeSet, VecDeque};
 
 use fencepost_semantics::interpreter::journal::Location;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use crate::Trace;
 use crate::changes;
@@ -42,7 +42,7 @@ pub(crate) struct Slice {
 
 impl Slice {
     /// `None` if the trace is not confirmed to violate the property.
-    pub(crate) fn of(trace: &Trace, property: Property) -> Option<Slice> {
+    pub(crate) fn of(trace: &Trace, property: CheckId) -> Option<Slice> {
         let criteria = match trace.evidence() {
             Some(evidence) => Criteria::of_condition(trace, &evidence),
             None => {

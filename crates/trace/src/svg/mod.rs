@@ -20,7 +20,7 @@ mod spans;
 
 use std::ops::Range;
 
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::Trace;
 use scene::Scene;
@@ -42,7 +42,7 @@ impl Diagram {
     /// Draws the trace. If it is a counterexample to `violated`, the steps on which that does not depend
     /// are grey. `id` must be unique among the diagrams on a page.
     #[must_use]
-    pub fn of(trace: &Trace, violated: Option<Property>, id: &str) -> Diagram {
+    pub fn of(trace: &Trace, violated: Option<CheckId>, id: &str) -> Diagram {
         let scene = Scene::new(trace, violated);
         Diagram {
             svg: scene.paint(id),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::property::{Property, PropertyInfo};
+use fencepost_semantics::property::{CheckId, PropertyInfo};
 
 use super::paint::{Canvas, Colour, LINE, MARGIN, lines_height};
 use crate::losses::LossRuns;
@@ -53,13 +53,10 @@ pub(super) struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    pub(super) fn of(trace: &'a Trace, violated: Option<Property>) -> Rows<'a> {
+    pub(super) fn of(trace: &'a Trace, violated: Option<CheckId>) -> Rows<'a> {
         let (lines, slice) = match violated {
             Some(property) => timeline::lines_and_slice(trace, property),
-            None => (
-                timeline::lines(trace, Property::ALL.into_iter().collect()),
-                None,
-            ),
+            None => (timeline::lines(trace, trace.model.asked.checks()), None),
         };
         let (mut all, mut remarks) = (Vec::new(), Vec::new());
         let rounding = Rounding::of(trace);
@@ -159,7 +156,7 @@ impl<'a> Rows<'a> {
             texts.iter_mut().for_each(|it| it.style = TextStyle::Idle);
         }
         if row.is_marked {
-            let violated = self.trace.steps[row.position].violated.iter();
+            let violated = self.trace.steps[row.position].violated.checks().iter();
             texts.extend(violated.map(|it| Text::verdict(PropertyInfo::of(program, it))));
         }
         if !skewed.is_empty() && !self.is_folded(index) && self.time_label(index).is_some() {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fencepost_language::document::wording::counted;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::CheckId;
 
 use super::elements::{Actor, Fate};
 use super::figures::{Arrow, Figures};
@@ -29,7 +29,7 @@ pub(super) struct Scene<'a> {
 }
 
 impl<'a> Scene<'a> {
-    pub(super) fn new(trace: &'a Trace, violated: Option<Property>) -> Scene<'a> {
+    pub(super) fn new(trace: &'a Trace, violated: Option<CheckId>) -> Scene<'a> {
         let rows = Rows::of(trace, violated);
         let figures = Figures::of(&rows);
         let times = (0..rows.all.len()).filter_map(|it| rows.time_label(it));

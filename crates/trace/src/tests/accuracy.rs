@@ -67,9 +67,9 @@ fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
 pub(super) fn check(trace: &Trace, property: Property) {
     let (explanation, lines) = (
         explain(trace, property),
-        timeline::lines(trace, trace.model.asked),
+        timeline::lines(trace, trace.model.asked.checks()),
     );
-    let cause = Explanation::of(trace, property, timeline::View::default()).cause;
+    let cause = Explanation::of(trace, property.into(), timeline::View::default()).cause;
     assert!(cause.split(' ').count() <= MAX_WORDS, "{cause}");
     assert_observed(trace, &cause);
     let losses = LossRuns::of(trace);
@@ -97,7 +97,7 @@ pub(super) fn check(trace: &Trace, property: Property) {
             assert_shown(position, &[fault_word(trace.program(), step)]);
         }
     }
-    for (position, words) in witness_words(&witness(trace, property).expect(&explanation)) {
+    for (position, words) in witness_words(&witness(trace, property.into()).expect(&explanation)) {
         assert_shown(position, words);
     }
 }
@@ -199,9 +199,9 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
                 continue;
             };
             let trace = trace.until(position);
-            let shown = Slice::of(&trace, property).unwrap().shown(&trace);
+            let shown = Slice::of(&trace, property.into()).unwrap().shown(&trace);
             let faults = (0..=position).filter(|it| trace.steps[*it].faults > 0);
-            let mut needed = faults.chain(witness(&trace, property).unwrap().steps());
+            let mut needed = faults.chain(witness(&trace, property.into()).unwrap().steps());
             assert!(
                 needed.all(|it| shown.contains(&it)),
                 "{}",
@@ -212,7 +212,7 @@ fn a_slice_has_every_fault_and_witness_and_folds_other_steps() {
                     verbose,
                     ..Default::default()
                 }
-                .draw(&trace, property, Default::default())
+                .draw(&trace, property.into(), Default::default())
             };
             folded += usize::from(draw(false).contains("\nFolded"));
             assert!(!draw(true).contains("\nFolded"));

@@ -14,7 +14,7 @@ mod timed;
 use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_loader::Source;
-use fencepost_semantics::property::{Property, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertySet, carrier};
 
 use super::rounding::Rounding;
 use super::wrap::fill;
@@ -61,19 +61,19 @@ pub struct View<'a> {
 /// Renders the steps on which the violation depends, followed by the lease table and optionally a legend.
 #[must_use]
 pub fn draw(trace: &Trace, property: Property, style: Style) -> String {
-    View::default().draw(trace, property, style)
+    View::default().draw(trace, carrier::resolve(trace.program(), property), style)
 }
 
 /// Like [`draw`], with all steps, marking the violations of several properties.
 #[must_use]
 pub fn draw_marked(trace: &Trace, marked: PropertySet, style: Style) -> String {
-    View::default().draw_marked(trace, marked, style)
+    View::default().draw_marked(trace, carrier::resolve_all(trace.program(), marked), style)
 }
 
 impl View<'_> {
     /// [`draw`] in this view.
     #[must_use]
-    pub fn draw(&self, trace: &Trace, property: Property, style: Style) -> String {
+    pub fn draw(&self, trace: &Trace, property: CheckId, style: Style) -> String {
         self.render(
             &Selection::of_violation(trace, property, !self.verbose),
             style,
@@ -82,7 +82,7 @@ impl View<'_> {
 
     /// [`draw_marked`] in this view.
     #[must_use]
-    pub fn draw_marked(&self, trace: &Trace, marked: PropertySet, style: Style) -> String {
+    pub fn draw_marked(&self, trace: &Trace, marked: CheckSet, style: Style) -> String {
         self.render(&Selection::all(trace, marked), style)
     }
 
@@ -90,8 +90,8 @@ impl View<'_> {
     #[must_use]
     pub fn draw_replays(
         &self,
-        first: (&Trace, PropertySet),
-        others: &[(&Trace, PropertySet)],
+        first: (&Trace, CheckSet),
+        others: &[(&Trace, CheckSet)],
         style: Style,
     ) -> String {
         self.render(
@@ -152,14 +152,14 @@ impl View<'_> {
 }
 
 /// The lines of the table of all steps, with the violations of `marked` marked.
-pub(crate) fn lines(trace: &Trace, marked: PropertySet) -> Vec<Line> {
+pub(crate) fn lines(trace: &Trace, marked: CheckSet) -> Vec<Line> {
     selected_lines(&Selection::all(trace, marked))
 }
 
 /// The lines of all steps with all violations, and the steps on which that of `property` depends.
 pub(crate) fn lines_and_slice(
     trace: &Trace,
-    property: Property,
+    property: CheckId,
 ) -> (Vec<Line>, Option<BTreeSet<usize>>) {
     let selection = Selection::unfolded(trace, property);
     (selected_lines(&selection), selection.into_slice())

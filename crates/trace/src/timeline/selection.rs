@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use fencepost_semantics::property::{Property, PropertyInfo, PropertySet};
+use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
 
 use super::cell::{Cell, NBSP, TextStyle, non_breaking};
 use super::row::Row;
@@ -21,7 +21,7 @@ const SHORT_TRACE: usize = 24;
 pub(super) struct Selection<'a> {
     pub trace: &'a Trace,
     /// The properties whose violations are marked, each set with the replay of the path that monitors it.
-    marked: Vec<(&'a Trace, PropertySet)>,
+    marked: Vec<(&'a Trace, CheckSet)>,
     slice: Option<Slice>,
     /// The slices of further violations, which only add their assignments.
     other_slices: Vec<(&'a Trace, Slice)>,
@@ -31,22 +31,22 @@ pub(super) struct Selection<'a> {
 }
 
 impl<'a> Selection<'a> {
-    pub(super) fn all(trace: &'a Trace, marked: PropertySet) -> Selection<'a> {
+    pub(super) fn all(trace: &'a Trace, marked: CheckSet) -> Selection<'a> {
         Selection::of_replays(trace, vec![(trace, marked)])
     }
 
     /// All steps, with the marks and assignments of the violations in several replays of them.
     pub(super) fn of_replays(
         trace: &'a Trace,
-        marked: Vec<(&'a Trace, PropertySet)>,
+        marked: Vec<(&'a Trace, CheckSet)>,
     ) -> Selection<'a> {
         let mut other_slices = Vec::new();
         for &(trace, properties) in &marked {
-            let can_be_violated = |it: &Property| {
+            let can_be_violated = |it: &CheckId| {
                 trace.violation(*it).is_some()
-                    || it.is_about_loops()
+                    || it.is_liveness()
                         && trace.loop_from.is_some()
-                        && trace.model.asked.contains(*it)
+                        && trace.model.asked.checks().contains(*it)
             };
             let violated = properties.iter().filter(can_be_violated);
             other_slices.extend(violated.filter_map(|it| Some((trace, Slice::of(trace, it)?))));
@@ -62,7 +62,7 @@ impl<'a> Selection<'a> {
     }
 
     /// Shows the variables on which the violation depends and, if it `folds`, only those steps.
-    pub(super) fn of_violation(trace: &'a Trace, property: Property, folds: bool) -> Selection<'a> {
+    pub(super) fn of_violation(trace: &'a Trace, property: CheckId, folds: bool) -> Selection<'a> {
         let slice = Slice::of(trace, property);
         // The steps after a violation cannot be judged by it.
         let later = trace.length_until(property)..trace.steps.len();
@@ -83,9 +83,9 @@ impl<'a> Selection<'a> {
     }
 
     /// Like [`Selection::of_violation`] without folding, but marks every violation.
-    pub(super) fn unfolded(trace: &'a Trace, property: Property) -> Selection<'a> {
+    pub(super) fn unfolded(trace: &'a Trace, property: CheckId) -> Selection<'a> {
         Selection {
-            marked: vec![(trace, Property::ALL.into_iter().collect())],
+            marked: vec![(trace, trace.model.asked.checks())],
             ..Selection::of_violation(trace, property, false)
         }
     }
@@ -133,7 +133,7 @@ impl<'a> Selection<'a> {
             row.act(client, &text, TextStyle::Plain);
         }
         for (trace, marked) in &self.marked {
-            for property in trace.steps[position].violated.iter() {
+            for property in trace.steps[position].violated.checks().iter() {
                 if marked.contains(property) {
                     mark(trace, &mut row, property);
                 }
@@ -167,7 +167,7 @@ impl<'a> Selection<'a> {
     }
 }
 
-fn mark(trace: &Trace, row: &mut Row, property: Property) {
+fn mark(trace: &Trace, row: &mut Row, property: CheckId) {
     let info = PropertyInfo::of(trace.program(), property);
     // A built-in property is named after its violation, and any other after what should be true.
     let text = match info.id.built_in() {
