@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use fencepost_search::Counterexample;
-use fencepost_semantics::property::Property;
+use fencepost_semantics::property::{Property, carrier};
 use fencepost_trace::{Metadata, Trace};
 
 use super::case::metadata;
@@ -237,7 +237,7 @@ impl<'a> Case<'a> {
             &self.run.job.model,
             &self.run.job.origin,
             &self.trace,
-            self.row.property.into(),
+            carrier::resolve(self.trace.program(), self.row.property),
         )
     }
 

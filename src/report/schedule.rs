@@ -213,7 +213,12 @@ fn story(
     };
     let first = properties.first().copied();
     let story = first.map_or(String::new(), |first| {
-        explain(&execution.model, file, &execution.trace, first.into())
+        explain(
+            &execution.model,
+            file,
+            &execution.trace,
+            execution.check(first),
+        )
     });
     let advice = first
         .and_then(|first| advice(first, execution.model.fencing()?))

@@ -6,7 +6,7 @@ use fencepost_language::program::ClientId;
 use fencepost_loader::Model;
 use fencepost_semantics::interpreter::{Event, Observation, Product};
 use fencepost_semantics::property::{
-    CheckSet, Property, PropertyId, PropertyInfo, PropertySet, carrier,
+    CheckId, CheckSet, Property, PropertyId, PropertyInfo, PropertySet, carrier,
 };
 use fencepost_trace::{LeaseInterval, Step, Trace};
 
@@ -86,6 +86,11 @@ impl Execution {
         carrier::resolve_all(&self.model.program, self.violations())
     }
 
+    /// The key of a member of [`Execution::asked`].
+    pub(crate) fn check(&self, property: Property) -> CheckId {
+        carrier::resolve(&self.model.program, property)
+    }
+
     pub(crate) fn info(&self, property: Property) -> PropertyInfo<'_> {
         PropertyInfo::of(&self.model.program, property)
     }
@@ -152,7 +157,7 @@ impl Execution {
         let events = self.trace.steps.iter().map(|it| it.event.clone());
         fencepost_oracle::witness(
             &self.model.program,
-            carrier::resolve(&self.model.program, property),
+            self.check(property),
             events.collect(),
             Some(from),
         )

@@ -5,7 +5,7 @@ use fencepost::search::{Fast, Limits};
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::PropertyId;
 
-use crate::process::{check_text, shows, stderr, words};
+use crate::process::{check_text, run_in, shows, stderr, words};
 
 fn model(path: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/{path}.toml", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -419,4 +419,22 @@ fn a_variant_without_a_step_is_not_checked_with_a_silent_default() {
         0,
         "nothing sets `time.step`",
     );
+}
+
+#[test]
+fn a_replayed_leak_is_explained_as_a_leak() {
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(
+        directory.path().join("m.toml"),
+        model("soundness/waiters-give-up"),
+    )
+    .unwrap();
+    let save = "check m.toml --property leaked-lock --trace schedule --trace-out s.toml";
+    for command in [save, "run s.toml"] {
+        shows(
+            &run_in(&directory, command),
+            1,
+            &["without being a healthy holder"],
+        );
+    }
 }
