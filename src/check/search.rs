@@ -133,10 +133,13 @@ impl Query {
         limits: &Limits,
     ) -> Result<Search, Failure> {
         let Method::Refuting(hints) = &self.method else {
-            return self.confirmed(fencepost_search::check(engine, &self.keyed_task(), limits)?);
+            return self.confirmed(
+                fencepost_search::check(engine, &self.keyed_task(), limits)?,
+                limits,
+            );
         };
         let checked = fencepost_search::driver::refute(engine, &self.keyed_task(), hints, limits)?;
-        let mut search = self.confirmed(checked)?;
+        let mut search = self.confirmed(checked, limits)?;
         if search.found.limit().is_none() && !search.found.violations.is_empty() {
             let open = search.found.open();
             search
@@ -147,14 +150,15 @@ impl Query {
         Ok(search)
     }
 
-    fn confirmed(&self, checked: Checked) -> Result<Search, Failure> {
+    fn confirmed(&self, checked: Checked, limits: &Limits) -> Result<Search, Failure> {
         let Checked {
             mut program,
-            findings,
+            mut findings,
             earlier,
         } = checked;
-        for (property, Counterexample { choices, loop_from }) in &findings.violations {
-            let confirmed = fencepost_oracle::confirm(&program, *property, choices, *loop_from);
+        fencepost_search::confirm_in_time(&mut findings, limits, |property, found| {
+            let Counterexample { choices, loop_from } = found;
+            let confirmed = fencepost_oracle::confirm(&program, property, choices, *loop_from);
             confirmed.map_err(|why| Failure {
                 cause: Cause::World,
                 message: format!(
@@ -162,16 +166,17 @@ impl Query {
                     property.id(&program)
                 ),
                 choices: choices.clone(),
-            })?;
-        }
+            })
+        })?;
         if program.keyed_classes().next().is_some() {
             Arc::make_mut(&mut program).remove_counter_keys();
         }
         let mut query = self.clone();
         query.model.program = program;
+        // These are never dropped, because the last search may have a proof within smaller bounds.
         let earlier = earlier
             .into_iter()
-            .map(|it| self.confirmed(it).map(Arc::new));
+            .map(|it| self.confirmed(it, &Limits::default()).map(Arc::new));
         Ok(Search {
             earlier: earlier.collect::<Result<_, _>>()?,
             ..Search::new(query, findings)

@@ -8,6 +8,7 @@
 //! - The zone engine searches timed programs.
 
 mod cancel;
+mod confirmation;
 mod counterexample;
 pub mod driver;
 mod engine;
@@ -34,6 +35,7 @@ mod verdict;
 pub mod views;
 mod zones;
 
+pub use confirmation::confirm_in_time;
 pub use counterexample::Counterexample;
 pub use driver::{Checked, check};
 pub use engine::{Abort, Engine, Pass, Restart, Task, Until};

@@ -27,6 +27,9 @@ use crate::hints::{Clocks, Loops, Origin};
 /// The zones that the edits of one path may use.
 const BUDGET: usize = 60_000;
 
+/// A longer path is not shrunk. The budget would allow only a few edits, and listing them takes quadratic time.
+const MAX_EDGES: usize = 2_000;
+
 /// Executing a new edge counts as this many zones.
 const EDGE_COST: usize = 8;
 
@@ -95,6 +98,7 @@ pub(super) fn smallest(
     is_goal: IsGoal<'_>,
     build: Build<'_>,
 ) -> Option<Witness> {
+    (path.len() <= MAX_EDGES).then_some(())?;
     let original = Candidate::new(automaton, path, clocks.clone(), loops)?;
     [None, Some(build)].into_iter().find_map(|confirm| {
         let mut shrinker = Shrinker {
