@@ -34,9 +34,18 @@ def members(items: dict[Key, Item], owner: Export) -> Iterator[Export]:
         yield from members(items, member)
 
 
+def without_alias(items: dict[Key, Item], export: Export) -> Export:
+    """A type alias exports the members of its target."""
+    match items[export.key]["inner"]:
+        case {"type_alias": {"type": {"resolved_path": {"id": target}}}} if target in items:
+            return without_alias(items, export._replace(key=target))
+    return export
+
+
 def hidden_exports(items: dict[Key, Item]) -> set[str]:
     """Members are listed under one path of their owner: the documented one, or else the shortest."""
-    found = sorted(exports(items), key=lambda it: (it.is_hidden, len(it.path), it.path))
+    found = [without_alias(items, it) for it in exports(items)]
+    found.sort(key=lambda it: (it.is_hidden, len(it.path), it.path))
     owners = {it.key: it for it in reversed(found)}
     found += [member for owner in owners.values() for member in members(items, owner)]
     return {it.path for it in found if it.is_hidden}
