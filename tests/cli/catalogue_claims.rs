@@ -143,7 +143,8 @@ fn every_claim_agrees_with_the_verdict_that_its_variant_expects() {
             let is_limit = tolerated(claim, "").is_some();
             assert_eq!(is_limit, is_in("pauses", claim), "{claim}");
             if settings(claim).next().is_some() {
-                assert!(is_limit, "only limits are checked with settings: {claim}");
+                // No variant records this verdict. The next test checks the limits.
+                assert!(is_limit || holds(&row, claim, []) == is_proof, "{claim}");
                 continue;
             }
             let mut expectations = variant.expectations.iter();

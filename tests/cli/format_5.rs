@@ -429,7 +429,7 @@ fn a_replayed_leak_is_explained_as_a_leak() {
         model("soundness/waiters-give-up"),
     )
     .unwrap();
-    let save = "check m.toml --property leaked-lock --trace schedule --trace-out s.toml";
+    let save = "check m.toml --property leaked-lock --trace-format schedule --trace-out s.toml";
     for command in [save, "run s.toml"] {
         shows(
             &run_in(&directory, command),
