@@ -235,6 +235,46 @@ fn a_blocked_waiter_is_named_with_its_line() {
 }
 
 #[test]
+fn a_wait_that_is_too_long_and_a_timer_that_is_too_short_are_named() {
+    assert_shown(
+        "slow-renewal",
+        &["heart waits up to 11 s"],
+        &["A's heart is at `wait 11s`"],
+    );
+    assert_shown(
+        "short-lock-delay",
+        &["delay = 2 s left"],
+        &[
+            "`notify owner of lost within 5s`",
+            "`refuse if delay is running`",
+        ],
+    );
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn the_report_on_etcd_states_its_cause_within_80_lines() {
+    let output = fencepost(&[
+        "check",
+        "etcd-mutex",
+        "--variant",
+        "defaults",
+        "--property",
+        "lost-update",
+    ]);
+    let report = stdout(&output);
+    assert!(report.lines().count() <= 80, "{report}");
+    let (text, _) = parts(&report, &stderr(&output));
+    for fact in [
+        "A's `keep-alive` is lost",
+        "so etcd's rule `revoke-lease` ends A's lease",
+        "A's timer `session`",
+    ] {
+        assert!(cause(&text).contains(fact), "{report}");
+    }
+}
+
+#[test]
 fn the_faults_that_are_off_are_listed_only_for_proofs_and_verbose() {
     let lists = |options: &[&str]| {
         let output = fencepost(&[&["check", "--fencing", "off"], options].concat());

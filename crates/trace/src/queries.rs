@@ -219,8 +219,12 @@ impl Trace {
 
     /// The longest duration of the `wait` at which a thread's step ends, if that is longer than a step.
     pub(crate) fn wait_after(&self, position: usize) -> Option<u64> {
+        self.wait_of(self.steps[position].thread()?, position)
+    }
+
+    /// Like [`Trace::wait_after`], for any thread.
+    pub(crate) fn wait_of(&self, thread: ThreadId, position: usize) -> Option<u64> {
         let (program, step) = (self.program(), &self.steps[position]);
-        let thread = step.thread()?;
         let waits = matches!(
             variables::line(program, &step.after, thread)?,
             Instruction::Wait { .. }

@@ -3,8 +3,8 @@
 use fencepost_loader::{Fencing, Model};
 use fencepost_semantics::property::Property;
 use fencepost_semantics::property::Property::*;
-use fencepost_trace::explanation::explain;
-use fencepost_trace::timeline::{Style, draw};
+use fencepost_trace::explanation::Explanation;
+use fencepost_trace::timeline::{Style, View, draw};
 
 use super::fixtures::*;
 
@@ -12,7 +12,11 @@ use super::fixtures::*;
 fn report(model: &Model, property: Property) -> String {
     let trace = violation(model, property);
     let timeline = draw(&trace, property, Style::default());
-    let explanation = explain(&trace, property);
+    let view = View {
+        sources: &model.sources,
+        ..View::default()
+    };
+    let explanation = Explanation::of(&trace, property, view).paragraph();
     let explanation = fencepost_trace::wrap::fill(&explanation, textwrap::Options::new(80));
     format!("{timeline}\nFaults: {}\n\n{explanation}\n", trace.faults())
 }

@@ -90,18 +90,7 @@ pub(super) fn client_test(context: &Context<'_>, position: usize, rank: Rank) ->
                 .first()
                 .filter(|_| step.is_step_of(context.program, client))?
                 .0;
-            let reads = reads(context, position, code);
-            let is_time = |place: &Place| match place.ty {
-                Type::Timer(_) => reads
-                    .iter()
-                    .any(|it| it.0 == place.base && context.last_store(&it.1, position).is_some()),
-                _ => matches!(place.ty, Type::Instant { .. }),
-            };
-            let is_of_time = |it: &(Pc, &Expr)| it.1.places().any(is_time);
-            let (pc, condition) = tests(context, position, code)
-                .into_iter()
-                .rfind(is_of_time)?;
-            let test = with_values(context, position, (code, pc), condition)?;
+            let test = time_test(context, position, code)?;
             let text = format!(
                 "At {}, {} tests {test}",
                 context.time(position),
@@ -110,6 +99,37 @@ pub(super) fn client_test(context: &Context<'_>, position: usize, rank: Rank) ->
             // The test comes before what the step does.
             Some(Fact::new(rank, position.saturating_sub(1), text))
         })
+}
+
+/// The test of a timer or time stamp after which a server grants the lock in a step.
+pub(super) fn grant_test(context: &Context<'_>, position: usize) -> Option<Fact> {
+    let callee = context
+        .executed(position)
+        .first()?
+        .call
+        .callee(context.program);
+    let text = format!(
+        "{} tests {}",
+        context.actor(position),
+        time_test(context, position, callee.code)?
+    );
+    Some(Fact::new(Rank::Reason, position, text))
+}
+
+/// The last test in a routine in which a step reads a time stamp, or a timer that has been set.
+fn time_test(context: &Context<'_>, position: usize, code: CodeId) -> Option<String> {
+    let reads = reads(context, position, code);
+    let is_time = |place: &Place| match place.ty {
+        Type::Timer(_) => reads
+            .iter()
+            .any(|it| it.0 == place.base && context.last_store(&it.1, position).is_some()),
+        _ => matches!(place.ty, Type::Instant { .. }),
+    };
+    let is_of_time = |it: &(Pc, &Expr)| it.1.places().any(is_time);
+    let (pc, condition) = tests(context, position, code)
+        .into_iter()
+        .rfind(is_of_time)?;
+    with_values(context, position, (code, pc), condition)
 }
 
 /// The locations that a step reads, each with the variable by which a routine would name it.

@@ -5,7 +5,7 @@ use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Response};
 
-use super::conditions::{client_test, last_test, server_test, without_lease};
+use super::conditions::{client_test, grant_test, last_test, server_test, without_lease};
 use super::context::Context;
 use super::facts::{Fact, Rank};
 use super::parties::Party;
@@ -22,9 +22,30 @@ const MAX_ORIGINS: usize = 3;
 pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<Fact> {
     let has_loss = parties.iter().any(|it| it.lost.is_some());
     let mut facts = Vec::from_iter(unreplicated(context));
-    let races = relevant_races(context, parties);
+    let mut races = relevant_races(context, parties);
+    if let Witness::TokenOrder(_) = witness {
+        races.retain(|it| {
+            matches!(
+                changes::part(context.program, &it.location).1,
+                Type::Counter(_)
+            )
+        });
+    }
     facts.extend(races.iter().filter_map(|it| race(context, it, has_loss)));
     for party in parties {
+        // A delay that the loss has started can be too short.
+        let follows_loss = |acquired: &usize| {
+            parties
+                .iter()
+                .filter_map(|it| it.lost)
+                .any(|lost| lost < *acquired && starts_timer(context, lost))
+        };
+        facts.extend(
+            party
+                .acquired
+                .filter(follows_loss)
+                .and_then(|it| grant_test(context, it)),
+        );
         let is_foreign =
             |it: &usize| context.trace.steps[*it].client(context.program) != Some(party.client);
         let taken = party.lost.filter(is_foreign);
@@ -110,7 +131,8 @@ fn bears_on_loss(
         && party
             .lost
             .is_some_and(|lost| match changes::part(context.program, location).1 {
-                Type::YesNo => !changes::is_of_service(location) && position < lost,
+                _ if changes::is_of_service(location) => false,
+                Type::YesNo => position < lost,
                 Type::Counter(_) => lost < position,
                 _ => false,
             })
@@ -164,6 +186,11 @@ fn last_refusal(context: &Context<'_>) -> Option<Fact> {
     Some(Fact::new(Rank::Background, position, text))
 }
 
+fn starts_timer(context: &Context<'_>, position: usize) -> bool {
+    let mut lines = context.trace.steps[position].lines.iter();
+    lines.any(|it| matches!(context.instruction(*it), Some(Instruction::StartTimer(..))))
+}
+
 fn changes_nothing(context: &Context<'_>, position: usize) -> bool {
     let changes = |it: &Entry| matches!(it, Entry::Store { location, .. } if changes::is_of_service(location));
     !context.trace.journal(position).iter().any(changes)
@@ -212,9 +239,11 @@ fn race(context: &Context<'_>, race: &Race, has_loss: bool) -> Option<Fact> {
 
 /// The step that gave a variable its value.
 fn origin(context: &Context<'_>, position: usize, location: &Location) -> Option<Fact> {
-    let is_timer = matches!(changes::part(context.program, location).1, Type::Timer(_));
-    if !is_timer && !is_plain(context.program, location) {
-        return None;
+    match changes::part(context.program, location).1 {
+        Type::Timer(_)
+            if variables::is_declared(changes::declaration(context.program, location)) => {}
+        ty if *ty != Type::Id && is_plain(context.program, location) => {}
+        _ => return None,
     }
     let (name, value) = stored(context, position, location)?;
     let text = match context.trace.steps[position].event {

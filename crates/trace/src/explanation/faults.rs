@@ -176,31 +176,36 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
     losses(context).map(fact).collect()
 }
 
-/// The clocks that are wrong from the start, unless all are equally so.
+/// The clocks that are wrong from the start.
 fn skew(context: &Context<'_>) -> Option<Fact> {
-    let program = context.program;
-    let (mut texts, mut rank, mut settings) = (Vec::new(), Rank::Background, Vec::new());
+    let (program, mut errors) = (context.program, Vec::new());
     for seen in &context.trace.steps.first()?.seen {
         let Observation::ClockSet { clock, rate, ahead } = *seen else {
             continue;
         };
         let clock = plain(&clocks::clock(program, clock));
-        settings.push((rate, ahead));
         if ahead != 0 {
             let distance = time::duration(program, time::signed(program, ahead).unsigned_abs());
-            texts.push(format!(
-                "{clock} is {distance} {}",
-                if ahead > 0 { "ahead" } else { "behind" }
-            ));
-            rank = Rank::Cause;
-        } else if rate != Rate::TRUE {
-            texts.push(format!(
-                "{clock} runs {}",
-                if rate.own > rate.of { "fast" } else { "slow" }
-            ));
+            let direction = if ahead > 0 { "ahead" } else { "behind" };
+            errors.push((format!("{distance} {direction}"), clock.clone()));
+        }
+        if rate != Rate::TRUE {
+            let speed = if rate.own > rate.of { "fast" } else { "slow" };
+            errors.push((format!("running {speed}"), clock));
         }
     }
-    let is_uniform = settings.len() > 1 && settings.iter().all(|it| *it == settings[0]);
-    (!texts.is_empty() && !is_uniform)
-        .then(|| Fact::new(rank, 0, sentence_case(&phrase::listed(&texts))))
+    let clause = |(error, clocks): (String, Vec<String>)| {
+        let is = if clocks.len() == 1 { "is" } else { "are" };
+        format!("{} {is} {error}", phrase::listed(&clocks))
+    };
+    let clauses: Vec<_> = grouped(errors.into_iter())
+        .into_iter()
+        .map(clause)
+        .collect();
+    let rank = match clauses.len() {
+        0 => return None,
+        1 => Rank::Reason,
+        _ => Rank::Background,
+    };
+    Some(Fact::new(rank, 0, sentence_case(&clauses.join(", and "))))
 }

@@ -23,9 +23,11 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
             facts.extend(belief(context, party, lock, lost));
             facts.extend(regained(context, party, lock, lost));
             facts.extend(pending_notice(context, party, lost));
+            // A heartbeat is usually declared after the work, and says more.
             facts.extend(
                 context
                     .threads(party.client)
+                    .rev()
                     .filter_map(|it| delay(context, party, it, lost)),
             );
         } else {
@@ -263,7 +265,8 @@ fn belief(context: &Context<'_>, party: &Party, lock: LockId, lost: usize) -> Op
         false => {
             let (thread, other) = (party.thread?, context.trace.steps[change].thread());
             party.action.filter(|_| other != Some(thread))?;
-            let thread = phrase::thread(context.program, thread);
+            let thread = phrase::thread_of_several(context.program, thread)
+                .map_or("it".to_owned(), |it| format!("its thread {it}"));
             (
                 change,
                 format!(
@@ -352,17 +355,17 @@ fn pending_notice(context: &Context<'_>, party: &Party, lost: usize) -> Option<F
             Observation::Notified(client, notice) if client == party.client => Some(notice),
             _ => None,
         });
-    let Some(notice) = notice else {
+    let Some(id) = notice else {
         return missing_notice(context, party, lost);
     };
     let taken = context
         .observing(lost..party.until, |it| {
-            *it == Observation::TookNotice(party.client, notice)
+            *it == Observation::TookNotice(party.client, id)
         })
         .next();
     let (name, notice) = (
         context.name(party.client),
-        plain(&context.program.notices[usize::from(notice)].name),
+        plain(&context.program.notices[usize::from(id)].name),
     );
     Some(match taken {
         Some(taken) => Fact::new(
@@ -373,11 +376,24 @@ fn pending_notice(context: &Context<'_>, party: &Party, lost: usize) -> Option<F
                 context.time(taken)
             ),
         ),
-        None => Fact::new(
-            Rank::Reason,
-            lost,
-            format!("{name} does not get the notice `{notice}` in time"),
-        ),
+        None => {
+            let sends = |it: &&(CodeId, Pc)| matches!(context.instruction(**it), Some(Instruction::Notify { notice, .. }) if *notice == id);
+            let statement = match context.trace.steps[lost]
+                .lines
+                .iter()
+                .filter(sends)
+                .collect::<Vec<_>>()[..]
+            {
+                [only] => context.quote(*only),
+                _ => None,
+            };
+            let notice = statement.map_or(format!("`{notice}`"), |it| format!("of {it}"));
+            Fact::new(
+                Rank::Reason,
+                lost,
+                format!("{name} does not take the notice {notice} in time"),
+            )
+        }
     })
 }
 
@@ -406,7 +422,15 @@ fn missing_notice(context: &Context<'_>, party: &Party, lost: usize) -> Option<F
 /// Where a thread spends the time in which its client's lease runs out, unless it is paused.
 fn delay(context: &Context<'_>, party: &Party, thread: ThreadId, lost: usize) -> Option<Fact> {
     let (program, trace) = (context.program, context.trace);
-    let since = context.steps_of(thread, 0..lost).next_back()?;
+    // A thread that begins with a `wait` is there without a step.
+    let started = context
+        .observing(0..lost, |it| *it == Observation::Started(thread))
+        .next_back();
+    let since = context
+        .steps_of(thread, 0..lost)
+        .next_back()
+        .max(started)
+        .unwrap_or(0);
     let is_paused = variables::pause_left(program, trace.before(lost), thread).is_some();
     if is_paused
         || trace.steps[lost].faults > 0

@@ -5,7 +5,7 @@ use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
 use fencepost_semantics::interpreter::{Response, Value};
 
-use super::conditions::last_test;
+use super::conditions::{last_in, last_test};
 use super::context::Context;
 use super::facts::{Fact, Rank};
 use crate::calls::{Stage, Tracked};
@@ -51,6 +51,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
             Rank::Background
         };
         for thread in context.threads(client) {
+            facts.extend(stopped(context, thread).filter(|_| is_holder));
             let text = match context.steps_of(thread, from..context.slice.length).next() {
                 Some(_) => repeats(context, thread, from, is_holder || holders.is_empty()),
                 None => blocked(context, thread, from, is_holder),
@@ -98,6 +99,27 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
         reason.unwrap_or_default()
     );
     Some(Fact::new(Rank::Cause, position, text))
+}
+
+/// That a thread has stopped itself for good, with its last test.
+fn stopped(context: &Context<'_>, thread: ThreadId) -> Option<Fact> {
+    let end = context.slice.length;
+    let position = context.steps_of(thread, 0..end).next_back()?;
+    if (position + 1..=end).any(|it| context.place(thread, it).is_some()) {
+        return None;
+    }
+    let test = last_in(
+        context,
+        position,
+        context.program.threads[usize::from(thread)].code,
+    );
+    let after = test.map(|it| format!(", after {it}")).unwrap_or_default();
+    let text = format!(
+        "{} stops at {}{after}",
+        phrase::thread(context.program, thread),
+        context.time(position)
+    );
+    Some(Fact::new(Rank::Reason, position, text))
 }
 
 /// Where a thread without further steps stands.

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
 
 use super::cell::{Cell, NBSP, TextStyle, non_breaking};
@@ -10,7 +11,7 @@ use super::row::Row;
 use crate::losses::LossRuns;
 use crate::narrate::{Narration, grouped};
 use crate::slice::Slice;
-use crate::{Trace, time};
+use crate::{Trace, phrase, time};
 
 /// The summary of the folded steps names this many kinds.
 const MAX_KINDS: usize = 3;
@@ -124,13 +125,8 @@ impl<'a> Selection<'a> {
             row.act(client, &text, TextStyle::Plain);
             row.is_poll = false;
         }
-        if let Some((client, wait)) = client
-            .zip(trace.wait_after(position))
-            .filter(|_| !row.is_poll && trace.steps[position].violated.is_empty())
-        {
-            let up_to = trace.program().timing.as_ref().map_or("", |_| "up to ");
-            let text = format!("waits {up_to}{}", time::duration(trace.program(), wait));
-            row.act(client, &text, TextStyle::Plain);
+        if !row.is_poll && trace.steps[position].violated.is_empty() {
+            add_waits(trace, &mut row);
         }
         for (trace, marked) in &self.marked {
             for property in trace.steps[position].violated.checks().iter() {
@@ -164,6 +160,26 @@ impl<'a> Selection<'a> {
         let others: u64 = kinds.iter().skip(MAX_KINDS).map(|it| it.1).sum();
         texts.extend((others > 0).then(|| format!("{others} more")));
         (!texts.is_empty()).then(|| format!("Folded (--verbose shows all): {}.", texts.join("; ")))
+    }
+}
+
+/// Shows the `wait` at which a step ends, and those with which the threads that it starts begin.
+fn add_waits(trace: &Trace, row: &mut Row) {
+    let (program, step) = (trace.program(), &trace.steps[row.position]);
+    let started = step.seen.iter().filter_map(|seen| match *seen {
+        Observation::Started(thread) => Some(thread),
+        _ => None,
+    });
+    for thread in step.thread().into_iter().chain(started) {
+        let Some(wait) = trace.wait_of(thread, row.position) else {
+            continue;
+        };
+        let name =
+            phrase::thread_of_several(program, thread).filter(|_| step.thread() != Some(thread));
+        let subject = name.map(|it| it + " ").unwrap_or_default();
+        let up_to = program.timing.as_ref().map_or("", |_| "up to ");
+        let text = format!("{subject}waits {up_to}{}", time::duration(program, wait));
+        row.act(program.client_of(thread), &text, TextStyle::Plain);
     }
 }
 
