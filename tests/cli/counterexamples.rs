@@ -238,7 +238,7 @@ fn a_blocked_waiter_is_named_with_its_line() {
 fn a_wait_that_is_too_long_and_a_timer_that_is_too_short_are_named() {
     assert_shown(
         "slow-renewal",
-        &["heart waits up to 11 s"],
+        &["heart waits 11 s"],
         &["A's heart is at `wait 11s`"],
     );
     assert_shown(
@@ -264,7 +264,8 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
     ]);
     let report = stdout(&output);
     assert!(report.lines().count() <= 80, "{report}");
-    let (text, _) = parts(&report, &stderr(&output));
+    let (text, table) = parts(&report, &stderr(&output));
+    assert_eq!(table.matches("no answer").count(), 1, "{report}");
     for fact in [
         "A's `keep-alive` is lost",
         "so etcd's rule `revoke-lease` ends A's lease",
@@ -272,6 +273,21 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
     ] {
         assert!(cause(&text).contains(fact), "{report}");
     }
+}
+
+#[test]
+fn the_cause_quotes_the_statement_that_is_the_bug() {
+    assert_shown("marked-after-release", &[], &["A has not run `db.mark`"]);
+    assert_shown(
+        "half-a-quorum",
+        &[],
+        &["(2 of 4 leases), after `retry lock.acquire from 2`"],
+    );
+    assert_shown(
+        "refusal-extends-lease",
+        &[],
+        &["is refused but sets life = 4 ticks left"],
+    );
 }
 
 #[test]

@@ -49,6 +49,15 @@ fn the_verdicts_that_it_adds_are_those_of_the_tutorial() {
         format!("\n[variant.expect]{}", table.trim_end())
     );
 
+    let Some(Message::Notification(shown)) = Message::read(&mut output).unwrap() else {
+        panic!("no message after the edit");
+    };
+    let message = shown.params["message"].as_str().unwrap();
+    assert!(
+        message.contains("is violated: ") && message.contains("lease"),
+        "{message}"
+    );
+
     send(request("shutdown", Value::Null));
     send(Notification::new("exit".into(), Value::Null).into());
     assert_eq!(wait(server).status.code(), Some(0));

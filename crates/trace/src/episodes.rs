@@ -12,6 +12,7 @@ use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::losses::LossRuns;
+use crate::narrate::grouped;
 use crate::{Step, Trace, describe_event, time};
 
 /// Fewer similar steps are shown one by one.
@@ -146,9 +147,11 @@ impl Trace {
             self.steps[episode.end - 1].seen_at(),
         );
         let repeated = self.repeated(episode).into_iter();
-        let texts: Vec<_> = repeated
-            .map(|(last, count)| format!("{} ×{count}", describe_event(self, last)))
-            .collect();
+        let texts: Vec<_> =
+            grouped(repeated.map(|(last, count)| (describe_event(self, last), count)))
+                .into_iter()
+                .map(|(text, counts)| format!("{text} ×{}", counts.iter().sum::<u64>()))
+                .collect();
         match texts.is_empty() {
             true if start == end => "timers expire".to_string(),
             true => time::passes(self.program(), end - start),

@@ -6,6 +6,8 @@ use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::calls::{self, Call, Stage};
 use crate::episodes::MIN_REPEATS;
+use crate::narrate::grouped;
+use crate::slice::is_passive;
 use crate::{Trace, phrase, time};
 
 /// Steps that lose the same request of one thread, while none of its kind arrives.
@@ -50,12 +52,11 @@ impl LossRuns {
         let lost: BTreeMap<_, _> = (0..trace.steps.len())
             .filter_map(|it| Some((it, lost_request(trace, it)?)))
             .collect();
-        for class in trace.similar(lost.keys().copied()) {
+        for (_, class) in grouped(lost.keys().map(|it| (kind(trace, *it), *it))) {
             let continues = |one: &usize, next: &usize| {
-                lost[one].has_callee_of(&lost[next])
-                    && !trace
-                        .loop_from
-                        .is_some_and(|it| (one + 1..=*next).contains(&it))
+                !trace
+                    .loop_from
+                    .is_some_and(|it| (one + 1..=*next).contains(&it))
                     && !(one + 1..*next).any(|it| executes(trace, it, &lost[one]))
             };
             for positions in class
@@ -100,6 +101,27 @@ impl LossRuns {
     pub(crate) fn covers(&self, position: usize) -> bool {
         self.covered.contains(&position)
     }
+}
+
+/// Equal for steps that lose the same requests and run the same code, whichever wait they come from.
+fn kind(trace: &Trace, position: usize) -> impl PartialEq {
+    let program = trace.program();
+    let calls = calls::of_step(trace, position).into_iter();
+    let requests = calls.map(|it| {
+        (
+            program.sent_by(it.thread),
+            it.service,
+            it.operation,
+            it.server,
+        )
+    });
+    let lines = trace.steps[position].lines.iter().filter(|(code, pc)| {
+        let line = program.codes[usize::from(*code)]
+            .lines
+            .get(usize::from(*pc));
+        !line.is_some_and(is_passive)
+    });
+    (requests.collect::<Vec<_>>(), lines.collect::<Vec<_>>())
 }
 
 /// The request of a step that does nothing but lose it.

@@ -16,7 +16,7 @@ fn report(model: &Model, property: Property) -> String {
         sources: &model.sources,
         ..View::default()
     };
-    let explanation = Explanation::of(&trace, property, view).paragraph();
+    let explanation = Explanation::of(&trace, property.into(), view).paragraph();
     let explanation = fencepost_trace::wrap::fill(&explanation, textwrap::Options::new(80));
     format!("{timeline}\nFaults: {}\n\n{explanation}\n", trace.faults())
 }

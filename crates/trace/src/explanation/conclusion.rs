@@ -82,10 +82,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.action(stale, "write"),
             context.action(newer, "write")
         ),
-        Witness::LostUpdate(it) => {
-            let (write, version) = (context.action(&it.used, "write"), context.version(it));
-            format!("{write} is based on {version}, so that update is lost.")
-        }
+        Witness::LostUpdate(it) => context.lost_update(it),
         Witness::StaleRead(it) => format!(
             "At {}, {} serves {}.",
             context.time(it.used.step),
@@ -142,10 +139,9 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             context.keepers(it)
         ),
         Witness::LeakedMinorities(it) => format!(
-            "{} no quorum of {} is free: clients that have no quorum and no longer ask keep too many servers.{}",
+            "{} no quorum of {} is free: clients that have no quorum and no longer ask keep too many servers.",
             context.loop_start(),
-            phrase::lock(program, it.lock),
-            context.keepers(it)
+            phrase::lock(program, it.lock)
         ),
         Witness::UserProperty => "This decides the property.".to_string(),
         Witness::StuckLock(it) => context.contention(it, "nobody gets it again"),
@@ -262,6 +258,32 @@ impl Context<'_> {
         conflict.others.iter().filter_map(of_claim).collect()
     }
 
+    /// The read from which an outdated version comes, if it is known.
+    fn read(&self, outdated: &OutdatedUse) -> Option<Action> {
+        let is_read = |it: &Observation| matches!(it, Observation::Read(..));
+        outdated
+            .basis
+            .filter(|it| self.trace.steps[it.step].seen.iter().any(is_read))
+    }
+
+    fn lost_update(&self, it: &OutdatedUse) -> String {
+        match self.read(it).zip(it.missed.first()) {
+            Some((read, missed)) if read.step < missed.step && read.client == it.used.client => {
+                format!(
+                    "{} reads at {}, misses {} and then writes, so that update is lost.",
+                    self.author(&it.used),
+                    self.time(read.step),
+                    self.action(missed, "write")
+                )
+            }
+            _ => format!(
+                "{} is based on {}, so that update is lost.",
+                self.action(&it.used, "write"),
+                self.version(it)
+            ),
+        }
+    }
+
     /// "a value read at tick 1 that lacks B's write at tick 3".
     fn version(&self, outdated: &OutdatedUse) -> String {
         // The witness names the first replica of a replicated value, whichever was used.
@@ -270,13 +292,7 @@ impl Context<'_> {
         if let Some(server) = field.server {
             data = data.replacen(&format!("[{}].", u16::from(server) + 1), ".", 1);
         }
-        let reads = |it: &Action| {
-            self.trace.steps[it.step]
-                .seen
-                .iter()
-                .any(|it| matches!(it, Observation::Read(..)))
-        };
-        let version = match outdated.basis.filter(reads) {
+        let version = match self.read(outdated) {
             Some(read) if self.program.data.len() == 1 => {
                 format!("a value read at {}", self.time(read.step))
             }

@@ -2,10 +2,12 @@
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, CodeId, Expr, Instruction, Pc, Place, Type};
+use fencepost_semantics::interpreter::Response;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 
 use super::context::Context;
 use super::facts::{Fact, Rank};
+use crate::calls::Stage;
 use crate::narrate::grouped;
 use crate::phrase::prefixed;
 use crate::{calls, changes, variables};
@@ -62,13 +64,23 @@ pub(super) fn server_test(context: &Context<'_>, position: usize, rank: Rank) ->
         .callee(context.program);
     let text = match tests(context, position, callee.code)[..] {
         [] if !callee.waits => format!("{} is executed without a check", context.actor(position)),
-        _ => format!(
-            "{} tests {}",
-            context.actor(position),
-            last_test(context, position)?
-        ),
+        _ => decision(context, position, &last_test(context, position)?)?,
     };
     Some(Fact::new(rank, position, text))
+}
+
+/// The answer of an operation with the test before it, unless its servers disagree.
+fn decision(context: &Context<'_>, position: usize, test: &str) -> Option<String> {
+    let requests = context.executed(position);
+    let all_answer = |answer| {
+        requests
+            .iter()
+            .all(|it| it.call.stage == Stage::Executed(answer))
+    };
+    let (_, result) = [(Response::Yes, "succeeds"), (Response::No, "is refused")]
+        .into_iter()
+        .find(|it| all_answer(it.0))?;
+    Some(format!("{} {result} after {test}", context.actor(position)))
 }
 
 /// The last test of a timer or time stamp that a client makes before a step or the request that it executes.
@@ -108,11 +120,11 @@ pub(super) fn grant_test(context: &Context<'_>, position: usize) -> Option<Fact>
         .first()?
         .call
         .callee(context.program);
-    let text = format!(
-        "{} tests {}",
-        context.actor(position),
-        time_test(context, position, callee.code)?
-    );
+    let text = decision(
+        context,
+        position,
+        &time_test(context, position, callee.code)?,
+    )?;
     Some(Fact::new(Rank::Reason, position, text))
 }
 

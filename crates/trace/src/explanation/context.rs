@@ -179,6 +179,28 @@ impl<'a> Context<'a> {
         self.quote_span(code.source, code.spans.get(usize::from(pc))?)
     }
 
+    /// Quotes the statement that made a request.
+    pub(super) fn quote_call(&self, request: &Tracked) -> Option<String> {
+        let is_call = |it: &&(CodeId, Pc)| {
+            let call = self.instruction(**it).and_then(Instruction::request);
+            call.is_some_and(|it| {
+                (it.service, it.operation) == (request.call.service, request.call.operation)
+            })
+        };
+        self.quote(
+            *self.trace.steps[self.issued(request)]
+                .lines
+                .iter()
+                .rfind(is_call)?,
+        )
+    }
+
+    /// The last step before `end` in which a client's request reads a protected value.
+    pub(super) fn last_read(&self, client: ClientId, end: usize) -> Option<usize> {
+        let reads = |it: &Observation| matches!(*it, Observation::Read(thread, _) if self.program.client_of(thread) == client);
+        self.observing(0..end, reads).next_back()
+    }
+
     pub(super) fn quote_span(&self, source: u16, span: &Span) -> Option<String> {
         let line = source_line(self.view.sources, source, span).filter(|_| !span.is_empty())?;
         let text = line.text.split('#').next()?.trim();

@@ -1,7 +1,7 @@
 //! The tests that let a violation happen, and the writes that gave them their values or came too late.
 
 use fencepost_language::program::{Instruction, Type};
-use fencepost_oracle::Witness;
+use fencepost_oracle::{OutdatedUse, Witness};
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Response};
 
@@ -71,15 +71,27 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
                 code.lines
                     .iter()
                     .any(|it| matches!(it, Instruction::Effect(..)))
+                    && (parties.iter().all(|it| it.client == parties[0].client)
+                        || last_test(context, last).is_some())
             });
             facts.extend(server_test(context, last, Rank::Reason).filter(|_| performs));
         }
         Witness::LostUpdate(it) => {
-            let mut stale = parties.iter().zip([&it.used].into_iter().chain(&it.missed));
-            let write = stale
-                .find(|it| it.0.lost.is_some())
-                .map_or(last, |it| it.1.step);
-            facts.extend(server_test(context, write, Rank::Background));
+            let is_unlocked = |it: &&Party| {
+                it.lost
+                    .and(it.lock)
+                    .is_some_and(|lock| !context.trace.has_quorum(it.until, it.client, lock))
+            };
+            let write = parties
+                .iter()
+                .find(is_unlocked)
+                .map(|it| it.until)
+                .or(parties[0].lock.is_none().then_some(last));
+            facts.extend(write.and_then(|it| server_test(context, it, Rank::Background)));
+            facts.extend(outdated_read(context, it, &parties[0]));
+        }
+        Witness::StaleRead(it) => {
+            facts.extend(outdated_read(context, it, &parties[0]));
         }
         Witness::UserProperty if context.trace.loop_from.is_none() && context.slice.length > 0 => {
             facts.extend(client_test(context, last, Rank::Background));
@@ -184,6 +196,24 @@ fn last_refusal(context: &Context<'_>) -> Option<Fact> {
         last_test(context, position)?
     );
     Some(Fact::new(Rank::Background, position, text))
+}
+
+/// The last read of a party that uses an outdated version, if it precedes the grant or the conclusion does not name it.
+fn outdated_read(context: &Context<'_>, outdated: &OutdatedUse, party: &Party) -> Option<Fact> {
+    let read = context.last_read(party.client, outdated.used.issued)?;
+    let text = format!(
+        "{} at {} is {}'s last read",
+        context.actor(read),
+        context.time(read),
+        context.name(party.client)
+    );
+    let text = match party.acquired.filter(|it| read < *it) {
+        Some(_) => text + ", and comes before it acquires the lock",
+        None if outdated.basis.is_none() => text,
+        None => return None,
+    };
+    let rank = party.lost.map_or(Rank::Reason, |_| Rank::Background);
+    Some(Fact::new(rank, read, text))
 }
 
 fn starts_timer(context: &Context<'_>, position: usize) -> bool {

@@ -1,5 +1,7 @@
 //! How the clients of a witness got and lost the lock, and why they went on without it.
 
+use std::ops::Range;
+
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{ClientId, CodeId, Instruction, LockId, Pc, ServerId, ThreadId};
 use fencepost_semantics::interpreter::journal::{Location, Scope};
@@ -132,6 +134,7 @@ fn loss(context: &Context<'_>, party: &Party, lock: LockId, position: usize) -> 
                     None if by == ClearedBy::Client(client) => {
                         format!("{actor} releases {} at {at}", phrase::lock(program, lock))
                     }
+                    None if by == ClearedBy::Nobody => format!("{actor} forgets {lease} at {at}"),
                     None => format!("{actor} ends {lease} at {at}"),
                 })
             }
@@ -161,9 +164,19 @@ fn expiry(
         party.lock?,
     );
     let field = Frame::field(context.program, lock, server, party.client);
+    let length = context.tick(position) - context.tick(granted);
+    let has_length = |it: &Observation| {
+        grants(it)
+            && matches!(*it, Observation::Granted { lease: Some(it), .. } if time::length(context.program, it) == length)
+    };
     let since = match context.trace.before(granted).holders[usize::from(lock)][field]
         == Some(party.client)
     {
+        true if context.trace.steps[granted].seen.iter().any(has_length) => format!(
+            ", last renewed at {} for {},",
+            context.time(granted),
+            time::duration(context.program, length)
+        ),
         true => format!(", last renewed at {},", context.time(granted)),
         false => format!(" from {}", context.time(granted)),
     };
@@ -176,7 +189,7 @@ fn expiry(
         .and_then(|it| it.promised)
         .map(|end| {
             format!(
-                " on the server's clock, although it was promised until {}",
+                ", although it was promised until {}",
                 time::instant(context.program, end)
             )
         });
@@ -339,8 +352,17 @@ fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
         ),
     };
     let (name, timer) = (context.name(client), changes::part(program, &timer).0);
+    let takes_answer = context.trace.steps[started]
+        .seen
+        .iter()
+        .any(|it| matches!(it, Observation::Heard { .. }));
+    let set = if takes_answer {
+        "set after the answer"
+    } else {
+        "set"
+    };
     let text = format!(
-        "{name}'s timer `{timer}`, set at {}, {rest}",
+        "{name}'s timer `{timer}`, {set} at {}, {rest}",
         context.time(started)
     );
     Some(Fact::new(rank, position, text))
@@ -462,13 +484,25 @@ fn delay(context: &Context<'_>, party: &Party, thread: ThreadId, lost: usize) ->
     let next = context.steps_of(thread, lost..context.slice.length).next();
     let moved = (lost..next.unwrap_or(context.slice.length))
         .find(|it| context.place(thread, it + 1) != Some(place));
+    let paused = first_pause(
+        context,
+        thread,
+        since..moved.or(next).unwrap_or(context.slice.length),
+    );
     let text = format!(
         "{name} is at {} {}",
         context.quote(place)?,
-        context.period(since, moved.or(next))
+        context.period(since, paused.or(moved).or(next))
     );
     let one_tick = u64::from(program.timing.is_none());
-    (context.tick(since) + one_tick < context.tick(lost)).then(|| Fact::new(rank, position, text))
+    (context.tick(since) + one_tick < context.tick(paused.unwrap_or(lost).min(lost)))
+        .then(|| Fact::new(rank, position, text))
+}
+
+fn first_pause(context: &Context<'_>, thread: ThreadId, mut steps: Range<usize>) -> Option<usize> {
+    steps.find(|it| {
+        variables::pause_left(context.program, &context.trace.steps[*it].after, thread).is_some()
+    })
 }
 
 /// The last `wait` before a party acts, which may be too short.
@@ -491,7 +525,11 @@ fn last_wait(context: &Context<'_>, party: &Party) -> Option<Fact> {
     let steps: Vec<_> = context.steps_of(thread, from..until).collect();
     let pair = steps
         .windows(2)
-        .rfind(|it| context.trace.wait_after(it[0]).is_some())?;
+        .rfind(|it| context.trace.wait_after(it[0]).is_some())
+        .filter(|it| {
+            context.tick(it[0]) < context.tick(it[1])
+                && first_pause(context, thread, it[0]..it[1]).is_none()
+        })?;
     let statement = context.quote(context.place(thread, pair[1])?)?;
     let text = format!(
         "{} is at {statement} {}",
@@ -530,8 +568,32 @@ fn without_lock(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<F
                 .next_back();
             let has_quorum = |it| context.trace.has_quorum(it, party.client, lock);
             let held = held.filter(|it| !has_quorum(*it) && !has_quorum(it + 1))?;
+            let fields = &context.trace.steps[held].after.holders[usize::from(lock)];
+            let share = match fields
+                .iter()
+                .filter(|it| **it == Some(party.client))
+                .count()
+            {
+                0 => String::new(),
+                count => format!(" ({count} of {} leases)", phrase::servers_of(program, lock)),
+            };
+            let can_grant = |it: &Tracked| {
+                program.codes[usize::from(it.call.callee(program).code)]
+                    .lines
+                    .iter()
+                    .any(|it| matches!(it, Instruction::Grant { .. }))
+            };
+            let request = context.calls.iter().rfind(|it| {
+                it.position <= held
+                    && program.client_of(it.call.thread) == party.client
+                    && can_grant(it)
+            });
+            let after = request
+                .and_then(|it| context.quote_call(it))
+                .map(|it| format!(", after {it}"))
+                .unwrap_or_default();
             let text = format!(
-                "{} acts as holder at {} without a grant",
+                "{} acts as holder at {} without a grant{share}{after}",
                 context.name(party.client),
                 context.time(held)
             );
@@ -574,12 +636,21 @@ fn failed_call(context: &Context<'_>, party: &Party) -> Option<Fact> {
             true => issued,
             false => context.steps_of(thread, it.position..party.until).next()?,
         };
-        let same = context.calls.iter().filter(|other| {
-            other.position == it.position
-                && other.call.stage == it.call.stage
+        let is_accepted = |other: &Tracked| {
+            other.call.stage == Stage::Executed(Response::Yes)
                 && other.call.has_callee_of(&it.call)
-        });
-        let request = context.request(&it.call) + &context.on_servers(&same.collect::<Vec<_>>());
+                && other.id != it.id
+                && context.issued(other) == issued
+        };
+        let holds = context.trace.steps[next]
+            .seen
+            .iter()
+            .any(|it| matches!(it, Observation::Held { .. }));
+        // One server's failure need not fail the call, and a `hold` has a fact of its own.
+        if holds || context.calls.iter().any(is_accepted) {
+            return None;
+        }
+        let request = context.request(&it.call);
         let place = context.quote(context.place(thread, next + 1)?)?;
         let text = format!(
             "{request} at {} {failure}, and {} goes on to {place}",

@@ -2,8 +2,8 @@
 //!
 //! The last sentence is the harm, which restates the oracle's witness (`conclusion`) or a user property's condition
 //! (`user`). The sentences before it are facts that the trace shows: the `faults`, how the `parties` lost the lock and
-//! why they went on (`holders`), the `conditions` that let them and the `data` that decided those, and who is `waiting`
-//! in a loop. `facts` keeps the most important ones that fit.
+//! why they went on (`holders`), the `conditions` that let them and the `data` that decided those, who is `waiting`
+//! in a loop, and calls that are missing (`omissions`). `facts` keeps the most important ones that fit.
 
 mod conclusion;
 mod conditions;
@@ -12,6 +12,7 @@ mod data;
 mod facts;
 mod faults;
 mod holders;
+mod omissions;
 mod parties;
 mod user;
 mod waiting;
@@ -84,6 +85,7 @@ impl Explanation {
         if trace.violation(property).is_none() || pending.is_some() {
             facts.extend(waiting::facts(&context, &witness, pending));
         }
+        facts.extend(omissions::fact(&context, &witness));
         facts.extend(data::facts(&context, &witness, &parties));
         let cause = facts::paragraph(facts, MAX_WORDS - facts::words(&harm)) + &harm;
         let rounding = Rounding::of(trace);

@@ -130,11 +130,11 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
             witness.claims().iter().map(of_claim).collect()
         }
         Witness::LostUpdate(it) | Witness::StaleRead(it) => {
-            let user = during(
-                &it.used,
-                it.basis.map_or(it.used.issued, |it| it.step),
-                it.used.step,
-            );
+            let read = it
+                .basis
+                .map(|it| it.step)
+                .or_else(|| context.last_read(it.used.client, it.used.issued));
+            let user = during(&it.used, read.unwrap_or(it.used.issued), it.used.step);
             [user]
                 .into_iter()
                 .chain(it.missed.first().map(of_action))

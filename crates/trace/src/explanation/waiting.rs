@@ -11,7 +11,7 @@ use super::facts::{Fact, Rank};
 use crate::calls::{Stage, Tracked};
 use crate::phrase::{self, plain, prefixed};
 use crate::slice::{awaited, is_plain};
-use crate::{changes, variables};
+use crate::{changes, time, variables};
 
 /// What the threads do in the loop, or else since a response became `pending`.
 pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<usize>) -> Vec<Fact> {
@@ -37,14 +37,19 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
     for (index, client) in waiters
         .iter()
         .copied()
-        .chain(holders.iter().map(|it| it.client))
+        .chain(
+            holders
+                .iter()
+                .map(|it| it.client)
+                .filter(|it| !waiters.contains(it)),
+        )
         .enumerate()
     {
         let node = Machine::Node(context.program.clients[usize::from(client)].node);
         if !context.trace.before(from).node.state.is_up(node) {
             continue;
         }
-        let is_holder = index >= waiters.len();
+        let is_holder = holders.iter().any(|it| it.client == client);
         let rank = if index == 0 || is_holder {
             Rank::Cause
         } else {
@@ -75,6 +80,13 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
     let Some(position) =
         (acquired + 1..from).rfind(|it| context.executed(*it).first().is_some_and(releases))
     else {
+        // A rule can end a grant that has no expiry of its own.
+        if !program.services[usize::from(program.locks[usize::from(lock)].service)]
+            .acts
+            .is_empty()
+        {
+            return None;
+        }
         let is_endless = |it: &Entry| matches!(it, Entry::Store { new: Value::Grant { to: Some(it), left: None }, .. } if *it == client);
         let text = format!(
             "{} at {} sets no expiry",
@@ -87,6 +99,10 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
             .any(is_endless)
             .then(|| Fact::new(Rank::Background, acquired, text));
     };
+    // A release that frees some servers has not failed.
+    if trace.before(position).holders != trace.steps[position].after.holders {
+        return None;
+    }
     let changes = changes::of_service(trace, position, program.locks[usize::from(lock)].service);
     let reason = match changes.first() {
         Some(it) => Some(format!(", and leaves {} = {}", it.name, it.value)),
@@ -186,24 +202,32 @@ fn repeats(
             context.quote(context.place(thread, end)?)?
         ));
     };
-    let is_call = |it: &&(_, _)| {
-        let call = context.instruction(**it).and_then(Instruction::request);
-        call.is_some_and(|it| {
-            (it.service, it.operation) == (request.call.service, request.call.operation)
-        })
-    };
-    let call = context.trace.steps[context.issued(request)]
-        .lines
-        .iter()
-        .rfind(is_call);
-    let call = call.and_then(|it| context.quote(*it));
+    let call = context.quote_call(request);
     let call = call.unwrap_or_else(|| format!("`{}`", plain(&request.call.callee(program).name)));
     let executed = context.executed(request.position);
     let is_unanimous = executed
         .iter()
         .all(|it| it.call.stage == request.call.stage);
+    let changes = changes::of_service(context.trace, request.position, request.call.service);
+    let changes: Vec<_> = changes
+        .iter()
+        .take(2)
+        .map(|it| format!("{} = {}", it.name, it.value))
+        .collect();
+    let last = context.steps_of(thread, from..end).next_back()?;
+    if let (None, Some(wait)) = (context.trace.loop_from, context.trace.wait_after(last)) {
+        let statement = context.quote(context.place(thread, last + 1)?)?;
+        return Some(format!(
+            "At {}, {name} begins to wait up to {} at {statement}",
+            context.time(last),
+            time::duration(program, wait)
+        ));
+    }
     let result = match (refused, last_test(context, request.position)) {
         (Some(_), _) if !is_unanimous => ", which some servers refuse".to_owned(),
+        (Some(_), _) if !changes.is_empty() => {
+            format!(", which is refused but sets {}", changes.join(", "))
+        }
         (Some(_), Some(test)) if with_reason => format!(", which is refused after {test}"),
         (Some(_), _) => ", which is refused".to_owned(),
         (None, _) => String::new(),

@@ -389,7 +389,7 @@ fn is_refusal(seen: &Observation) -> bool {
 }
 
 /// Whether an instruction only marks or delays what follows.
-fn is_passive(line: &Instruction) -> bool {
+pub(crate) fn is_passive(line: &Instruction) -> bool {
     use Instruction::{Jump, NextTick, Step, Wait, WaitAny, Want};
     matches!(
         line,

@@ -20,6 +20,7 @@ use crate::timeline::cell::assignment;
 use crate::timeline::row::Row;
 use crate::witness::witness;
 pub(crate) use criteria::Criteria;
+pub(crate) use dependences::is_passive;
 use dependences::{Dependences, Kind};
 use guards::Guards;
 pub(crate) use guards::{awaited, is_plain};

@@ -203,7 +203,7 @@ fn a_read_under_an_earlier_grant_is_named() {
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
     let explanation = explain(&trace, Property::LostUpdate);
-    for expected in ["a value read at tick 3", "so that update is lost"] {
+    for expected in ["B reads at tick 3", "so that update is lost"] {
         assert!(explanation.contains(expected), "{explanation}");
     }
 }

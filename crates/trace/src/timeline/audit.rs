@@ -66,7 +66,7 @@ fn ending(trace: &Trace, group: &LeaseGroup) -> String {
         Some(LeaseEnd::Released) => "released late".to_string(),
         Some(LeaseEnd::FreedLate(tick)) => format!("freed late at {}", at(tick)),
         Some(LeaseEnd::FreedFor(client, tick)) => {
-            format!("freed for {} at {}", name(client), at(tick))
+            format!("freed by {} at {}", name(client), at(tick))
         }
         Some(LeaseEnd::GrantedOver(client, tick)) => {
             format!("granted over to {} at {}", name(client), at(tick))

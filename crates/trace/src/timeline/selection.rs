@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
+use fencepost_language::program::Instruction;
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::property::{CheckId, CheckSet, PropertyInfo};
 
@@ -11,7 +12,7 @@ use super::row::Row;
 use crate::losses::LossRuns;
 use crate::narrate::{Narration, grouped};
 use crate::slice::Slice;
-use crate::{Trace, phrase, time};
+use crate::{Trace, phrase, time, variables};
 
 /// The summary of the folded steps names this many kinds.
 const MAX_KINDS: usize = 3;
@@ -177,7 +178,12 @@ fn add_waits(trace: &Trace, row: &mut Row) {
         let name =
             phrase::thread_of_several(program, thread).filter(|_| step.thread() != Some(thread));
         let subject = name.map(|it| it + " ").unwrap_or_default();
-        let up_to = program.timing.as_ref().map_or("", |_| "up to ");
+        let is_fixed = matches!(variables::line(program, &step.after, thread), Some(Instruction::Wait { least, most: Some(most) }) if least == most);
+        let up_to = if is_fixed || program.timing.is_none() {
+            ""
+        } else {
+            "up to "
+        };
         let text = format!("{subject}waits {up_to}{}", time::duration(program, wait));
         row.act(program.client_of(thread), &text, TextStyle::Plain);
     }
