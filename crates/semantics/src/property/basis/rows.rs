@@ -61,13 +61,20 @@ impl Table {
             ),
             Version::Outdated(replica) if replica == index => Term::number(LACKS),
             Version::Outdated(_) if index < self.replicas.len() => Term::number(INCLUDES),
-            Version::Outdated(_) => {
-                let column = self
-                    .acknowledged
-                    .as_ref()
-                    .filter(|it| it.column == Some(index - self.replicas.len()));
-                column.map_or(Term::number(0), |it| self.inherits(store, it.row, it))
-            }
+            Version::Outdated(_) => self
+                .acknowledged
+                .as_ref()
+                .map_or(Term::number(0), |latest| {
+                    let column = index - self.replicas.len();
+                    match latest.column == Some(column) {
+                        true => self.inherits(store, latest.row, latest),
+                        // Other requests can carry that write too.
+                        false => get(
+                            store,
+                            self.rows[latest.row].issued.get(column).copied().flatten(),
+                        ),
+                    }
+                }),
         }
     }
 
