@@ -15,6 +15,8 @@ pub struct Callback {
     pub notices: BTreeSet<u8>,
     /// Whether the callback is unrelated to its client's hold: it cannot end that hold, and no holder starts it.
     pub ignores_hold: bool,
+    /// Whether it ends the hold without telling a contender that may be at work.
+    pub interrupts_work: bool,
 }
 
 impl Program {
@@ -34,8 +36,12 @@ impl Program {
                         notices: self.causes(kind, id),
                         ignores_hold: !self.ends_hold(client, id, lock)
                             && !self.is_started_by_holder(kind, id, lock),
+                        interrupts_work: self.interrupts_work(kind, id, lock),
                     };
-                    if callback.ignores_hold || !callback.notices.is_empty() {
+                    if callback.ignores_hold
+                        || callback.interrupts_work
+                        || !callback.notices.is_empty()
+                    {
                         let releases = self.releases_without_under(id, lock);
                         all.extend(releases.map(|pc| ((id, pc, lock), callback.clone())));
                     }
@@ -90,7 +96,7 @@ impl Program {
     }
 
     /// Such a thread copies its starter's grant, so the order of grants shows whether its release is late.
-    fn is_started_by_holder(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+    pub(super) fn is_started_by_holder(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
         kind.threads.iter().any(|starter| {
             let code = self.code(starter.code);
             let after_hold = code.between(&|at| code.lines[at].holds(lock), &|_| false);

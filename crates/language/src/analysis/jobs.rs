@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::missing_annotations::Site;
 use crate::program::control_flow::{reach_from, successors};
-use crate::program::{CodeId, Instruction, LockId, Pc, Program, ThreadId};
+use crate::program::operands::{Access, Operand};
+use crate::program::{Base, ClientKind, CodeId, Instruction, LockId, Pc, Program, ThreadId};
 
 impl Program {
     /// See [`Annotations::sections`](crate::program::annotations::Annotations::sections).
@@ -20,7 +21,9 @@ impl Program {
             let locks = (0..)
                 .take(self.locks.len())
                 .filter(|it| droppers(*it).count() > 1);
-            for lock in locks.filter(|lock| codes().any(|it| self.is_job(it, *lock))) {
+            for lock in locks.filter(|lock| {
+                codes().any(|it| self.is_job(it, *lock) || self.interrupts_work(kind, it, *lock))
+            }) {
                 for id in codes() {
                     let section = self.own_section(id, lock);
                     for (pc, line) in (0..=Pc::MAX).zip(&self.code(id).lines) {
@@ -32,6 +35,53 @@ impl Program {
             }
         }
         sites
+    }
+
+    /// Whether a thread that no holder starts can drop and release the lock behind a working contender: it does not
+    /// stop that contender, whose section tests none of its variables.
+    pub(super) fn interrupts_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+        let (own, drop) = (self.code(id), Instruction::Drop(lock));
+        let uses = |base| {
+            let mut operands = own.lines.iter().flat_map(Instruction::operands);
+            !matches!(base, Base::Local(_))
+                && operands.any(|it| matches!(it, Operand::Place(place, _) if place.base == base))
+        };
+        let is_told = |code: CodeId| {
+            let lines = &self.code(code).lines;
+            let holds = (0..lines.len()).filter(|at| lines[*at].holds(lock));
+            let section = lines
+                .iter()
+                .zip(reach_from(lines, holds.collect(), &|at| lines[at] == drop));
+            section
+                .filter(|it| it.1)
+                .flat_map(|it| it.0.operands())
+                .any(|it| match it {
+                    Operand::Place(_, Access::Overwrite | Access::Update) => false,
+                    Operand::Place(place, _) => uses(place.base),
+                    _ => false,
+                })
+        };
+        kind.threads.iter().any(|it| it.code == id)
+            && own.lines.contains(&drop)
+            && !own.has(Instruction::Want(lock))
+            && self.cleared_by(id).contains(&lock)
+            && !self.is_started_by_holder(kind, id, lock)
+            && (0..).zip(&kind.threads).any(|(number, it)| {
+                self.code(it.code).has(Instruction::Want(lock))
+                    && !own.has(Instruction::StopThread(number))
+                    && !self.own_section(it.code, lock).is_empty()
+                    && !is_told(it.code)
+            })
+    }
+
+    /// Whether a thread leaves the end of its section to a contender: that has a `drop`, and the thread never releases.
+    fn serves_contender(&self, id: CodeId, lock: LockId) -> bool {
+        let own = self.threads.iter().filter(|it| it.code == id);
+        let mut codes = own
+            .flat_map(|it| self.codes_of(it.client))
+            .map(|it| self.code(it));
+        !self.cleared_by(id).contains(&lock)
+            && codes.any(|it| it.has(Instruction::Want(lock)) && it.has(Instruction::Drop(lock)))
     }
 
     fn is_job(&self, id: CodeId, lock: LockId) -> bool {
@@ -83,7 +133,7 @@ impl Program {
         };
         let is_work = match asks {
             true => section.iter().any(works),
-            false => !(0..lines.len()).any(polls_lock),
+            false => !(self.serves_contender(id, lock) && (0..lines.len()).any(polls_lock)),
         };
         if is_work { section } else { BTreeSet::new() }
     }
@@ -98,6 +148,7 @@ pub fn is_watchdog(program: &Program, thread: ThreadId, lock: LockId) -> bool {
     );
     !code.has(Instruction::Want(lock))
         && !program.is_job(id, lock)
+        && !program.interrupts_work(program.kind_of_thread(thread), id, lock)
         && (code.tells_threads() || !program.cleared_by(id).contains(&lock))
 }
 

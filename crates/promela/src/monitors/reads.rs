@@ -177,7 +177,7 @@ impl Reads {
         self.rivals.signal(&mut printer, signal);
         self.sections.signal(&mut printer, signal);
         self.callbacks
-            .signal(&mut printer, signal, |_, client, lock| {
+            .signal(&mut printer, signal, &self.sections, |_, client, lock| {
                 Expression(believes(client, lock))
             });
         printer.block

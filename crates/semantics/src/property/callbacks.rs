@@ -13,7 +13,7 @@ use fencepost_language::program::{ClientId, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{SlotIndex, message_name, message_owner, of_lock};
-use super::{CheckSet, Property, Uses};
+use super::{CheckSet, Property, Sections, Uses};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::Signal;
 use crate::next_state::Owner;
@@ -163,6 +163,7 @@ impl Callbacks {
         &self,
         store: &mut S,
         signal: &Signal,
+        sections: &Sections,
         believes: impl Fn(&mut S, ClientId, LockId) -> S::Term,
     ) {
         for (&(client, lock), own) in &self.all {
@@ -171,6 +172,7 @@ impl Callbacks {
                     let callback = &own.sites[&site];
                     let is_in_use = match callback.ignores_hold {
                         true => believes(store, client, lock),
+                        false if callback.interrupts_work => sections.is_open(store, client, lock),
                         false => Term::number(0),
                     };
                     let queues = callback.notices.iter().filter_map(|it| own.queues.get(it));

@@ -195,7 +195,7 @@ impl GhostState {
         self.rivals.signal(memory, signal);
         self.sections.signal(memory, signal);
         self.callbacks
-            .signal(memory, signal, |memory, client, lock| {
+            .signal(memory, signal, &self.sections, |memory, client, lock| {
                 self.beliefs.believes(memory, client, lock).into()
             });
     }
@@ -210,11 +210,15 @@ impl GhostState {
         self.bases.signal(footprint, signal);
         self.rivals.signal(footprint, signal);
         self.sections.signal(footprint, signal);
-        self.callbacks
-            .signal(footprint, signal, |footprint, client, lock| {
+        self.callbacks.signal(
+            footprint,
+            signal,
+            &self.sections,
+            |footprint, client, lock| {
                 self.beliefs.add_reads(client, lock, footprint);
                 Term::number(0)
-            });
+            },
+        );
         if let Some((agent, lock)) = self.sections.entrant(signal) {
             let client = self.client_of(agent);
             for (client, lock) in self.conflicting(client, lock).chain([(client, lock)]) {

@@ -8,7 +8,7 @@ use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Progra
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{SlotIndex, of_lock};
-use super::{CheckSet, Property, Uses};
+use super::{Callbacks, CheckSet, Property, Uses};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -38,7 +38,7 @@ struct Section {
 }
 
 impl Sections {
-    /// Allocates the slots, if `belief-overlap` is asked. They are all 0 initially.
+    /// Allocates the slots, if `belief-overlap` or the callbacks need them. They are all 0 initially.
     pub fn new(
         program: &Program,
         uses: &Uses<'_>,
@@ -46,9 +46,9 @@ impl Sections {
         allocate: &mut Allocate<'_>,
     ) -> Sections {
         let mut all = Vec::new();
-        let threads = (0..)
-            .zip(&program.threads)
-            .filter(|_| asked.contains(Property::BeliefOverlap));
+        let threads = (0..).zip(&program.threads).filter(|_| {
+            asked.contains(Property::BeliefOverlap) || Callbacks::are_tracked(program, asked)
+        });
         for (thread, known) in threads {
             let client = known.client;
             let has_section = |lock: &LockId| {
