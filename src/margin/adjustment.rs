@@ -72,13 +72,18 @@ impl Adjustment {
             unit,
             ..
         } = self.threshold;
-        let back = |it: &i64| round_beyond(*it, -direction, unit);
-        let values = std::iter::successors(back(&forbidden), back);
+        let values = round_values(forbidden, -direction, unit);
         let values = Vec::from_iter(values.take_while(|it| (it - value) * direction > 0));
         values
             .get(values.partition_point(|it| !is_allowed(*it)))
             .copied()
     }
+}
+
+/// The round values beyond a duration, nearest first.
+pub(super) fn round_values(start: i64, direction: i64, unit: i64) -> impl Iterator<Item = i64> {
+    let next = move |it: &i64| round_beyond(*it, direction, unit);
+    std::iter::successors(next(&start), next)
 }
 
 /// The nearest positive duration beyond a limit that has two significant digits, and whole seconds from 1 s on.

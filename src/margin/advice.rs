@@ -41,15 +41,15 @@ fn explanation(margin: &Margin) -> Vec<Line> {
 
 fn data(margin: &Margin) -> Vec<Line> {
     let names = Vec::from_iter(margin.plan.by_name.iter().map(|it| it.name())).join(", ");
+    if margin.cut_off().is_some() {
+        return vec![Line::Prose(format!(
+            "The data alone may have a larger margin. That search was cut short; to complete it, use --property for each of: {names}."
+        ))];
+    }
     let mut lines = vec![
         Line::Prose(format!("For the data alone ({names}):")),
         Line::Answer(margin.summary()),
     ];
-    if margin.cut_off().is_some() {
-        lines.push(Line::Prose(
-            "That search was cut short; select them with --property to complete it.".to_owned(),
-        ));
-    }
     lines.extend(explanation(margin));
     lines
 }

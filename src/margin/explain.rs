@@ -26,6 +26,9 @@ const FAULT_EFFORT: Effort = Effort {
 /// The margin of the data may take this many zones. It is a bisection like the first, and needs proofs.
 const DATA_ZONES: usize = 300_000;
 
+/// The same if a value is already proved safe for all properties, so that the answer adds less.
+const FURTHER_DATA_ZONES: usize = 30_000;
+
 /// For the inequality of a remedy. Each further counterexample may add only one step to it.
 const INEQUALITY_EFFORT: Effort = Effort {
     checks: 16,
@@ -192,7 +195,11 @@ impl<'a> Margin<'a> {
         {
             return Ok(None);
         }
-        let mut zones = DATA_ZONES;
+        let mut zones = if self.has_safe_value() {
+            FURTHER_DATA_ZONES
+        } else {
+            DATA_ZONES
+        };
         let mut data = self.plan.of_properties(harms).bisect(self.range, |plan| {
             let check = search(plan, zones)?;
             zones = zones.saturating_sub(check.statistics().states);
@@ -217,7 +224,7 @@ impl Plan<'_> {
             let key =
                 Tunable::new(self.file, self.variant, &violated.plan.overrides, &it.key).ok()?;
             let plan = self
-                .check_of(&key.overrides(it.just_beyond()), &property)
+                .check_for(&key.overrides(it.just_beyond()), &property)
                 .ok()??;
             Some((plan, it.inequality.with_value(&it.key, key.configured?)))
         };

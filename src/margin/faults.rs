@@ -1,5 +1,7 @@
 //! Finds the faults that are enough for a violation, by turning the others off.
 
+use std::collections::VecDeque;
+
 use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
@@ -100,7 +102,7 @@ impl Plan<'_> {
             OFF.iter().find_map(|off| {
                 let changed =
                     with_setting(overrides, Override::parse(&format!("{key}={off}")).ok()?);
-                self.check_of(&changed, &[property]).ok()?
+                self.check_for(&changed, &[property]).ok()?
             })
         };
         // The faults that the reported counterexample does not use need no search.
@@ -114,12 +116,17 @@ impl Plan<'_> {
             }
         }
         let mut needed = Vec::new();
-        for fault in used {
+        // A search that was cut off gets a second turn, when fewer faults may be left.
+        let mut turns = VecDeque::from_iter(used.into_iter().map(|it| (it, true)));
+        while let Some((fault, is_first)) = turns.pop_front() {
             trials.begin_question();
             let check = without(&overrides, &fault).map(|it| trials.check(it, None));
             match check.transpose()?.flatten() {
                 Some(it) if Verdict::of(&it) == Verdict::Violated => {
                     overrides.clone_from(&it.plan.overrides);
+                }
+                Some(it) if it.cut_off().is_some() && is_first && !turns.is_empty() => {
+                    turns.push_back((fault, false))
                 }
                 _ => needed.push(fault),
             }

@@ -257,10 +257,10 @@ impl<'a> Plan<'a> {
         &self,
         overrides: &[Override],
     ) -> Result<Option<CheckPlan>, RequestError> {
-        self.check_of(overrides, &self.by_name)
+        self.check_for(overrides, &self.by_name)
     }
 
-    pub(super) fn check_of(
+    pub(super) fn check_for(
         &self,
         overrides: &[Override],
         by_name: &[PropertyId],

@@ -6,12 +6,15 @@ use fencepost_language::document::duration;
 use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
 use fencepost_semantics::property::PropertyId;
 
-use super::adjustment::Adjustment;
+use super::adjustment::{Adjustment, round_values};
 use super::plan::with_setting;
 use super::schedule::{Schedule, Threshold, sketch_of};
 use super::trials::Trials;
 use super::{Plan, Verdict, first_failure};
 use crate::check::{CheckPlan, CheckResult};
+
+/// The round values in each direction that are tried to meet a limit. They span at least a factor of 10.
+const PARTNER_VALUES: usize = 100;
 
 /// The changes that were tried on one violated check.
 #[derive(Debug, Default)]
@@ -62,6 +65,8 @@ struct Search<'a, 't, E> {
     goal: Goal,
     trials: &'a mut Trials<'t, E>,
     found: Remedies,
+    /// Whether a duration may pass a limit, together with another parameter of that limit.
+    moves_limits: bool,
 }
 
 impl Plan<'_> {
@@ -79,8 +84,9 @@ impl Plan<'_> {
             goal,
             trials,
             found: Remedies::default(),
+            moves_limits: false,
         };
-        search.durations(violated, likely, None)?;
+        search.durations(violated, likely.clone(), None)?;
         if goal == Goal::Explain || !search.has_proof() {
             search.trials.begin_question();
             search.switches(violated)?;
@@ -89,8 +95,36 @@ impl Plan<'_> {
             search.trials.begin_question();
             search.pairs()?;
         }
+        if !search.has_proof() {
+            search.trials.begin_question();
+            search.moves_limits = true;
+            search.durations(violated, likely, None)?;
+        }
         search.found.is_incomplete = search.trials.is_incomplete;
         Ok(search.found)
+    }
+
+    /// A round value of another duration in a limit, with which both it and `key` are within their limits.
+    fn partner(&self, overrides: &[Override], key: &str, limit: &BrokenLimit) -> Option<Override> {
+        let mut others = limit
+            .parameters
+            .iter()
+            .filter(|it| *it != key && self.is_setting(it));
+        others.find_map(|name| {
+            let other = Tunable::new(self.file, self.variant, overrides, name).ok()?;
+            let start = other.configured.filter(|_| other.is_duration)?;
+            let is_allowed = |value: &i64| {
+                let model = self.file.model(self.variant, &other.overrides(*value));
+                model.is_ok_and(|it| broken_limit(&it, key).or(broken_limit(&it, name)).is_none())
+            };
+            let mut values = [1, -1]
+                .into_iter()
+                .flat_map(|it| round_values(start, it, 1).take(PARTNER_VALUES));
+            Some(Override::new(
+                name,
+                &duration::literal(values.find(is_allowed)?),
+            ))
+        })
     }
 }
 
@@ -122,7 +156,16 @@ impl<E> Search<'_, '_, E> {
         let mut queue = VecDeque::<(Adjustment, Option<usize>)>::new();
         for it in thresholds {
             let is_new = queue.iter().all(|known| !known.0.threshold.moves_like(&it));
-            if is_new && self.plan.is_setting(&it.key) && first.map(key_of) != Some(&it.key) {
+            let is_blocked = self
+                .found
+                .forbidden
+                .iter()
+                .any(|(set, limit)| key_of(set) == it.key && limit.parameters.len() > 1);
+            if is_new
+                && (is_blocked || !self.moves_limits)
+                && self.plan.is_setting(&it.key)
+                && first.map(key_of) != Some(&it.key)
+            {
                 queue.push_back((Adjustment::new(it), None));
             }
         }
@@ -184,29 +227,39 @@ impl<E> Search<'_, '_, E> {
             let model = plan.file.model(plan.variant, &tunable.overrides(value));
             broken_limit(&model.ok()?, &key).cloned()
         };
-        let mut value = Some(wanted);
-        if let Some(limit) = limit_at(wanted) {
-            self.found
-                .forbidden
-                .extend(first.is_none().then(|| (setting(wanted), limit)));
-            value = adjustment.nearest_allowed(wanted, |it| limit_at(it).is_none());
+        let (mut value, mut partner) = (Some(wanted), None);
+        match limit_at(wanted) {
+            Some(limit) if self.moves_limits => {
+                partner = plan.partner(&tunable.overrides(wanted), &key, &limit);
+                value = value.filter(|_| partner.is_some());
+            }
+            Some(limit) => {
+                self.found
+                    .forbidden
+                    .extend(first.is_none().then(|| (setting(wanted), limit)));
+                value = adjustment.nearest_allowed(wanted, |it| limit_at(it).is_none());
+            }
+            None => {}
         }
+        let overrides = |value| {
+            partner
+                .iter()
+                .cloned()
+                .fold(tunable.overrides(value), |all, it| with_setting(&all, it))
+        };
         let Some((value, changed)) =
-            value.and_then(|it| Some((it, self.check_plan(plan, &tunable.overrides(it))?)))
+            value.and_then(|it| Some((it, self.check_plan(plan, &overrides(it))?)))
         else {
             return Ok(None);
         };
+        let other = first.map(str::to_owned).or(partner.map(|it| it.argument()));
         let check = self.trials.check(changed, sketch_of(violated))?;
         Ok(check.map(|check| Attempt {
             variant: None,
-            settings: first
-                .map(str::to_owned)
-                .into_iter()
-                .chain([setting(value)])
-                .collect(),
-            duration: first
+            duration: other
                 .is_none()
                 .then(|| (value, adjustment.threshold.clone())),
+            settings: other.into_iter().chain([setting(value)]).collect(),
             check,
             needs_second: value != wanted,
         }))

@@ -124,6 +124,20 @@ fn suggestions_stay_within_the_limits() {
     );
 }
 
+/// A pause of 3.2 s needs `work + 3.22 s < ttl`, so a longer lease needs longer work too.
+#[test]
+fn a_pair_can_move_both_sides_of_a_limit() {
+    let model = "format = 5".to_owned() + &with_limits(["ttl <= 3 * work", "work >= 1s"]);
+    let found = report(
+        &model,
+        &format!("{OVERLAP} --set require=['belief-overlap'] --tolerate 3.2s"),
+    );
+    assert_eq!(
+        proved_alternative(&found["tolerate"])["set"],
+        json!(["work=2s", "ttl=6s"])
+    );
+}
+
 /// The drift takes 10.1 ms of the work and 29.7 ms of the lease, and two steps take 20 ms.
 #[test]
 fn drift_and_steps_make_one_allowance() {
