@@ -8,6 +8,7 @@
 
 #include <fcntl.h>
 #include <limits.h>
+#include <link.h>
 #include <poll.h>
 #include <pthread.h>
 #include <sched.h>
@@ -195,14 +196,21 @@ static const sigset_t *allow_wake_signal(const sigset_t *mask, sigset_t *copy) {
 
 /* Sleeping */
 
+static int is_jvm(struct dl_phdr_info *library, size_t size, void *data) {
+    (void)size;
+    (void)data;
+    return strstr(library->dlpi_name, "/libjvm.so") != NULL;
+}
+
 int clock_nanosleep(clockid_t clock, int flags, const struct timespec *time, struct timespec *remaining) {
     REAL(clock_nanosleep)
     if (page() == NULL) {
         return real(clock, flags, time, remaining);
     }
     int64_t duration = flags & TIMER_ABSTIME ? time_until(time) : nanoseconds(time);
-    /* A server's short sleep waits for another of its threads, as at a JVM's safepoint, and not for the clock. */
-    if (duration <= 0 || (page()->is_server && duration < MILLISECOND)) {
+    /* A short sleep of a server or a JVM waits for another thread, which may spin meanwhile, as at a safepoint. Java's
+     * own sleeps use condition variables. In other programs a short sleep may well wait for the clock. */
+    if (duration <= 0 || (duration < MILLISECOND && (page()->is_server || dl_iterate_phdr(is_jvm, NULL)))) {
         sched_yield();
         return 0;
     }

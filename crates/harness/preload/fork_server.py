@@ -3,9 +3,8 @@
 Usage: python fork_server.py SCRIPT [ARGUMENT...]
 
 Standard input is a socket. Each byte that arrives starts the worker, and its exit status is sent back as a line.
+This file must run on Python 3.6.
 """
-
-from __future__ import annotations
 
 import ast
 import atexit
@@ -25,13 +24,14 @@ def run_imports(module: ast.Module, script: str) -> None:
             return
         # The worker runs the import again, and reports its failure.
         with contextlib.suppress(Exception):
-            exec(compile(ast.Module([statement], []), script, "exec"), {})
+            exec(compile(ast.Module(body=[statement], type_ignores=[]), script, "exec"), {})
 
 
 def warm_up() -> None:
     """Does once what clients do on their first connection: load the codec for host names, and look up their version."""
     "localhost".encode("idna")
-    if metadata := sys.modules.get("importlib.metadata"):
+    metadata = sys.modules.get("importlib.metadata")
+    if metadata:
         version = vars(metadata)["version"] = functools.lru_cache(maxsize=None)(metadata.version)
         for name in [name for name, it in sys.modules.copy().items() if "." not in name and hasattr(it, "__path__")]:
             with contextlib.suppress(Exception):
@@ -85,7 +85,8 @@ def main() -> None:
     if threading.active_count() > 1:
         sys.exit("An import starts a thread, which a fork would lose. Leave out --fork.")
     # Keeps the garbage collector from copying the pages of the imported modules.
-    gc.freeze()
+    if hasattr(gc, "freeze"):
+        gc.freeze()
     serve()
     worker.run(code)
 

@@ -21,8 +21,8 @@ pub(crate) enum Expected {
 /// What is expected of each property, and the line that says so.
 pub(crate) type Expectations = BTreeMap<Property, (Expected, usize)>;
 
-/// A file of format 1 has no `format`. It is held only to the kinds of fault and the properties that it knew.
-pub(crate) const FORMAT: u8 = 2;
+/// A file of format 1 has no `format`. A file is held only to the schedules and the properties that its format knew.
+pub(crate) const FORMAT: u8 = 3;
 
 /// Returns the file's format too.
 pub(crate) fn read(path: &Path) -> Result<(u8, Expectations)> {
@@ -113,7 +113,7 @@ mod tests {
             ("\nstuck-lock = []", "kinds of fault"),
             ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
             ("\nstuck-lock", "="),
-            ("\nformat = 3", "newer Fencepost"),
+            ("\nformat = 4", "newer Fencepost"),
         ] {
             let error = parse(text).unwrap_err();
             assert!(

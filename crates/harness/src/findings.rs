@@ -122,6 +122,10 @@ pub(crate) struct Findings {
     pub(crate) cut_short: Vec<Schedule>,
     /// Workers that gave up without a fault of their own and without a long holder, each with the first such schedule.
     pub(crate) gave_up: BTreeMap<usize, Schedule>,
+    /// The kinds of server with traffic that was not decoded, each with the first such schedule.
+    pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
+    /// Whether a fault could have ended at an event that is newer than the expectations file.
+    pub(crate) has_untried_ends: bool,
     /// Whether a timeout or Ctrl-C ended the search.
     pub(crate) was_stopped: bool,
     pub(crate) single_run: Option<SingleRun>,

@@ -61,7 +61,7 @@ pub fn run(
         .transpose()?
         .unzip();
     let mut options = options.clone();
-    options.expects_format_1 = format == Some(1);
+    options.expectations_format = format.unwrap_or(expectations::FORMAT);
     Ok(Report {
         findings: search(&options, stop, progress)?,
         options,

@@ -162,9 +162,9 @@ pub struct Options {
     #[arg(long, value_enum, value_name = "CAUSE")]
     pub(crate) accept: Option<Accepted>,
 
-    /// Whether `expect` names a file of format 1, which selects the defaults of its time.
-    #[arg(skip)]
-    pub(crate) expects_format_1: bool,
+    /// The format of the file that `expect` names, which selects the defaults of its time.
+    #[arg(skip = crate::expectations::FORMAT)]
+    pub(crate) expectations_format: u8,
 
     /// Pass only if the findings are those that this TOML file lists
     #[arg(long, value_name = "FILE")]
@@ -282,13 +282,18 @@ impl Options {
         workloads.iter().map(|it| it.0.len()).max().unwrap_or(1)
     }
 
+    pub(crate) fn expects_format_1(&self) -> bool {
+        self.expectations_format == 1
+    }
+
     pub(crate) fn tries(&self, kind: Kind) -> bool {
-        let is_default = !kind.breaks_server() && (kind.is_in_format_1() || !self.expects_format_1);
+        let is_default =
+            !kind.breaks_server() && (kind.is_in_format_1() || !self.expects_format_1());
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 
     pub(crate) fn yields(&self) -> u8 {
-        self.yields.unwrap_or(if self.expects_format_1 {
+        self.yields.unwrap_or(if self.expects_format_1() {
             0
         } else {
             DEFAULT_YIELDS

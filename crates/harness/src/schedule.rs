@@ -230,13 +230,55 @@ impl Kind {
 }
 
 /// What another worker does, which can end a fault early.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, ValueEnum)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Trigger {
     Hold,
     Read,
     Write,
     /// Ends it a millisecond later, so after the release.
     Drop,
+    /// The store has executed this many requests of other workers since the fault began.
+    Store(u32),
+}
+
+impl Trigger {
+    /// The first format of expectations files whose searches try it.
+    pub(crate) fn first_format(self) -> u8 {
+        match self {
+            Trigger::Hold | Trigger::Read | Trigger::Write => 1,
+            Trigger::Drop => 2,
+            Trigger::Store(_) => 3,
+        }
+    }
+}
+
+impl FromStr for Trigger {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Trigger, String> {
+        match (text, text.strip_prefix("store-").map(str::parse)) {
+            ("hold", _) => Ok(Trigger::Hold),
+            ("read", _) => Ok(Trigger::Read),
+            ("write", _) => Ok(Trigger::Write),
+            ("drop", _) => Ok(Trigger::Drop),
+            (_, Some(Ok(requests @ 1..))) => Ok(Trigger::Store(requests)),
+            _ => Err(format!(
+                "`{text}` is not an event; use one of hold, read, write, drop, store-1, store-2 and so on"
+            )),
+        }
+    }
+}
+
+impl fmt::Display for Trigger {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Trigger::Hold => out.write_str("hold"),
+            Trigger::Read => out.write_str("read"),
+            Trigger::Write => out.write_str("write"),
+            Trigger::Drop => out.write_str("drop"),
+            Trigger::Store(requests) => write!(out, "store-{requests}"),
+        }
+    }
 }
 
 /// A fault at one request of one worker.
@@ -261,7 +303,7 @@ impl FromStr for Fault {
             ));
         };
         let (kind, until) = match kind.split_once(UNTIL) {
-            Some((kind, until)) => (kind, Some(named(until, "an event")?)),
+            Some((kind, until)) => (kind, Some(until.parse()?)),
             None => (kind, None),
         };
         let kind: Kind = named(kind, "a kind of fault")?;
@@ -293,7 +335,7 @@ impl fmt::Display for Fault {
         let (worker, kind) = (worker_name(self.worker), name_of(&self.kind));
         write!(out, "{worker}:{}:{kind}", self.request)?;
         self.until
-            .map_or(Ok(()), |until| write!(out, "{UNTIL}{}", name_of(&until)))
+            .map_or(Ok(()), |until| write!(out, "{UNTIL}{until}"))
     }
 }
 
@@ -408,6 +450,7 @@ mod tests {
             "short,short",
             "short,short/B:0:clock-ahead/A:2:yield",
             "endless,short/B:12:isolate",
+            "short,short/A:3:pause-until-store-2",
             "long,short,short/A:3:pause-reply-until-hold/C:1:crash",
         ] {
             assert_eq!(text.parse::<Schedule>().unwrap().to_string(), text);
@@ -421,6 +464,7 @@ mod tests {
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),
             ("short,short/C:1:pause", "has no worker C"),
+            ("short,short/A:1:pause-until-store-0", "not an event"),
             ("short,short/A:1:nap", "not a kind of fault"),
             ("short,short/A:1:crash-until-hold", "cannot end at an event"),
             ("short,short/A:1:pause/A:1:crash", "second fault"),

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 
 use fencepost_audit::Property as Audited;
 
-use crate::expectations::{self, Expectations, Expected};
+use crate::expectations::{Expectations, Expected};
 use crate::findings::{Example, Findings};
 use crate::options::Options;
 use crate::property::{Cause, Property};
@@ -130,8 +130,8 @@ impl Report {
     /// An expectations file that lists the findings, unless the search was stopped.
     pub fn expectations(&self) -> Option<String> {
         let mut header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n".to_owned();
-        if !self.options.expects_format_1 {
-            header += &format!("format = {}\n", expectations::FORMAT);
+        if !self.options.expects_format_1() {
+            header += &format!("format = {}\n", self.options.expectations_format);
         }
         let lines = Property::all().filter_map(|property| {
             let kinds = self.kinds(property, |it| it.decides);
@@ -170,7 +170,7 @@ impl Report {
     }
 
     fn decides(&self, property: Property, cause: Cause) -> bool {
-        let (traits, is_old) = (&self.findings.traits, self.options.expects_format_1);
+        let (traits, is_old) = (&self.findings.traits, self.options.expects_format_1());
         match (property, cause) {
             (_, Cause::Lease) => property.is_effect() && self.options.accept.is_none(),
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.

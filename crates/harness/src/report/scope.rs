@@ -2,6 +2,7 @@
 
 use super::Report;
 use super::wording::{count, joined};
+use crate::expectations::FORMAT;
 use crate::schedule::{Kind, name_of, worker_name};
 
 impl Report {
@@ -51,9 +52,25 @@ impl Report {
             "Warning: leaks were not tested, because the workers exit at once, which ends their sessions and \
              watchdogs. Let them sleep for FENCEPOST_LINGER_MS first.".to_owned()
         });
-        let old_file = self.options.expects_format_1.then(|| {
-            "Warning: the expectations file has no `format = 2`, so newer faults and orders were not tried, and \
-             newer properties are only notes. Add that line, or run with --save-expect instead.".to_owned()
+        let old_file = if self.options.expects_format_1() {
+            Some("newer faults and orders were not tried, and newer properties are only notes")
+        } else {
+            findings.has_untried_ends.then_some(
+                "faults did not end after each request to the store, and a broken fence can pass",
+            )
+        };
+        let old_file = old_file.map(|consequence| {
+            format!(
+                "Warning: the expectations file has no `format = {FORMAT}`, so {consequence}. \
+                 Set that format, or run with --save-expect instead."
+            )
+        });
+        let undecoded = findings.undecoded.iter().map(|(server, schedule)| {
+            format!(
+                "Warning: some traffic with {server} was forwarded without being decoded, first in {schedule}. \
+                 Timelines do not show its content, its requests may get fewer faults, and the locks of a \
+                 session that it opens have no known owner."
+            )
         });
         let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
             "Warning: the last findings before the stop were not run a second time.".to_owned()
@@ -61,6 +78,7 @@ impl Report {
         [diverged, drops_late, exits, old_file, stopped]
             .into_iter()
             .flatten()
+            .chain(undecoded)
             .chain(gave_up)
             .collect()
     }

@@ -80,7 +80,7 @@ impl Server {
 
     /// Starts the server and waits for `ready` in its log. Probing the port instead could reach another process.
     pub fn start(&mut self, command: Command, ready: &str) -> Result<()> {
-        self.start_with(command, ready, || Ok(()))
+        self.start_with(command, ready, |_| Ok(()))
     }
 
     /// As [`Server::start`], and calls `on_delay` for each second that the server takes.
@@ -88,7 +88,7 @@ impl Server {
         &mut self,
         command: Command,
         ready: &str,
-        on_delay: impl Fn() -> Result<()>,
+        on_delay: impl Fn(&Server) -> Result<()>,
     ) -> Result<()> {
         self.stop();
         self.process = Some(self.spawn(command)?);
@@ -96,7 +96,7 @@ impl Server {
         let mut last_call = Instant::now();
         while !self.log().contains(ready) {
             if last_call.elapsed() > Duration::from_secs(1) {
-                on_delay()?;
+                on_delay(self)?;
                 last_call = Instant::now();
             }
             if self.interrupt.load(Ordering::Relaxed) {

@@ -1,5 +1,7 @@
 //! Runs the workers without faults, to check that they keep their contract and to learn how their lock looks.
 
+use std::collections::BTreeMap;
+
 use super::codec::text::word;
 use super::contract::{self, FLUSH};
 use super::lane::Lane;
@@ -15,6 +17,7 @@ struct SoloRun {
     hold: Hold,
     /// The keys at `hold` that had a session or a term, were gone at the end, or are the only one and have versions.
     candidates: Vec<Vec<u8>>,
+    key_creations: BTreeMap<Vec<u8>, Moment>,
     writes: bool,
     lingers: bool,
     has_fixed_lease: bool,
@@ -28,8 +31,8 @@ struct Fit {
     contradictions: usize,
     /// Whether it ends under a lone holder. A lock that renews has one key that does not.
     lapses: bool,
-    /// A lock is taken before the keys that it protects.
-    first_grant: Option<Moment>,
+    /// A lock is taken before the keys that it protects. All keys are compared in one run, since runs may differ.
+    created: Option<Moment>,
     has_overlap: bool,
     drops_late: bool,
 }
@@ -41,7 +44,10 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         run_alone(lane, *worker)
     })?;
     let candidates = candidates(options, &solos)?;
-    let fits = pool.map(candidates.clone(), |lane, key| fit(lane, key))?;
+    let creations = solos[0].key_creations.clone();
+    let fits = pool.map(candidates.clone(), move |lane, key| {
+        fit(lane, key, creations.get(key).copied())
+    })?;
     // If the workers exclude each other and a key says otherwise, it is something else, such as a queue or a counter.
     let best = (fits.iter().zip(&candidates))
         .filter(|(it, _)| it.contradictions == 0 || it.has_overlap || options.lock_key.is_some())
@@ -111,7 +117,13 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     };
     let short = run_without_faults(lane, Work::Short, setup)?;
     if let Some(breach) = contract::breach(lane, &short, worker) {
-        return Err(lane.workers[worker].error(&breach));
+        let hint = short.undecoded.first().map(|server| {
+            format!(
+                ". Some of its traffic is not in the protocol of {server}. TLS is not supported, \
+                 and other servers need --server or --store"
+            )
+        });
+        return Err(lane.workers[worker].error(&(breach + &hint.unwrap_or_default())));
     }
     let hold = short.holds[0].clone();
     let remaining = lane.majority_keys();
@@ -124,6 +136,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         .keys
         .iter()
         .filter(|it| !remaining.contains(it) || shows_owner(it))
+        .filter(|it| !short.collected_keys.contains(*it))
         .cloned()
         .collect();
 
@@ -137,15 +150,11 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         return Err(buffered);
     }
     check_rounds(lane, worker, &short)?;
-    let is_silent = |hold: &Hold| {
-        endless.workers[worker]
-            .contacts
-            .iter()
-            .all(|it| it.time <= hold.from.time)
-    };
+    let is_silent = |hold: &Hold| endless.workers[worker].last_request <= hold.from.time;
     Ok(SoloRun {
         hold,
         candidates,
+        key_creations: short.key_creations,
         writes: !short.writes.is_empty() || short.workers[worker].has_sent_write,
         lingers: short.workers[worker].exit.is_none(),
         has_fixed_lease: endless
@@ -176,7 +185,7 @@ fn check_rounds(lane: &mut Lane<'_>, worker: usize, one_round: &Record) -> Resul
     Err(lane.workers[worker].error(&contract::alone("did not start another round", advice)))
 }
 
-fn fit(lane: &mut Lane<'_>, key: &[u8]) -> Result<Fit> {
+fn fit(lane: &mut Lane<'_>, key: &[u8], created: Option<Moment>) -> Result<Fit> {
     let setup = Setup {
         lock_key: Some(key),
         ..Setup::ONE_ROUND
@@ -206,7 +215,7 @@ fn fit(lane: &mut Lane<'_>, key: &[u8]) -> Result<Fit> {
             .holds
             .iter()
             .any(|it| end_under(&endless, it).is_some()),
-        first_grant: endless.grants.first().map(|it| it.from),
+        created,
         has_overlap: holds().any(|new| holds().filter(|it| it.includes(new.from)).count() > 1),
         drops_late: holds().any(|it| end_under(&record, it) == Some(End::Released)),
     })

@@ -232,6 +232,11 @@ impl Clock {
         Ok(timers)
     }
 
+    pub(super) fn has_timer(&self, thread: u32) -> Result<bool> {
+        let page = self.read()?;
+        Ok(timer_slots().any(|it| word(&page, it + THREAD) == u64::from(thread)))
+    }
+
     /// Ends every timed wait early, without moving the clock.
     pub(super) fn end_waits(&self) -> Result<()> {
         let page = self.read()?;

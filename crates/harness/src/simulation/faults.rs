@@ -13,6 +13,38 @@ struct Active {
     ends: Millis,
     /// Whether its worker held the lock when it began.
     struck_holder: bool,
+    /// How many requests of other workers the store has executed since.
+    store_requests: u32,
+}
+
+impl Active {
+    /// Ends the fault if it waits for this event. If it is `last` and could have, the record says so.
+    fn trigger(&mut self, trigger: Trigger, last: Option<&Fault>, record: &mut Record) {
+        let fault = self.fault;
+        let matters = match trigger {
+            Trigger::Hold => true,
+            // The worker is about to access the data itself.
+            Trigger::Read | Trigger::Write | Trigger::Store(_) => self.struck_holder,
+            // A waiter can miss its wake-up, which the timeouts of a longer delay would hide.
+            Trigger::Drop => {
+                fault.kind == Kind::Delay
+                    && !self.struck_holder
+                    && record
+                        .holds
+                        .last()
+                        .is_some_and(|it| it.from.time <= self.began)
+            }
+        };
+        if fault.until == Some(trigger) {
+            self.ends = record.now + Millis::from(trigger == Trigger::Drop);
+        } else if Some(&fault) == last
+            && fault.until.is_none()
+            && fault.kind.can_end_at_event()
+            && matters
+        {
+            record.triggers.insert(trigger);
+        }
+    }
 }
 
 #[derive(Default)]
@@ -68,6 +100,7 @@ impl Faults {
             began: record.now,
             ends,
             struck_holder,
+            store_requests: 0,
         });
     }
 
@@ -94,7 +127,7 @@ impl Faults {
         self.0.len() < count
     }
 
-    /// Ends the faults of other workers that wait for this event. If `last` could have, the record says so.
+    /// Ends the faults of other workers that wait for this event.
     pub(super) fn trigger(
         &mut self,
         trigger: Trigger,
@@ -103,30 +136,20 @@ impl Faults {
         record: &mut Record,
     ) {
         for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
-            let fault = active.fault;
-            let matters = match trigger {
-                Trigger::Hold => true,
-                // The worker is about to access the data itself.
-                Trigger::Read | Trigger::Write => active.struck_holder,
-                // A waiter can miss its wake-up, which the timeouts of a longer delay would hide.
-                Trigger::Drop => {
-                    fault.kind == Kind::Delay
-                        && !active.struck_holder
-                        && record
-                            .holds
-                            .last()
-                            .is_some_and(|it| it.from.time <= active.began)
-                }
-            };
-            if fault.until == Some(trigger) {
-                active.ends = record.now + Millis::from(trigger == Trigger::Drop);
-            } else if Some(&fault) == last
-                && fault.until.is_none()
-                && fault.kind.can_end_at_event()
-                && matters
-            {
-                record.triggers.insert(trigger);
-            }
+            active.trigger(trigger, last, record);
+        }
+    }
+
+    /// Counts a request that the store has executed, which is an event for the faults of other workers.
+    pub(super) fn count_store_request(
+        &mut self,
+        rival: usize,
+        last: Option<&Fault>,
+        record: &mut Record,
+    ) {
+        for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
+            active.store_requests += 1;
+            active.trigger(Trigger::Store(active.store_requests), last, record);
         }
     }
 

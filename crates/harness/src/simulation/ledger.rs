@@ -114,7 +114,7 @@ pub(super) struct Ledger {
     pub(super) sessions: HashMap<Session, usize>,
     /// For each lock server.
     claims: Vec<Option<Claim>>,
-    key_counts: Vec<usize>,
+    last_keys: Vec<Keys>,
     /// When each worker's current grant ends.
     grants: [Option<Millis>; MOST_WORKERS],
     /// Each value that the data has had, from the empty one on.
@@ -128,7 +128,7 @@ impl Ledger {
             lease,
             sessions: HashMap::new(),
             claims: (0..nodes).map(|_| None).collect(),
-            key_counts: vec![0; nodes],
+            last_keys: vec![Keys::new(); nodes],
             grants: [None; MOST_WORKERS],
             versions: vec![Vec::new()],
         }
@@ -220,7 +220,21 @@ impl Ledger {
     /// Records what holds for any key, since that of the lock may be unknown.
     fn observe_any_keys(&mut self, node: usize, keys: &Keys, origin: Origin, record: &mut Record) {
         let now = record.moment();
-        if std::mem::replace(&mut self.key_counts[node], keys.len()) > keys.len() {
+        let mut old = std::mem::replace(&mut self.last_keys[node], keys.clone());
+        for name in keys.keys().filter(|it| !old.contains_key(*it)) {
+            record.key_creations.entry(name.clone()).or_insert(now);
+        }
+        if origin == Origin::Time {
+            let persistent = old
+                .iter()
+                .filter(|(_, it)| it.expires.is_none() && it.session.is_none());
+            let collected = persistent
+                .map(|it| it.0)
+                .filter(|it| !keys.contains_key(*it));
+            record.collected_keys.extend(collected.cloned());
+            old.retain(|name, _| !record.collected_keys.contains(name));
+        }
+        if old.len() > keys.len() {
             record.last_deletion = Some(now);
         }
         for (worker, conduct) in record.workers.iter_mut().enumerate() {

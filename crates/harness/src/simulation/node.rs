@@ -98,11 +98,18 @@ impl Node {
         }
         // Ctrl-C in a terminal must reach only the harness, which stops the servers.
         self.clock.attach(command.process_group(0));
-        self.server.start_with(command, self.profile.ready, || {
-            match self.profile.start == Start::Sleeping {
-                true => self.clock.end_waits(),
-                false => Ok(()),
+        let Profile {
+            name, ready, start, ..
+        } = self.profile;
+        self.server.start_with(command, ready, |server| match (start, server.id()) {
+            (Start::Sleeping, _) => self.clock.end_waits(),
+            (Start::SingleThreaded, Some(id)) if self.clock.has_timer(id)? && !server.log().contains(ready) => {
+                Err(Error::new(format!(
+                    "this {name} server sleeps while it starts, so it cannot run in virtual time. Valkey 9.1 \
+                     does that to calibrate the processor's clock; put Redis or Valkey 9.0 first on PATH"
+                )))
             }
+            _ => Ok(()),
         })
     }
 
@@ -176,7 +183,11 @@ impl Node {
     }
 
     pub(super) fn next_expiry(&self) -> Option<Millis> {
-        self.keys.values().filter_map(|it| it.expires).min()
+        self.keys
+            .values()
+            .flat_map(|it| [it.expires, it.entry_expires])
+            .flatten()
+            .min()
     }
 
     pub(super) fn next_timer(&self) -> Option<Millis> {

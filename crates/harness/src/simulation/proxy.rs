@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpStream};
 
+use super::codec::opaque::Opaque;
 use super::codec::text::list;
 use super::codec::{Codec, Message, Reply};
 use crate::error::{Error, Result};
@@ -133,16 +134,12 @@ impl Connection {
         })
     }
 
-    /// Queues what the worker has sent as one request. Returns false if it is not in the server's protocol.
-    pub(super) fn receive_request(
-        &mut self,
-        order: usize,
-        sent: Millis,
-        hold: Option<usize>,
-    ) -> bool {
+    /// Queues what the worker has sent as one request.
+    pub(super) fn receive_request(&mut self, order: usize, sent: Millis, hold: Option<usize>) {
         self.incomplete.extend(self.client.receive());
         let Some((messages, length)) = self.codec.requests(&self.incomplete) else {
-            return false;
+            self.codec = Box::new(Opaque);
+            return self.receive_request(order, sent, hold);
         };
         self.reply.extend(self.codec.interim_reply());
         if length > 0 {
@@ -156,7 +153,6 @@ impl Connection {
                 messages,
             });
         }
-        true
     }
 
     /// Returns what the server has sent since the last call.

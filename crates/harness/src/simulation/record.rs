@@ -1,6 +1,6 @@
 //! Everything that one run shows. The judge sees nothing else.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::process::ExitStatus;
 
@@ -113,6 +113,8 @@ pub(super) struct Conduct {
     pub(super) has_sent_write: bool,
     /// When a lock server executed a request of it, or sent it something.
     pub(super) contacts: Vec<Moment>,
+    /// When a lock server last executed a request of it.
+    pub(super) last_request: Millis,
     /// Whether one of its sessions owns any key.
     pub(super) has_session_key: bool,
     /// When a broken connection took such keys from it.
@@ -135,6 +137,10 @@ pub(super) struct Record {
     pub(super) data: Vec<u8>,
     /// The violations that show in the lock's key, and in no event.
     pub(super) key_violations: Vec<(Property, String, Moment)>,
+    /// When each key first appeared on a lock server.
+    pub(super) key_creations: BTreeMap<Vec<u8>, Moment>,
+    /// The keys without an expiry or a session that a server has removed by itself, as ZooKeeper does an empty container.
+    pub(super) collected_keys: BTreeSet<Vec<u8>>,
     /// When a key last vanished from a lock server.
     pub(super) last_deletion: Option<Moment>,
     pub(super) points: Vec<FaultPoint>,
@@ -143,6 +149,8 @@ pub(super) struct Record {
     pub(super) applied: Vec<Applied>,
     /// The events that could have ended the last fault early.
     pub(super) triggers: BTreeSet<Trigger>,
+    /// The kinds of server with traffic that the proxy forwarded without decoding it.
+    pub(super) undecoded: BTreeSet<&'static str>,
     pub(super) is_cut_short: bool,
     hasher: DefaultHasher,
 }
@@ -200,6 +208,9 @@ impl Record {
         });
         let contact = is_lock_server.then(|| self.moment());
         self.workers[worker].contacts.extend(contact);
+        if is_lock_server && action != Action::Notice {
+            self.workers[worker].last_request = self.now;
+        }
     }
 
     /// Adds a fact to the digest. It must not depend on tokens, ports or anything else that may be random.

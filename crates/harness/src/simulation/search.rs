@@ -104,6 +104,12 @@ impl Search<'_, '_> {
         findings
             .cut_short
             .extend(record.is_cut_short.then(|| schedule.clone()));
+        for server in &record.undecoded {
+            findings
+                .undecoded
+                .entry(server)
+                .or_insert_with(|| schedule.clone());
+        }
         let is_easy =
             schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short);
         for worker in 0..schedule.workload.0.len() {
@@ -167,6 +173,9 @@ impl Search<'_, '_> {
                 let batch: Vec<_> = level.drain(..level.len().min(budget).min(BATCH)).collect();
                 budget -= batch.len();
                 for outcome in self.try_all(batch)?.iter().rev() {
+                    let mut ends = outcome.record.triggers.iter();
+                    self.findings.has_untried_ends |=
+                        ends.any(|it| it.first_format() > self.options.expectations_format);
                     ending_early(outcome, self.options)
                         .rev()
                         .for_each(|it| level.push_front(it));
@@ -323,7 +332,7 @@ fn extensions(outcome: &Outcome, faults: impl Iterator<Item = (FaultPoint, Kind)
 
 /// The same schedule, with its last fault ending at each event that happened during it.
 fn ending_early(outcome: &Outcome, options: &Options) -> impl DoubleEndedIterator<Item = Trial> {
-    let is_tried = |it: &&Trigger| **it != Trigger::Drop || !options.expects_format_1;
+    let is_tried = |it: &&Trigger| it.first_format() <= options.expectations_format;
     outcome
         .record
         .triggers

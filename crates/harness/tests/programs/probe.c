@@ -70,6 +70,25 @@ static void *sleep_in_thread(void *result) {
     return result;
 }
 
+static void *set_after_short_sleep(void *flag) {
+    usleep(1);
+    *(_Atomic bool *)flag = true;
+    return NULL;
+}
+
+/* Like a handshake in HotSpot. The library is a copy of this file. */
+static bool spin_for_sleeping_thread(void) {
+    _Atomic bool is_done = false;
+    pthread_t thread;
+    if (dlopen("libjvm.so", RTLD_NOW) == NULL || pthread_create(&thread, NULL, set_after_short_sleep, &is_done)) {
+        return false;
+    }
+    while (!is_done) {
+        sched_yield();
+    }
+    return true;
+}
+
 static bool wait_by(const char *name) {
     static char bytes[1 << 24];
     struct timespec span = {SECONDS, 0};
@@ -132,6 +151,8 @@ static bool wait_by(const char *name) {
     CASE("ignored-signal", sleep_through(SIGUSR1, SIG_IGN) == 0);
     CASE("handled-signal", sleep_through(SIGRTMIN, do_nothing) == 70 && sleep(70) == 0);
     CASE("thread", !pthread_create(&thread, NULL, sleep_in_thread, NULL) && !pthread_join(thread, NULL));
+    CASE("jvm-handshake", spin_for_sleeping_thread() && sleep(SECONDS) == 0);
+    CASE("short-sleep", usleep(1) == 0 && usleep(SECONDS * 1000000 - 1000) == 0);
     CASE("child", system("sleep 100") == 0);
     abort();
 }

@@ -122,3 +122,21 @@ fn a_worker_need_not_write_work_or_linger() {
         assert!(report.text().contains("leaks were not tested"));
     }
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_that_fails_in_another_protocol_is_told_so() {
+    let script = "import os, socket\n\
+                  lock = socket.create_connection(('127.0.0.1', int(os.environ['FENCEPOST_PORTS'])))\n\
+                  lock.send(bytes([22, 3, 1])); lock.recv(9)";
+    assert_script_refused(script, &["did not print `hold`", "TLS is not supported"]);
+}
+
+#[test]
+#[ignore = "needs Python"]
+fn the_fork_server_has_the_syntax_of_python_3_6() {
+    let source = include_str!("../../preload/fork_server.py");
+    let parse = "import ast, sys; ast.parse(sys.argv[1], feature_version=(3, 6))";
+    let status = Command::new("python3").args(["-c", parse, source]).status();
+    assert!(status.unwrap().success() && !source.contains("__future__"));
+}

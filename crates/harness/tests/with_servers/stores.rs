@@ -1,7 +1,7 @@
 //! The data in PostgreSQL, etcd and S3, on a server of its own or on that of the lock.
 
 use super::services::test;
-use crate::common::{failures, json, run, verdict};
+use crate::common::{failures, findings, json, run, verdict};
 
 #[test]
 #[ignore = "needs all servers, Python and pinned libraries"]
@@ -77,4 +77,41 @@ fn a_server_that_has_the_data_cannot_restart_empty() {
     .err()
     .unwrap();
     assert!(error.to_string().contains("choose another --store"));
+}
+
+const PAUSES: &str = "--workload short --kinds pause --yields 0 --threads 1";
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_fence_on_writes_loses_an_update_however_the_holder_reads() {
+    for (read, end) in [
+        ("plain", "3:pause-until-read"),
+        ("script", "3:pause-until-store-1"),
+        ("type-first", "4:pause-until-store-2"),
+    ] {
+        let found = findings(&test("write_fence", read, PAUSES), "lost-update");
+        assert_eq!(found[0]["schedule"], format!("short,short/A:{end}"));
+    }
+    let fixed = test("write_fence", "fixed", PAUSES);
+    assert_eq!(
+        (verdict(&fixed, "lost-update"), &*failures(&fixed)),
+        ("not found", "")
+    );
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn an_expectations_file_of_format_2_keeps_its_schedules_with_a_warning() {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    for (format, expected) in [(2, ""), (3, "lost-update")] {
+        std::fs::write(
+            &file,
+            format!("format = {format}\nlost-update = 'not found'"),
+        )
+        .unwrap();
+        let options = format!("{PAUSES} --expect {}", file.path().display());
+        let report = test("write_fence", "script", &options);
+        assert_eq!(failures(&report), expected, "{}", report.text());
+        assert_eq!(report.text().contains("has no `format = 3`"), format == 2);
+    }
 }

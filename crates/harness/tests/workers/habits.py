@@ -23,7 +23,8 @@ def connect(port):
     sock.connect(("127.0.0.1", int(env(port))))
 
     def call(*words):
-        sock.sendall((f"*{len(words)}\r\n" + "".join(f"${len(str(w))}\r\n{w}\r\n" for w in words)).encode())
+        blank = "\r\n" if "blank-lines" in on else ""
+        sock.sendall((f"{blank}*{len(words)}\r\n" + "".join(f"${len(str(w))}\r\n{w}\r\n" for w in words)).encode())
         return sock.recv(4096).decode().split("\r\n")[-2].replace("$-1", "")
 
     return call

@@ -41,7 +41,8 @@ impl Programs {
         Programs::build(
             r#"cc -fPIC -c "$SOURCES/probe.c"
             cc probe.o -o probe -pthread -ldl -lrt -Wl,--enable-new-dtags,-rpath,'$ORIGIN'
-            cc probe.o -o probe.so -shared"#,
+            cc probe.o -o probe.so -shared
+            cp probe.so libjvm.so"#,
         )
     }
 
@@ -116,6 +117,7 @@ const WAITS: &[(&str, [&str; 2])] = &[
     ("read readv recv recvfrom recvmsg", [VIRTUAL; 2]),
     ("alarm setitimer blocked-signals", [VIRTUAL; 2]),
     ("ignored-signal handled-signal thread child", [VIRTUAL; 2]),
+    ("jvm-handshake short-sleep", [VIRTUAL; 2]),
     ("thrd_sleep", ["real time, in `nanosleep`", VIRTUAL]),
     ("sigtimedwait", ["real time, in `sigtimedwait`", VIRTUAL]),
     ("syscall-ppoll", ["real time, in `ppoll`", VIRTUAL]),

@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn tls_and_resp_are_refused() {
+    fn tls_and_resp_are_not_decoded() {
         assert!(codec().requests(b"\x16\x03\x01").is_none());
         assert!(codec().requests(b"*1\r\n$4\r\nPING\r\n").is_none());
     }

@@ -53,6 +53,8 @@ fn error(code: i32) -> String {
 #[derive(Default)]
 pub(crate) struct Jute {
     has_connected: bool,
+    /// Whether the connection began with a four-letter command such as `srvr`, which the server answers in plain text.
+    is_command: bool,
     session: Option<Session>,
     /// The operations that await a reply, by their ids.
     pending: HashMap<i32, &'static str>,
@@ -175,6 +177,13 @@ fn arguments(operation: &str, mut fields: Fields<'_>) -> Option<String> {
 
 impl Codec for Jute {
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+        if !self.has_connected && bytes.iter().take(4).all(u8::is_ascii_lowercase) {
+            let Some(command) = bytes.get(..4) else {
+                return Some((Vec::new(), 0));
+            };
+            self.is_command = true;
+            return Some((vec![Message::named(&word(command))], bytes.len()));
+        }
         // No message has 16 MiB, so its length starts with a zero.
         if bytes.first().is_some_and(|it| *it != 0) {
             return None;
@@ -188,6 +197,12 @@ impl Codec for Jute {
     }
 
     fn replies(&mut self, bytes: &[u8]) -> Reply {
+        if self.is_command {
+            return Reply {
+                text: word(bytes),
+                ..Reply::default()
+            };
+        }
         let mut rest = Fields(bytes);
         let texts: Vec<_> = std::iter::from_fn(|| self.reply(Fields(rest.sized()?))).collect();
         Reply {
@@ -239,5 +254,15 @@ mod tests {
             "error NoNode"
         );
         assert!(codec.requests(b"*1\r\n$4\r\nPING\r\n").is_none());
+    }
+
+    #[test]
+    fn a_four_letter_command_opens_no_session() {
+        let mut codec = Jute::default();
+        assert_eq!(codec.requests(b"ru").unwrap().1, 0);
+        let (messages, length) = codec.requests(b"ruok\n").unwrap();
+        assert_eq!((&*messages[0].text, length), ("ruok", 5));
+        assert_eq!(codec.replies(b"imok").text, "imok");
+        assert!(codec.sessions().is_empty());
     }
 }

@@ -5,6 +5,7 @@ pub(super) mod grpc;
 pub(super) mod http;
 pub(super) mod jute;
 pub(super) mod kubernetes;
+pub(super) mod opaque;
 pub(super) mod postgres;
 pub(super) mod resp;
 pub(super) mod text;
@@ -25,7 +26,20 @@ pub(super) struct Message {
     pub(super) text: String,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.
     pub(super) is_setup: bool,
+    /// Whether it looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
     pub(super) reads_data: bool,
+}
+
+impl Message {
+    /// A message without arguments.
+    fn named(name: &str) -> Message {
+        Message {
+            name: name.to_owned(),
+            pattern: name.to_owned(),
+            text: name.to_owned(),
+            ..Message::default()
+        }
+    }
 }
 
 /// What a server has sent on one connection in one step.
@@ -42,10 +56,15 @@ pub(super) struct Reply {
 
 /// Follows both directions of one connection.
 pub(super) trait Codec {
-    /// The complete messages at the start of `bytes`, and their length. `None` if the bytes are of another protocol.
+    /// The complete messages at the start of `bytes`, and their length. `None` if it cannot decode them.
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)>;
 
     fn replies(&mut self, bytes: &[u8]) -> Reply;
+
+    /// Whether it has passed over bytes that it could not decode.
+    fn has_skipped(&self) -> bool {
+        false
+    }
 
     /// What the client waits for before it completes a request.
     fn interim_reply(&mut self) -> &'static [u8] {

@@ -8,7 +8,7 @@ use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, DATA_KEY, Fields, Message, Reply, Session};
+use super::{Codec, DATA_KEY, Fields, Message, Reply, Session, opaque};
 
 const LONGEST_STATEMENT: usize = 120;
 const CANCEL_REQUEST: i32 = 80_877_102;
@@ -22,15 +22,7 @@ pub(crate) struct Postgres {
     /// Prepared statements, by name.
     statements: HashMap<Vec<u8>, Vec<u8>>,
     incomplete: BytesMut,
-}
-
-fn named(name: &str) -> Message {
-    Message {
-        name: name.to_owned(),
-        pattern: name.to_owned(),
-        text: name.to_owned(),
-        ..Message::default()
-    }
+    has_skipped: bool,
 }
 
 fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
@@ -50,7 +42,7 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
             && pattern
                 .split(' ')
                 .any(|it| it.as_bytes().eq_ignore_ascii_case(DATA_KEY)),
-        ..named(&pattern)
+        ..Message::named(&pattern)
     }
 }
 
@@ -66,11 +58,11 @@ impl Postgres {
     fn request(&mut self, tag: Option<u8>, mut fields: Fields<'_>) -> Option<Message> {
         Some(match tag {
             None => match fields.i32()? {
-                CANCEL_REQUEST => named("cancel"),
-                code if ENCRYPTION_REQUESTS.contains(&code) => named("ask for encryption"),
+                CANCEL_REQUEST => Message::named("cancel"),
+                code if ENCRYPTION_REQUESTS.contains(&code) => Message::named("ask for encryption"),
                 _ => {
                     self.has_started = true;
-                    named("connect")
+                    Message::named("connect")
                 }
             },
             Some(b'Q') => statement("", fields.terminated()?, &[]),
@@ -87,16 +79,36 @@ impl Postgres {
                     (0..fields.u16()?).map(|_| fields.sized()).collect();
                 statement("", self.statements.get(name)?, &parameters?)
             }
-            Some(b'X') => named("disconnect"),
+            Some(b'X') => Message::named("disconnect"),
             Some(_) => return None,
         })
     }
 
+    /// Removes the server's next complete message from the buffer.
+    fn take_reply(&mut self) -> Option<BytesMut> {
+        let mut rest = Fields(&self.incomplete);
+        self.frame(&mut rest)?;
+        let length = self.incomplete.len() - rest.0.len();
+        Some(self.incomplete.split_to(length))
+    }
+
     fn reply(&mut self, reply: &mut Reply) -> io::Result<Vec<String>> {
         let (mut texts, mut rows) = (Vec::new(), Vec::new());
-        while let Some(message) = Backend::parse(&mut self.incomplete)? {
+        while let Some(mut frame) = self.take_reply() {
+            // The parser knows only protocol 3.0, so neither the longer key of 3.2 nor the offer of an older version.
+            match &frame[..] {
+                [b'K', _, _, _, _, body @ ..] => {
+                    self.session = Fields(body).i32().map(Session::from);
+                    continue;
+                }
+                [b'v', ..] => continue,
+                _ => {}
+            }
+            let Ok(Some(message)) = Backend::parse(&mut frame) else {
+                self.has_skipped = true;
+                continue;
+            };
             match message {
-                Backend::BackendKeyData(body) => self.session = Some(body.process_id().into()),
                 Backend::DataRow(body) => {
                     let columns = columns(&body)?.into_iter();
                     rows.push(list(
@@ -149,7 +161,7 @@ impl Codec for Postgres {
             length = bytes.len() - rest.0.len();
         }
         if messages.is_empty() && length > 0 {
-            messages.push(named("continue"));
+            messages.push(Message::named("continue"));
         }
         Some((messages, length))
     }
@@ -164,9 +176,16 @@ impl Codec for Postgres {
         reply.text = match self.reply(&mut reply) {
             Ok(texts) if texts.is_empty() => "OK".to_owned(),
             Ok(texts) => list(texts.into_iter(), "; "),
-            Err(_) => format!("{} bytes", bytes.len()),
+            Err(_) => {
+                self.has_skipped = true;
+                opaque::describe(bytes)
+            }
         };
         reply
+    }
+
+    fn has_skipped(&self) -> bool {
+        self.has_skipped
     }
 
     fn sessions(&self) -> &[Session] {
@@ -198,5 +217,18 @@ mod tests {
         let reply =
             codec.replies(b"D\0\0\0\x0b\0\x01\0\0\0\x01tC\0\0\0\x0dSELECT 1\0C\0\0\0\x0bCOMMIT\0");
         assert_eq!(reply.text, "t; COMMIT");
+    }
+
+    #[test]
+    fn the_session_is_seen_in_newer_protocols() {
+        let key = [&b"K\0\0\0\x28\0\0\0\x2a"[..], &[7; 32]].concat();
+        let (negotiation, unknown) = (b"v\0\0\0\x0c\0\x03\0\x02\0\0\0\0", b"?\0\0\0\x04");
+        for (first, has_skipped) in [(&negotiation[..], false), (unknown, true)] {
+            let mut codec = Postgres::default();
+            codec.requests(b"\0\0\0\x09\0\x03\0\x02\0").unwrap();
+            assert_eq!(codec.replies(&[first, &key].concat()).text, "OK");
+            assert_eq!(codec.sessions(), [42]);
+            assert_eq!(codec.has_skipped(), has_skipped);
+        }
     }
 }

@@ -111,7 +111,7 @@ impl Judge<'_> {
     pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
         // An expectations file of format 1 lists a late start only as `hold-after-expiry`.
         let began_in_time = self.sees_grants()
-            && (self.expiry(hold, hold.from).is_none() || self.options.expects_format_1);
+            && (self.expiry(hold, hold.from).is_none() || self.options.expects_format_1());
         let is_long = self.end(hold).time - hold.from.time >= self.options.lease;
         self.traits.has_fixed_lease
             && self.expiry(hold, by).is_some()

@@ -4,10 +4,11 @@ use super::Run;
 use crate::error::Result;
 use crate::findings::Action;
 use crate::schedule::{Fault, Trigger};
+use crate::simulation::codec::Reply;
 use crate::simulation::contract::is_first_write;
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
-use crate::simulation::proxy::Connection;
+use crate::simulation::proxy::{Connection, Request};
 use crate::simulation::record::FaultPoint;
 
 impl Run<'_, '_> {
@@ -130,7 +131,7 @@ impl Run<'_, '_> {
         if let Some(key) = watched {
             server.service.watch(key)?;
         }
-        let correction = server.service.correction(&request.bytes);
+        let correction = server.service.correction(&request.bytes)?;
         if correction.is_none() {
             connection.forward_request(&request)?;
             server.settle()?;
@@ -150,6 +151,7 @@ impl Run<'_, '_> {
                 request.pattern(),
                 reply
                     .pattern
+                    .clone()
                     .unwrap_or_else(|| without_counters(&reply.text))
             );
             // Otherwise the next request gets the faults.
@@ -178,10 +180,7 @@ impl Run<'_, '_> {
                 .observe_late_write(node - 1, keys, worker, &mut self.record);
         }
         if self.lane.nodes.has_data(node) {
-            (self.store_user, self.traffic[worker].store_hold) = (worker, request.hold);
-            if !self.observe_writes()? && request.reads_data() && !reply.is_error {
-                self.trigger(Trigger::Read, worker);
-            }
+            self.observe_store_request(worker, node, &request, &reply)?;
         }
         self.observe_effects(
             node,
@@ -190,6 +189,31 @@ impl Run<'_, '_> {
                 sent: request.sent,
             },
         )
+    }
+
+    /// Any request to the store may have read the data or moved a fence, so a fault can end after each.
+    fn observe_store_request(
+        &mut self,
+        worker: usize,
+        node: usize,
+        request: &Request,
+        reply: &Reply,
+    ) -> Result<()> {
+        (self.store_user, self.traffic[worker].store_hold) = (worker, request.hold);
+        let known_ends = self.record.triggers.len();
+        if !self.observe_writes()? && request.reads_data() && !reply.is_error {
+            self.trigger(Trigger::Read, worker);
+        }
+        // If one server has both the lock and the data, a holder can reach the data through either port.
+        let uses_store = node == STORE || self.record.is_holding(worker);
+        if uses_store && request.number.is_some() && !reply.asks_to_resend {
+            // The search must not try the same end under two names.
+            let is_new_end = self.record.triggers.len() == known_ends;
+            let last = self.schedule.faults.last().filter(|_| is_new_end);
+            self.faults
+                .count_store_request(worker, last, &mut self.record);
+        }
+        Ok(())
     }
 }
 

@@ -54,14 +54,15 @@ impl Run<'_, '_> {
             .sort_by_key(|it| (it.worker, it.node, it.id));
         for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
             self.counter += 1;
-            if !connection.receive_request(
+            connection.receive_request(
                 self.counter,
                 self.record.now,
                 self.record.last_hold(worker),
-            ) {
-                let server = self.lane.nodes[connection.node].profile.name;
-                return Err(self.lane.workers[worker].error(&format!("sent {server} something that is not in its protocol. TLS is not supported, and other servers need --server or --store")
-                ));
+            );
+            if connection.codec.has_skipped() {
+                self.record
+                    .undecoded
+                    .insert(self.lane.nodes[connection.node].profile.name);
             }
         }
         Ok(())

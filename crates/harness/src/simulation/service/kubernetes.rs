@@ -130,10 +130,13 @@ impl Service for Kubernetes {
 
     fn client_settings(&self, port: u16, directory: &Path) -> Result<Environment> {
         let name = "fencepost";
+        // The official client for Node refuses plain HTTP without the second setting.
+        let cluster =
+            json!({"server": format!("http://127.0.0.1:{port}"), "insecure-skip-tls-verify": true});
         let configuration = json!({
             "apiVersion": "v1",
             "kind": "Config",
-            "clusters": [{"name": name, "cluster": {"server": format!("http://127.0.0.1:{port}")}}],
+            "clusters": [{"name": name, "cluster": cluster}],
             "users": [{"name": name, "user": {}}],
             "contexts": [{"name": name, "context": {"cluster": name, "user": name, "namespace": "default"}}],
             "current-context": name,
@@ -144,5 +147,34 @@ impl Service for Kubernetes {
             "KUBERNETES_",
             &[("KUBECONFIG", &file.to_string_lossy())],
         ))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_settings_allow_plain_http_and_name_the_hosts_without_a_proxy() {
+        let directory = tempfile::tempdir().unwrap();
+        let settings = Kubernetes::default()
+            .client_settings(1, directory.path())
+            .unwrap();
+        let value = |name| {
+            settings
+                .iter()
+                .rfind(|it| it.0 == name)
+                .unwrap()
+                .1
+                .clone()
+                .unwrap()
+        };
+        assert_eq!(value("NO_PROXY"), "127.0.0.1,localhost");
+        let file: Value =
+            serde_json::from_slice(&std::fs::read(value("KUBECONFIG")).unwrap()).unwrap();
+        assert_eq!(
+            file["clusters"][0]["cluster"]["insecure-skip-tls-verify"],
+            true
+        );
     }
 }

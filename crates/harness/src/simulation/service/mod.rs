@@ -20,6 +20,9 @@ use crate::options::ServerKind;
 use crate::schedule::Millis;
 use crate::server::{Server, Signal};
 
+/// The hosts that bypass an HTTP proxy. Some clients, such as fabric8 6.4, refuse `*`.
+const LOOPBACK: &str = "127.0.0.1,localhost";
+
 /// Something on a server that could be a lock: a key, a node, a queue of nodes, or an advisory lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Key {
@@ -32,6 +35,8 @@ pub(super) struct Key {
     pub(super) entries: Entries,
     /// The first time at which it is gone.
     pub(super) expires: Option<Millis>,
+    /// The first time at which one of its entries is gone, if entries expire separately.
+    pub(super) entry_expires: Option<Millis>,
     /// How long its lease lasts after each renewal, where the server does not show when it ends.
     pub(super) term: Option<Millis>,
     /// The session that owns it. Without one, it belongs to the worker that wrote it.
@@ -91,9 +96,9 @@ pub(super) trait Service {
         Ok(Environment::new())
     }
 
-    /// The answer to a request that the server would get wrong, and so must not see.
-    fn correction(&self, _request: &[u8]) -> Option<Vec<u8>> {
-        None
+    /// The answer to a request that the server would get wrong, and so must not see. An error if the answer is unknown.
+    fn correction(&self, _request: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(None)
     }
 
     /// Starts to watch a key for writes that [`Service::keys`] would not show, because they change nothing.
@@ -111,6 +116,8 @@ pub(super) trait Service {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Start {
     Immediate,
+    /// Only its main thread prepares it, so a sleep of that thread would never end.
+    SingleThreaded,
     /// It can sleep before it is ready.
     Sleeping,
     /// It is written in Go, and needs this much virtual time.
@@ -121,7 +128,7 @@ impl Start {
     pub(super) fn duration(self) -> Millis {
         match self {
             Start::Traced(duration) => duration,
-            Start::Immediate | Start::Sleeping => 0,
+            Start::Immediate | Start::SingleThreaded | Start::Sleeping => 0,
         }
     }
 }
@@ -172,7 +179,9 @@ fn logged(server: &Server, before: &str, after: char) -> String {
 fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
     let old =
         std::env::vars_os().filter(|it| it.0.as_encoded_bytes().starts_with(prefix.as_bytes()));
-    let new = new.iter().chain(&[("NO_PROXY", "*"), ("no_proxy", "*")]);
+    let new = new
+        .iter()
+        .chain(&[("NO_PROXY", LOOPBACK), ("no_proxy", LOOPBACK)]);
     old.map(|it| (it.0, None))
         .chain(new.map(|it| (it.0.into(), Some(it.1.into()))))
         .collect()

@@ -10,18 +10,32 @@ use crate::simulation::codec::resp::{Client, Resp};
 
 pub(super) const PROFILE: Profile = Profile {
     name: "Redis",
-    version: |it| it.logged_version("version="),
+    version: |it| match it.log().contains("Valkey version=") {
+        true => format!("(Valkey) {}", it.logged_version("version=")),
+        false => it.logged_version("version="),
+    },
     ready: redis::READY,
     stop_signal: redis::STOP,
     has_timers: false,
-    start: Start::Immediate,
+    start: Start::SingleThreaded,
     create: |_, _| Ok(Box::new(Redis(None))),
     codec: || Box::new(Resp),
 };
 
-/// Lists the name, type, value, entries and time to live of each key.
-/// SCAN, unlike KEYS, deletes the keys that have expired.
+/// Lists the name, type, value, entries and time to live of each key, and the shortest time to live of its fields.
+/// SCAN, unlike KEYS, deletes the keys that have expired, and HRANDFIELD does so for fields. HPTTL needs Redis 7.4.
 const SNAPSHOT: &str = "
+    local function times_to_live(key, kind, items)
+        local whole, fields = redis.call('PTTL', key), {}
+        if kind ~= 'hash' then return whole, -1 end
+        for i = 1, #items, 2 do
+            local time = redis.pcall('HPTTL', key, 'FIELDS', 1, items[i])[1]
+            if time and time ~= -1 then fields[#fields + 1] = math.max(time, 0) end
+        end
+        table.sort(fields)
+        if #fields == #items / 2 and (whole < 0 or fields[#fields] < whole) then whole = fields[#fields] end
+        return whole, fields[1] or -1
+    end
     local rows = {}
     for database in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
         redis.call('SELECT', database)
@@ -34,12 +48,16 @@ const SNAPSHOT: &str = "
                 if kind == 'string' then items = {redis.call('GET', key)} end
                 if kind == 'list' then items = redis.call('LRANGE', key, 0, -1) end
                 if kind == 'set' then items = redis.call('SMEMBERS', key) end
+                if kind == 'hash' then redis.pcall('HRANDFIELD', key) end
                 if kind == 'hash' then items, width = redis.call('HGETALL', key), 2 end
                 if kind == 'zset' then items, width = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES'), 2 end
                 for i = 1, #items, width do
                     entries[#entries + 1] = redis.sha1hex(table.concat(items, ' ', i, i + width - 1))
                 end
-                rows[#rows + 1] = {prefix .. key, kind, table.concat(items), table.concat(entries), redis.call('PTTL', key)}
+                if kind ~= 'hash' or #items > 0 then
+                    rows[#rows + 1] =
+                        {prefix .. key, kind, table.concat(items), table.concat(entries), times_to_live(key, kind, items)}
+                end
             end
         until cursor == '0'
     end
@@ -83,13 +101,17 @@ impl Service for Redis {
         // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
         self.call(&["PING"])?;
         let rows = self.call(&["EVAL", SNAPSHOT, "0"])?;
-        let key = |[name, kind, value, entries, time_to_live]: &[Vec<u8>; 5]| {
-            let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>().ok();
+        let expiry = |time_to_live: &[u8]| {
+            let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>();
+            time_to_live.ok().map(|it| now + it + 1)
+        };
+        let key = |[name, kind, value, entries, key_time, field_time]: &[Vec<u8>; 6]| {
             let key = Key {
                 is_collection: kind != b"string",
                 value: value.clone(),
                 entries: entries.chunks(SHA1_DIGITS).map(Vec::from).collect(),
-                expires: time_to_live.map(|it| now + it + 1),
+                expires: expiry(key_time),
+                entry_expires: expiry(field_time),
                 ..Key::default()
             };
             (name.clone(), key)

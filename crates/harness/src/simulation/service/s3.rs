@@ -39,6 +39,8 @@ pub(super) const PROFILE: Profile = Profile {
     },
 };
 
+const PRECONDITION_FAILED: (&str, &str) = ("412 Precondition Failed", "PreconditionFailed");
+
 fn object_name(request: &Request<'_>) -> Option<Vec<u8>> {
     Some(percent_decode_str(request.path.strip_prefix(&format!("/{BUCKET}/"))?).collect())
 }
@@ -101,6 +103,7 @@ impl S3 {
         }
     }
 
+    /// MinIO ignores `If-Match` in a DELETE and for a missing object, and `If-None-Match` in a copy.
     fn refusal(&self, request: &Request<'_>) -> Option<(&'static str, &'static str)> {
         let unquoted = |tag: &[u8]| String::from_utf8_lossy(tag).replace('"', "");
         if request.method == "POST"
@@ -109,20 +112,43 @@ impl S3 {
         {
             return Some(("501 Not Implemented", "NotImplemented"));
         }
+        let object = self
+            .objects
+            .get(&object_name(request)?)
+            .filter(|it| it.value.is_some());
+        let is_exclusive_copy = request.header("x-amz-copy-source").is_some()
+            && request.header("if-none-match") == Some(b"*");
+        if is_exclusive_copy && object.is_some() {
+            return Some(PRECONDITION_FAILED);
+        }
         let wanted = unquoted(
             request
                 .header("if-match")
                 .filter(|_| !["GET", "HEAD"].contains(&request.method))?,
         );
-        match self
-            .objects
-            .get(&object_name(request)?)
-            .filter(|it| it.value.is_some())
-        {
+        match object {
             None => Some(("404 Not Found", "NoSuchKey")),
             Some(object) if wanted == "*" || wanted == unquoted(&object.tag) => None,
-            Some(_) => Some(("412 Precondition Failed", "PreconditionFailed")),
+            Some(_) => Some(PRECONDITION_FAILED),
         }
+    }
+
+    /// MinIO does not list the objects below another object, so a lock that lists them would be blamed wrongly.
+    fn check_listing(&self, query: &str) -> Result<()> {
+        let prefix = query.split('&').find_map(|it| it.strip_prefix("prefix="));
+        let prefix: Vec<_> = percent_decode_str(prefix.unwrap_or_default()).collect();
+        for name in self.objects.keys().filter(|it| it.starts_with(&prefix)) {
+            let is_parent =
+                |it: &&Vec<u8>| name.starts_with(it) && name.get(it.len()) == Some(&b'/');
+            if let Some(parent) = self.objects.keys().find(is_parent) {
+                return Err(Error::new(format!(
+                    "MinIO, unlike S3, cannot list `{}` while `{}` is an object too; rename one of them",
+                    name.escape_ascii(),
+                    parent.escape_ascii()
+                )));
+            }
+        }
+        Ok(())
     }
 }
 
@@ -225,15 +251,33 @@ impl Service for S3 {
         Ok(replace_variables("AWS_", &settings))
     }
 
-    /// MinIO ignores `If-Match` in a DELETE, and in a PUT of an object that does not exist. S3 refuses both.
-    fn correction(&self, request: &[u8]) -> Option<Vec<u8>> {
-        let (status, code) = self.refusal(&Request::parse(request).ok()??)?;
+    fn correction(&self, request: &[u8]) -> Result<Option<Vec<u8>>> {
+        let Ok(Some(request)) = Request::parse(request) else {
+            return Ok(None);
+        };
+        match (
+            request.method,
+            request.path.trim_matches('/'),
+            request.query,
+        ) {
+            // In the test's region, S3 lets the owner of a bucket create it again.
+            ("PUT", BUCKET, "") => {
+                return Ok(Some("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".into()));
+            }
+            ("GET", BUCKET, query) if !query.starts_with("location") => {
+                self.check_listing(query)?;
+            }
+            _ => {}
+        }
+        let Some((status, code)) = self.refusal(&request) else {
+            return Ok(None);
+        };
         let body = format!("<Error><Code>{code}</Code><Message>{status}</Message></Error>");
         let head = format!(
             "HTTP/1.1 {status}\r\nContent-Type: application/xml\r\nContent-Length: {}",
             body.len()
         );
-        Some(format!("{head}\r\n\r\n{body}").into())
+        Ok(Some(format!("{head}\r\n\r\n{body}").into()))
     }
 }
 

@@ -133,9 +133,16 @@ fn node(mut fields: Fields<'_>) -> Option<Key> {
 impl Service for Zookeeper {
     fn command(&mut self, server: &Server, port: u16) -> Result<Command> {
         let mut command = zookeeper::command(server, port, self.tick)?;
+        // The phase of the timer that removes empty containers carries over between runs. With a period far below a
+        // tick, it is due at the start of every tick, whatever its phase.
+        let period = self.tick.div_ceil(20);
         // Each step waits for every thread and ends every timer, so the fewer the better.
-        command.env("JAVA_TOOL_OPTIONS", "-Xrs -XX:+DisableAttachMechanism -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 \
-             -Dzookeeper.nio.numWorkerThreads=0 -Dzookeeper.nio.numSelectorThreads=1");
+        let options = format!(
+            "-Xrs -XX:+DisableAttachMechanism -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 \
+             -Dzookeeper.nio.numWorkerThreads=0 -Dzookeeper.nio.numSelectorThreads=1 \
+             -Dznode.container.checkIntervalMs={period}"
+        );
+        command.env("JAVA_TOOL_OPTIONS", options);
         Ok(command)
     }
 

@@ -81,6 +81,11 @@ fn base(call: Call) -> Option<Base> {
     }
 }
 
+fn runs_jvm(tracee: Tracee) -> bool {
+    std::fs::read_to_string(format!("/proc/{}/maps", tracee.0))
+        .is_ok_and(|it| it.contains("/libjvm.so"))
+}
+
 impl State {
     pub(super) fn on_timed_call(&mut self, tracee: Tracee, call: Call) -> Outcome<Action> {
         let kind = TIMED_CALLS.iter().find(|it| it.number == call.number);
@@ -126,7 +131,7 @@ impl State {
         Ok(duration < MILLISECOND
             && match self.thread(tracee).runs_go(tracee) {
                 true => self.on_go_sleep(tracee, duration)?,
-                false => self.clock.is_server()?,
+                false => self.clock.is_server()? || runs_jvm(tracee),
             })
     }
 

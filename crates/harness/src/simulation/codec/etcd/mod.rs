@@ -21,6 +21,7 @@ pub(crate) struct Etcd {
     requests: Reader,
     replies: Reader,
     incomplete: Vec<u8>,
+    has_skipped: bool,
     methods: HashMap<Stream, String>,
 }
 
@@ -168,6 +169,10 @@ impl Codec for Etcd {
         Some((messages, preface.len() + length))
     }
 
+    fn has_skipped(&self) -> bool {
+        self.has_skipped
+    }
+
     fn interim_reply(&mut self) -> &'static [u8] {
         self.gateway.as_mut().map_or(&[], Http::interim_reply)
     }
@@ -177,7 +182,9 @@ impl Codec for Etcd {
             return gateway.replies(bytes);
         }
         self.incomplete.extend(bytes);
-        let (mut events, length) = self.replies.read(&self.incomplete).unwrap_or_default();
+        let decoded = self.replies.read(&self.incomplete);
+        self.has_skipped |= decoded.is_none();
+        let (mut events, length) = decoded.unwrap_or((Vec::new(), self.incomplete.len()));
         self.incomplete.drain(..length);
         events.sort_by_key(|it| self.methods.get(&it.0));
         let texts = events.iter().filter_map(|(stream, event)| match event {
