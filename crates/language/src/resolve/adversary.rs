@@ -228,7 +228,7 @@ fn nodes_named(name: &str, env: &Env<'_>) -> Vec<u8> {
             .map(|client| env.clients[*client].node)
             .collect(),
     };
-    nodes.into_iter().map(to_id).collect()
+    nodes.into_iter().map(to_id::<u8>).collect()
 }
 
 /// As [`Program::client_pause`](crate::program::Program::client_pause).

@@ -86,7 +86,7 @@ impl Lower<'_, '_> {
                     .collect();
             }
         }
-        all.into_iter().map(to_id).collect()
+        all.into_iter().map(to_id::<LockId>).collect()
     }
 
     fn variable_of(&self, first: LockId) -> Option<(Variable, Type)> {
