@@ -110,10 +110,17 @@ fn tenure(
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
     let of_claim = |it: &Claim| Party::new(context, it.client, Some(it.lock), it.step, end);
-    let during = |it: &Action, from: usize, until: usize| Party {
-        action: Some(*it),
-        thread: trace.steps[it.issued].thread(),
-        ..Party::new(context, it.client, it.grant.map(|it| it.lock), from, until)
+    let during = |it: &Action, from: usize, until: usize| {
+        let up_to = |end| Party::new(context, it.client, it.grant.map(|it| it.lock), from, end);
+        // A request that is sent after a loss does not belong to a grant that begins while it is in flight.
+        let sender =
+            Some(up_to(it.issued)).filter(|party| party.lost.is_some() && it.issued < it.step);
+        Party {
+            action: Some(*it),
+            thread: trace.steps[it.issued].thread(),
+            until,
+            ..sender.unwrap_or_else(|| up_to(until))
+        }
     };
     let of_action = |it: &Action| during(it, it.grant.map_or(it.issued, |it| it.step), it.step);
     let promised = |server| {
