@@ -207,7 +207,7 @@ impl Context<'_> {
             .collect();
         let is = if others.len() == 1 { "is" } else { "are" };
         format!(
-            "{} begins while {} {is} still valid",
+            "{} begins while {} {is} still promised",
             self.claim(&conflict.new, noun),
             listed(&others)
         )
