@@ -126,7 +126,7 @@ impl Plan<'_> {
                     overrides.clone_from(&it.plan.overrides);
                 }
                 Some(it) if it.cut_off().is_some() && is_first && !turns.is_empty() => {
-                    turns.push_back((fault, false))
+                    turns.push_back((fault, false));
                 }
                 _ => needed.push(fault),
             }
