@@ -80,7 +80,16 @@ fn decision(context: &Context<'_>, position: usize, test: &str) -> Option<String
     let (_, result) = [(Response::Yes, "succeeds"), (Response::No, "is refused")]
         .into_iter()
         .find(|it| all_answer(it.0))?;
-    Some(format!("{} {result} after {test}", context.actor(position)))
+    // A bare `if` would read as a branch that was taken.
+    let verb = if test.starts_with("`if ") {
+        "testing "
+    } else {
+        ""
+    };
+    Some(format!(
+        "{} {result} after {verb}{test}",
+        context.actor(position)
+    ))
 }
 
 /// The last test of a timer or time stamp that a client makes before a step or the request that it executes.

@@ -48,10 +48,14 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
     facts
 }
 
-/// A fault other than a loss, without its time.
+/// A fault other than a loss, or a recovery, without its time.
 fn event(context: &Context<'_>, position: usize) -> Option<String> {
     let step = &context.trace.steps[position];
     match step.event {
+        Event::Recover { machine, .. } => Some(format!(
+            "{} comes back",
+            plain(&context.program.machine_name(machine))
+        )),
         _ if step.faults == 0 => None,
         Event::Pause(target) => {
             let row = Narration::of(context.trace, position).row;
