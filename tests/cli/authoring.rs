@@ -158,6 +158,15 @@ fn failures(run: &Value) -> Vec<&Value> {
     failing.map(|row| &row["name"]).collect()
 }
 
+/// Removes each " (line N)". A short form has no lines of code to cite.
+fn without_lines(text: &str) -> String {
+    let mut parts = text.split(" (line ");
+    let first = parts.next().into_iter();
+    first
+        .chain(parts.map(|it| it.split_once(')').unwrap().1))
+        .collect()
+}
+
 fn assert_same_run(short: &Value, long: &Value, name: &str) {
     for key in ["states", "transitions", "depth", "complete", "bounds"] {
         assert_eq!(short[key], long[key], "{key} of {name}");
@@ -173,6 +182,7 @@ fn assert_same_run(short: &Value, long: &Value, name: &str) {
             let mut found = row["counterexample"].clone();
             if let Some(found) = found.as_object_mut() {
                 assert!(found.remove("command").is_some() && found.remove("explorer").is_some());
+                found["explanation"] = without_lines(found["explanation"].as_str().unwrap()).into();
                 assert!(
                     found["steps"]
                         .as_array()
