@@ -152,9 +152,15 @@ fn interrupted(pass: &Pass) -> Option<Result<Findings, Abort>> {
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
+fn a_limit_in_any_later_search_keeps_the_counterexamples_and_only_finished_proofs() {
     let task = study_guide(&Property::ALL);
-    let counter = scripted(|_, _| None);
+    let first_lasso_search = Cell::new(usize::MAX);
+    let counter = scripted(|number, pass| {
+        if pass.builds_lassos {
+            first_lasso_search.set(first_lasso_search.get().min(number));
+        }
+        None
+    });
     let all = findings(&counter, &task);
     assert!(counter.searches.get() > 2, "the search is split");
     let mut before = 0;
@@ -167,11 +173,11 @@ fn a_limit_in_any_later_search_keeps_the_counterexamples_and_proves_nothing() {
         );
         assert!(found.statistics.states > 0);
         before = found.violations.len();
-        assert!(
-            Property::ALL
-                .iter()
-                .all(|it| !found.verdict(*it, &[]).is_proof())
-        );
+        for property in Property::ALL {
+            let is_proved = |it: &Findings| it.verdict(property, &[]).is_proof();
+            let can_stand = last >= first_lasso_search.get() && is_proved(&all);
+            assert!(can_stand || !is_proved(&found), "{property:?} after {last}");
+        }
     }
     assert_eq!(before, all.violations.len());
 }
