@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_audit::{Event, Property as Audited};
 
 use crate::property::{Cause, Property};
-use crate::schedule::{Millis, Schedule};
+use crate::schedule::{Kind, Millis, Schedule};
 
 /// A line of a timeline.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -68,6 +68,8 @@ pub(crate) struct Traits {
     /// Whether a worker releases the lock before it prints `drop`.
     pub(crate) drops_late: bool,
     pub(crate) has_tokens: bool,
+    /// The [commands](Kind::is_command) that a worker accepts.
+    pub(crate) commands: BTreeSet<Kind>,
     /// The workers that write.
     pub(crate) writers: BTreeSet<usize>,
 }

@@ -124,7 +124,7 @@ pub struct Options {
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(0..=2), help_heading = "Schedules")]
     pub(crate) faults: u8,
 
-    /// Kinds of fault to try, separated by commas [default: all but restart-empty and jumps of a server's clock]
+    /// Kinds of fault to try, separated by commas [default: all but restart-empty, delete-key and jumps of a server's clock]
     #[arg(
         long,
         value_name = "KIND",
@@ -202,6 +202,11 @@ impl Options {
         if self.shares_store() && (empties || self.tries(Kind::RestartEmpty)) {
             return Err(Error::new(
                 "restart-empty would also delete the data on the lock's server; choose another --store",
+            ));
+        }
+        if self.rounds == 1 && self.schedule.as_ref().is_some_and(|it| it.rest.is_some()) {
+            return Err(Error::new(
+                "a rest comes between two rounds; add --rounds 2",
             ));
         }
         if self.budget.is_some() && self.faults < 2 {
@@ -287,8 +292,7 @@ impl Options {
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
-        let is_default =
-            !kind.breaks_server() && (kind.is_in_format_1() || !self.expects_format_1());
+        let is_default = !kind.breaks_server() && kind.first_format() <= self.expectations_format;
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 

@@ -126,6 +126,14 @@ pub(crate) enum Kind {
     ServerClockJump,
     /// The same, back; only on request
     ServerClockJumpBack,
+    /// A lock server answers with its usual transient error, and does not execute the request
+    ErrorReply,
+    /// The worker is told to cancel its acquisition, if it has printed `accept cancel`
+    Cancel,
+    /// The holder is told to shut down, if it has printed `accept shutdown`
+    Shutdown,
+    /// The lock's key is deleted from outside; only on request
+    DeleteKey,
     /// No fault: the other workers go first, until they wait
     #[value(hide = true)]
     Yield,
@@ -139,16 +147,39 @@ impl Kind {
             .filter(|it| *it != Kind::Yield)
     }
 
-    /// Whether an expectations file without a `format` knows it.
-    pub(crate) fn is_in_format_1(self) -> bool {
-        self <= Kind::RestartEmpty
+    /// The first format of expectations files whose searches try it.
+    pub(crate) fn first_format(self) -> u8 {
+        match self {
+            _ if self <= Kind::RestartEmpty => 1,
+            _ if self <= Kind::ServerClockJumpBack => 2,
+            _ => 3,
+        }
+    }
+
+    /// Whether it is a command to the worker, which must opt in to it.
+    pub(crate) fn is_command(self) -> bool {
+        matches!(self, Kind::Cancel | Kind::Shutdown)
+    }
+
+    /// What it needs, if it cannot happen at every request.
+    pub(crate) fn requirement(self) -> Option<&'static str> {
+        match self {
+            Kind::ErrorReply => Some("a request for which the lock server has a transient error"),
+            Kind::Cancel => Some("a request to a lock server between `accept cancel` and `hold`"),
+            Kind::Shutdown => Some("a holder that has printed `accept shutdown`"),
+            Kind::DeleteKey => Some("a worker that owns the lock's key"),
+            _ => None,
+        }
     }
 
     /// Whether it makes a server break its promises. These are tried only on request.
     pub(crate) fn breaks_server(self) -> bool {
         matches!(
             self,
-            Kind::RestartEmpty | Kind::ServerClockJump | Kind::ServerClockJumpBack
+            Kind::RestartEmpty
+                | Kind::ServerClockJump
+                | Kind::ServerClockJumpBack
+                | Kind::DeleteKey
         )
     }
 
@@ -163,10 +194,10 @@ impl Kind {
 
     /// Whether a worker gets an error from one server, while the others answer.
     pub(crate) fn fails_one_node(self) -> bool {
-        use Kind::{LoseReply, LoseRequest, Refuse, Restart, RestartEmpty};
+        use Kind::{ErrorReply, LoseReply, LoseRequest, Refuse, Restart, RestartEmpty};
         matches!(
             self,
-            LoseRequest | LoseReply | Refuse | Restart | RestartEmpty
+            LoseRequest | LoseReply | Refuse | Restart | RestartEmpty | ErrorReply
         )
     }
 
@@ -339,10 +370,47 @@ impl fmt::Display for Fault {
     }
 }
 
-/// Everything that varies between two runs: `WORKLOAD[/FAULT]...`.
+/// How long every worker rests between its rounds, in tenths of a lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Rest(u8);
+
+const REST: &str = "rest-";
+
+impl Rest {
+    /// They fall between the usual periods of renewal, and after the end of a lease.
+    const VARIED: [Rest; 6] = [Rest(1), Rest(2), Rest(4), Rest(7), Rest(11), Rest(25)];
+    /// A run goes on for at least three leases after a `drop`.
+    const LONGEST: u8 = 25;
+}
+
+impl FromStr for Rest {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Rest, String> {
+        let rest = (0..=Rest::LONGEST)
+            .map(Rest)
+            .find(|it| it.to_string() == text);
+        rest.ok_or_else(|| {
+            format!(
+                "`{text}` is not a rest; write leases with one decimal, from {} to {}",
+                Rest(0),
+                Rest(Rest::LONGEST)
+            )
+        })
+    }
+}
+
+impl fmt::Display for Rest {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{REST}{}.{}", self.0 / 10, self.0 % 10)
+    }
+}
+
+/// Everything that varies between two runs: `WORKLOAD[/REST][/FAULT]...`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Schedule {
     pub(crate) workload: Workload,
+    pub(crate) rest: Option<Rest>,
     pub(crate) faults: Vec<Fault>,
 }
 
@@ -362,8 +430,27 @@ impl Schedule {
     pub(crate) fn without_faults(workload: Workload) -> Schedule {
         Schedule {
             workload,
+            rest: None,
             faults: Vec::new(),
         }
+    }
+
+    /// The schedules without faults that try other rests than the default.
+    pub(crate) fn with_varied_rests(workload: &Workload) -> impl Iterator<Item = Schedule> {
+        let rests = Rest::VARIED
+            .into_iter()
+            .filter(|_| !workload.0.contains(&Work::Endless));
+        rests.map(|rest| Schedule {
+            rest: Some(rest),
+            ..Schedule::without_faults(workload.clone())
+        })
+    }
+
+    /// How long a worker sleeps between its rounds.
+    pub(crate) fn rest_of(&self, worker: usize, lease: Millis) -> Millis {
+        // Some defects need a second round at once, and others one after the first lease has ended.
+        let default = Rest(if worker == 0 { 0 } else { 15 });
+        lease * Millis::from(self.rest.unwrap_or(default).0) / 10
     }
 
     /// The number of its faults. A change of order is none.
@@ -400,6 +487,7 @@ impl Schedule {
             faults.len(),
             self.workload.0.len(),
             self.workload.clone(),
+            self.rest,
             faults,
         )
     }
@@ -413,11 +501,15 @@ impl FromStr for Schedule {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Schedule, String> {
-        let mut parts = text.split('/');
+        let mut parts = text.split('/').peekable();
         let workload = parts.next().unwrap_or_default().parse::<Workload>();
         let workload = workload.map_err(|error| {
             format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause")
         })?;
+        let rest = parts
+            .next_if(|it| it.starts_with(REST))
+            .map(str::parse)
+            .transpose()?;
         let faults = parts.map(str::parse).collect::<Result<Vec<Fault>, _>>()?;
         for (index, fault) in faults.iter().enumerate() {
             let is_same_request =
@@ -429,13 +521,18 @@ impl FromStr for Schedule {
                 return Err(format!("`{fault}` is the second fault at its request"));
             }
         }
-        Ok(Schedule { workload, faults })
+        Ok(Schedule {
+            workload,
+            rest,
+            faults,
+        })
     }
 }
 
 impl fmt::Display for Schedule {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}", self.workload)?;
+        self.rest.map_or(Ok(()), |it| write!(out, "/{it}"))?;
         self.faults.iter().try_for_each(|it| write!(out, "/{it}"))
     }
 }
@@ -450,6 +547,7 @@ mod tests {
             "short,short",
             "short,short/B:0:clock-ahead/A:2:yield",
             "endless,short/B:12:isolate",
+            "long,short/rest-0.4/A:1:cancel",
             "short,short/A:3:pause-until-store-2",
             "long,short,short/A:3:pause-reply-until-hold/C:1:crash",
         ] {
@@ -463,6 +561,7 @@ mod tests {
             ("A:3:pause", "starts with its workload"),
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),
+            ("short,short/rest-9", "from rest-0.0 to rest-2.5"),
             ("short,short/C:1:pause", "has no worker C"),
             ("short,short/A:1:pause-until-store-0", "not an event"),
             ("short,short/A:1:nap", "not a kind of fault"),

@@ -1,6 +1,6 @@
 //! Runs the workers without faults, to check that they keep their contract and to learn how their lock looks.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::codec::text::word;
 use super::contract::{self, FLUSH};
@@ -11,7 +11,7 @@ use super::run::{Setup, run};
 use crate::error::{Error, Result};
 use crate::findings::Traits;
 use crate::options::Options;
-use crate::schedule::{Schedule, Work, Workload};
+use crate::schedule::{Kind, Schedule, Work, Workload};
 
 struct SoloRun {
     hold: Hold,
@@ -20,6 +20,7 @@ struct SoloRun {
     key_creations: BTreeMap<Vec<u8>, Moment>,
     writes: bool,
     lingers: bool,
+    commands: BTreeSet<Kind>,
     has_fixed_lease: bool,
     server: String,
 }
@@ -53,6 +54,11 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         .filter(|(it, _)| it.contradictions == 0 || it.has_overlap || options.lock_key.is_some())
         .min_by_key(|it| it.0);
     let lock_key = best.map(|it| it.1.clone());
+    if lock_key.is_none() && options.tries(Kind::DeleteKey) {
+        return Err(Error::new(
+            "no key shows who has the lock, so delete-key has nothing to delete; name one with --lock-key",
+        ));
+    }
     let traits = Traits {
         drops_late: best.is_some_and(|it| it.0.drops_late),
         other_keys: candidates
@@ -64,6 +70,7 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         has_fixed_lease: solos.iter().all(|it| it.has_fixed_lease),
         lingers: solos.iter().all(|it| it.lingers),
         has_tokens: solos.iter().any(|it| it.hold.token.is_some()),
+        commands: solos.iter().flat_map(|it| it.commands.clone()).collect(),
         writers: workers.filter(|it| solos[*it].writes).collect(),
     };
     Ok((traits, solos[0].server.clone()))
@@ -156,6 +163,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         candidates,
         key_creations: short.key_creations,
         writes: !short.writes.is_empty() || short.workers[worker].has_sent_write,
+        commands: short.workers[worker].commands.clone(),
         lingers: short.workers[worker].exit.is_none(),
         has_fixed_lease: endless
             .holds

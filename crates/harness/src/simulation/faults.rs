@@ -78,6 +78,10 @@ pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
         Kind::ServerClockJumpBack => {
             format!("{server}'s wall clock jumps 1.5 leases back at #{number}")
         }
+        Kind::ErrorReply => format!("{server} rejects #{number} with a transient error"),
+        Kind::Cancel => format!("is told to cancel its acquisition after sending #{number}"),
+        Kind::Shutdown => format!("is told to shut down after sending #{number}"),
+        Kind::DeleteKey => format!("its key is deleted from outside at #{number}"),
         Kind::Yield => return format!("is overtaken at #{number}"),
     };
     format!("FAULT: {text}")

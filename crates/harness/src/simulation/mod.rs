@@ -8,6 +8,7 @@
 mod calibration;
 mod clock;
 mod codec;
+mod commands;
 mod contract;
 mod faults;
 mod judge;

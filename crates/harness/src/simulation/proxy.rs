@@ -20,12 +20,18 @@ pub(super) struct Request {
     /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
     pub(super) number: Option<u32>,
     pub(super) bytes: Vec<u8>,
+    /// Whether it gets a transient error instead of being executed.
+    pub(super) is_rejected: bool,
     messages: Vec<Message>,
 }
 
 impl Request {
     pub(super) fn is_setup(&self) -> bool {
         self.messages.iter().all(|it| it.is_setup)
+    }
+
+    pub(super) fn can_be_rejected(&self) -> bool {
+        self.messages.iter().any(|it| it.can_be_rejected)
     }
 
     pub(super) fn reads_data(&self) -> bool {
@@ -149,22 +155,23 @@ impl Connection {
                 sent,
                 hold,
                 number: None,
+                is_rejected: false,
                 bytes,
                 messages,
             });
         }
     }
 
-    /// Returns what the server has sent since the last call.
-    pub(super) fn receive_reply(&mut self) -> Option<Reply> {
-        let bytes = Some(self.server.as_mut()?.receive()).filter(|it| !it.is_empty())?;
-        Some(self.queue_reply(&bytes))
-    }
-
-    pub(super) fn queue_reply(&mut self, bytes: &[u8]) -> Reply {
-        self.reply.extend(bytes);
+    /// Queues what the server has sent since the last call, and then what the proxy adds in its name.
+    pub(super) fn receive_reply(&mut self, added: &[u8]) -> Option<Reply> {
+        let mut bytes = self.codec.translate(self.server.as_mut()?.receive());
+        bytes.extend(added);
+        if bytes.is_empty() {
+            return None;
+        }
+        self.reply.extend(&bytes);
         self.is_unanswered = false;
-        self.codec.replies(bytes)
+        Some(self.codec.replies(&bytes))
     }
 
     /// Returns whether the connection to the server is new.
@@ -176,11 +183,9 @@ impl Connection {
         Ok(true)
     }
 
-    pub(super) fn forward_request(&mut self, request: &Request) -> Result<()> {
+    pub(super) fn forward_request(&mut self, bytes: &[u8]) -> Result<()> {
         self.is_unanswered = true;
-        self.server
-            .as_mut()
-            .map_or(Ok(()), |it| it.send(&request.bytes))
+        self.server.as_mut().map_or(Ok(()), |it| it.send(bytes))
     }
 
     pub(super) fn forward_reply(&mut self) -> Result<()> {

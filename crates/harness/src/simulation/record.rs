@@ -6,9 +6,10 @@ use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
+use super::node::STORE;
 use crate::findings::{Action, Step};
 use crate::property::Property;
-use crate::schedule::{Fault, MOST_WORKERS, Millis, Trigger, worker_name};
+use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
 
 /// A position in a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,6 +27,51 @@ pub(super) struct FaultPoint {
     pub(super) node: usize,
     /// The digest of the steps before it.
     pub(super) prefix: u64,
+    pub(super) conditions: Conditions,
+}
+
+impl FaultPoint {
+    /// Where the faults are that hold from the start of a run.
+    pub(super) fn start(worker: usize) -> FaultPoint {
+        FaultPoint {
+            worker,
+            request: 0,
+            node: STORE,
+            prefix: Record::default().digest(),
+            conditions: Conditions::default(),
+        }
+    }
+
+    /// Whether a search tries this kind of fault here.
+    pub(super) fn admits(&self, kind: Kind) -> bool {
+        match self.request {
+            0 => kind.is_from_start() && (self.worker == 0 || !kind.strikes_server()),
+            _ => {
+                !kind.is_from_start()
+                    && (self.node != STORE || kind.applies_to_data())
+                    && self.conditions.allow(kind)
+            }
+        }
+    }
+}
+
+/// Which [requirements](Kind::requirement) of faults a request meets.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Conditions {
+    pub(super) can_be_rejected: bool,
+    /// The command that its worker would obey.
+    pub(super) command: Option<Kind>,
+    pub(super) has_grant: bool,
+}
+
+impl Conditions {
+    pub(super) fn allow(self, kind: Kind) -> bool {
+        match kind {
+            Kind::ErrorReply => self.can_be_rejected,
+            Kind::DeleteKey => self.has_grant,
+            _ => !kind.is_command() || self.command == Some(kind),
+        }
+    }
 }
 
 /// A fault that has happened.
@@ -49,7 +95,7 @@ pub(super) enum End {
     Expired,
     /// The server ended its session at once, because a fault broke the connection.
     Disconnected,
-    /// The server lost its data, or its clock jumped.
+    /// The server lost its data, its clock jumped, or the key was deleted from outside.
     Lost,
     /// By a rival, before its time.
     Deleted,
@@ -109,6 +155,10 @@ pub(super) struct Conduct {
     /// When it began to linger, if its timers show that.
     pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
+    /// The commands that it has opted in to.
+    pub(super) commands: BTreeSet<Kind>,
+    /// Whether it is in an acquisition that can be cancelled.
+    pub(super) is_cancellable: bool,
     /// Whether it has sent its name to the data, even if the store refused that.
     pub(super) has_sent_write: bool,
     /// When a lock server executed a request of it, or sent it something.
@@ -269,11 +319,25 @@ impl Record {
         self.grants[hold.grant?].end
     }
 
+    /// How many faults of a kind have happened at the requests of a worker.
+    pub(super) fn fault_count(&self, worker: usize, kind: Kind) -> usize {
+        self.applied
+            .iter()
+            .filter(|it| (it.fault.worker, it.fault.kind) == (worker, kind))
+            .count()
+    }
+
+    /// Whether a worker has yet to hold in some round. A cancellation ends one round, and a shutdown all.
+    pub(super) fn has_round_left(&self, worker: usize, rounds: usize) -> bool {
+        self.holds_of(worker).count() + self.fault_count(worker, Kind::Cancel) < rounds
+            && self.fault_count(worker, Kind::Shutdown) == 0
+    }
+
     /// When a worker stopped asking for the lock with a round left, if that is known.
     pub(super) fn gave_up_at(&self, worker: usize, rounds: usize) -> Option<Moment> {
         let conduct = &self.workers[worker];
         let at = conduct.lingers_since.or(conduct.exit.map(|it| it.0));
-        at.filter(|_| self.holds_of(worker).count() < rounds)
+        at.filter(|_| self.has_round_left(worker, rounds))
     }
 
     /// Whether a worker is alive, does not hold, and has a round left.
@@ -282,6 +346,6 @@ impl Record {
         conduct.exit.is_none()
             && !conduct.has_given_up
             && !self.is_holding(worker)
-            && self.holds_of(worker).count() < rounds
+            && self.has_round_left(worker, rounds)
     }
 }

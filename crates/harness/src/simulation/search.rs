@@ -10,9 +10,8 @@ use std::sync::atomic::AtomicBool;
 
 use super::calibration::calibrate;
 use super::judge::Violation;
-use super::node::STORE;
 use super::pool::{Pool, with_pool};
-use super::record::{FaultPoint, Record};
+use super::record::FaultPoint;
 use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
@@ -139,9 +138,12 @@ impl Search<'_, '_> {
             let record = &outcome.record;
             let is_applied = |fault: &&Fault| record.applied.iter().any(|it| it.fault == **fault);
             if let Some(fault) = schedule.faults.iter().find(|it| !is_applied(it)) {
-                let worker = worker_name(fault.worker);
+                let reason = match fault.kind.requirement() {
+                    Some(requirement) => format!("it needs {requirement}"),
+                    None => format!("{} sends fewer requests", worker_name(fault.worker)),
+                };
                 return Err(Error::new(format!(
-                    "`{fault}` never happens: {worker} sends fewer requests. `--schedule {}` shows their numbers",
+                    "`{fault}` never happens: {reason}. `--schedule {}` shows the numbers of the requests",
                     schedule.workload
                 )));
             }
@@ -159,6 +161,15 @@ impl Search<'_, '_> {
         let workloads = self.options.workloads().into_iter();
         let trial = |workload| Trial::of(Schedule::without_faults(workload));
         let mut level: VecDeque<_> = workloads.map(trial).collect();
+        if self.options.rounds() > 1 && self.options.expectations_format >= 3 {
+            let workloads = self.options.workloads();
+            level.extend(
+                workloads
+                    .iter()
+                    .flat_map(Schedule::with_varied_rests)
+                    .map(Trial::of),
+            );
+        }
         for faults in 0..=self.options.faults {
             let mut budget = usize::MAX;
             if faults == 2 {
@@ -211,24 +222,14 @@ impl Search<'_, '_> {
 
     fn with_another_fault(&self, outcome: &Outcome) -> Vec<Trial> {
         let schedule = &outcome.trial.schedule;
-        let start = |worker| FaultPoint {
-            worker,
-            request: 0,
-            node: STORE,
-            prefix: Record::default().digest(),
-        };
         let starts = (0..schedule.workload.0.len())
-            .filter(|_| schedule.faults.is_empty())
-            .map(start);
+            .filter(|_| schedule.faults.is_empty() && schedule.rest.is_none())
+            .map(FaultPoint::start);
         let points = starts.chain(outcome.record.points.iter().copied());
-        let applies = |(point, kind): &(FaultPoint, Kind)| match point.request {
-            0 => kind.is_from_start() && (point.worker == 0 || !kind.strikes_server()),
-            _ => !kind.is_from_start() && (point.node != STORE || kind.applies_to_data()),
-        };
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
         extensions(
             outcome,
-            faults.filter(|it| self.options.tries(it.1) && applies(it)),
+            faults.filter(|it| self.options.tries(it.1) && it.0.admits(it.1)),
         )
     }
 

@@ -15,6 +15,7 @@ use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
 use super::clock::{self, Clock, Mechanism, Process, Timer};
+use super::commands::Commands;
 use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
 use super::service::Environment;
 use super::thread_files::ThreadFiles;
@@ -64,6 +65,7 @@ pub(super) struct Worker<'a> {
     /// The data store's, then those of the lock servers.
     ports: Vec<u16>,
     pub(super) clock: Clock,
+    pub(super) commands: Commands,
     pub(super) mechanism: Mechanism,
     process: Option<Running>,
     thread_files: ThreadFiles,
@@ -98,6 +100,7 @@ impl<'a> Worker<'a> {
             directory: directory.to_owned(),
             ports,
             clock,
+            commands: Commands::create(directory.join(format!("{}.commands", worker_name(index))))?,
             mechanism: Mechanism::for_command(&options.command)?,
             process: None,
             thread_files: ThreadFiles::default(),
@@ -131,6 +134,7 @@ impl<'a> Worker<'a> {
             .env("FENCEPOST_PORTS", lock_ports.join(","))
             .env("FENCEPOST_DATA_PORT", self.ports[0].to_string())
             .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
+            .env("FENCEPOST_COMMANDS", &self.commands.path)
             .env("FENCEPOST_SEED", self.seed().to_string())
             .envs(self.variables.iter().cloned());
         for (variable, value) in &self.client_settings {
@@ -197,6 +201,7 @@ impl<'a> Worker<'a> {
         (self.status, self.next_timer) = (None, None);
         self.output.clear();
         self.unread.clear();
+        self.commands.clear();
         self.clock.clear_timers()?;
         self.clock.seed(self.seed())?;
         if self.process.is_none() {

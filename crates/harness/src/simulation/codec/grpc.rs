@@ -1,12 +1,13 @@
 //! gRPC on HTTP/2 without TLS: follows one direction of a connection, and makes the harness's own calls.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
 
+use loona_hpack::encoder::encode_integer;
 use loona_hpack::{Decoder, Encoder};
 
-use super::Fields;
+use super::{Delivery, Fields};
 use crate::error::Result;
 
 pub(super) const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -14,6 +15,7 @@ pub(super) const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 // Types of frame, and their flags.
 const DATA: u8 = 0;
 const HEADERS: u8 = 1;
+const RST_STREAM: u8 = 3;
 const SETTINGS: u8 = 4;
 const WINDOW_UPDATE: u8 = 8;
 const CONTINUATION: u8 = 9;
@@ -23,6 +25,8 @@ const END_HEADERS: u8 = 4;
 const PADDED: u8 = 8;
 const PRIORITY: u8 = 32;
 
+const CANCEL: [u8; 4] = [0, 0, 0, 8];
+const UNAVAILABLE: &str = "14";
 const INITIAL_WINDOW_SIZE: [u8; 2] = [0, 4];
 /// More than the harness ever reads, so it need not renew its windows.
 const WINDOW: [u8; 4] = [0x7f, 0, 0, 0];
@@ -41,6 +45,8 @@ pub(super) enum Event {
 pub(super) struct Reader {
     decoder: Decoder<'static>,
     header_block: Vec<u8>,
+    /// The streams that have had headers.
+    started: HashSet<Stream>,
     incomplete: HashMap<Stream, Vec<u8>>,
 }
 
@@ -48,19 +54,14 @@ impl Reader {
     /// The events of the complete frames, and their length. `None` if they are malformed.
     pub(super) fn read(&mut self, bytes: &[u8]) -> Option<(Vec<(Stream, Event)>, usize)> {
         let (mut rest, mut events) = (bytes, Vec::new());
-        while let Some((&[high, middle, low, kind, flags, ref stream @ ..], after)) =
-            rest.split_first_chunk::<9>()
-            && let Some((payload, after)) =
-                after.split_at_checked(u32::from_be_bytes([0, high, middle, low]) as usize)
-        {
-            let stream = Stream::from_be_bytes(*stream);
+        while let Some((kind, flags, stream, payload)) = take_frame(&mut rest) {
+            self.started.extend((kind == HEADERS).then_some(stream));
             let new = match kind {
                 DATA => self.messages(stream, content(payload, flags)?),
                 HEADERS | CONTINUATION => self.headers(content(payload, flags)?, flags)?,
                 _ => Vec::new(),
             };
             events.extend(new.into_iter().map(|it| (stream, it)));
-            rest = after;
         }
         Some((events, bytes.len() - rest.len()))
     }
@@ -100,6 +101,55 @@ impl Reader {
         };
         Some(headers.into_iter().filter_map(event).collect())
     }
+}
+
+/// Removes the next complete frame, and returns its type, flags, stream and payload.
+fn take_frame<'a>(rest: &mut &'a [u8]) -> Option<(u8, u8, Stream, &'a [u8])> {
+    let (&[high, middle, low, kind, flags, ref stream @ ..], after) =
+        rest.split_first_chunk::<9>()?;
+    let (payload, after) =
+        after.split_at_checked(u32::from_be_bytes([0, high, middle, low]) as usize)?;
+    *rest = after;
+    Some((kind, flags, Stream::from_be_bytes(*stream), payload))
+}
+
+/// Ends the chosen calls with `Unavailable`. The server gets their headers, which its decoder needs, and then a reset.
+pub(super) fn reject(
+    request: &[u8],
+    message: &str,
+    is_chosen: impl Fn(Stream) -> bool,
+    replies: &Reader,
+) -> Delivery {
+    let mut rest = request.strip_prefix(PREFACE).unwrap_or(request);
+    let mut delivery = Delivery::of_request(request[..request.len() - rest.len()].into());
+    let mut rejected = HashSet::new();
+    while let Some((kind, flags, stream, payload)) = take_frame(&mut rest) {
+        if kind != DATA || !is_chosen(stream) {
+            delivery.request.extend(frame(kind, flags, stream, payload));
+        } else if rejected.insert(stream) {
+            let mut headers = vec![("grpc-status", UNAVAILABLE), ("grpc-message", message)];
+            if !replies.started.contains(&stream) {
+                headers.splice(
+                    ..0,
+                    [(":status", "200"), ("content-type", "application/grpc")],
+                );
+            }
+            let block: Vec<_> = headers.into_iter().flat_map(unindexed_header).collect();
+            delivery
+                .request
+                .extend(frame(RST_STREAM, 0, stream, &CANCEL));
+            delivery
+                .reply
+                .extend(frame(HEADERS, END_HEADERS | END_STREAM, stream, &block));
+        }
+    }
+    delivery
+}
+
+/// A header that leaves the table of the client's decoder as the server knows it.
+fn unindexed_header((name, value): (&str, &str)) -> Vec<u8> {
+    let literal = |text: &str| [encode_integer(text.len(), 7), text.into()].concat();
+    [vec![0], literal(name), literal(value)].concat()
 }
 
 /// A payload without its padding and priority.
@@ -219,6 +269,18 @@ impl Client {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_server_gets_no_message_of_a_rejected_call() {
+        let request = call_frames(1, "/service/Put", b"a");
+        let delivery = reject(&request, "busy", |_| true, &Reader::default());
+        let events = |bytes| Reader::default().read(bytes).unwrap().0;
+        assert_eq!(events(&delivery.request), [(1, Event::Call("Put".into()))]);
+        assert_eq!(
+            events(&delivery.reply),
+            [(1, Event::Failure("busy".into()))]
+        );
+    }
 
     #[test]
     fn a_message_may_span_padded_frames_of_interleaved_streams() {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use httparse::{EMPTY_HEADER, Header, Status};
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, Message, Reply};
+use super::{Codec, Delivery, Message, Reply};
 
 const MOST_HEADERS: usize = 100;
 const LONGEST_PATH: usize = 80;
@@ -134,6 +134,7 @@ impl<'a> Request<'a> {
             pattern: name.clone(),
             name,
             text: format!("{text} {content}").trim_end().to_owned(),
+            can_be_rejected: true,
             ..Message::default()
         }
     }
@@ -198,6 +199,8 @@ impl Iterator for Responses {
 pub(crate) struct Api {
     pub(crate) request: fn(&Request<'_>) -> Message,
     pub(crate) body: fn(&[u8]) -> String,
+    /// The status, the content type and the body of its transient error.
+    pub(crate) overloaded: [&'static str; 3],
 }
 
 pub(crate) struct Http {
@@ -232,6 +235,24 @@ impl Codec for Http {
             messages.push((self.api.request)(&request));
         }
         Some((messages, bytes.len() - rest.len()))
+    }
+
+    fn reject(&self, mut request: &[u8]) -> Delivery {
+        let ([status, content_type, body], mut reply) = (self.api.overloaded, String::new());
+        while let Ok(Some(Request {
+            method,
+            rest: Some(rest),
+            ..
+        })) = Request::parse(request)
+        {
+            reply += &format!(
+                "HTTP/1.1 {status}\r\nRetry-After: 1\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\n\r\n{}",
+                body.len(),
+                if method == "HEAD" { "" } else { body }
+            );
+            request = rest;
+        }
+        Delivery::of_reply(reply.into())
     }
 
     /// The server gets only whole requests, so that a fault cannot stop it in the middle of one.
@@ -273,7 +294,17 @@ mod tests {
         Http::new(Api {
             request: |it| it.message(&word(&it.body)),
             body: word,
+            overloaded: ["503 Busy", "text/plain", "later"],
         })
+    }
+
+    #[test]
+    fn each_rejected_request_gets_a_response() {
+        let (mut codec, bytes) = (codec(), b"HEAD / HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\n");
+        codec.requests(bytes);
+        let delivery = codec.reject(bytes);
+        assert!(delivery.request.is_empty());
+        assert_eq!(codec.replies(&delivery.reply).text, "503; 503");
     }
 
     #[test]

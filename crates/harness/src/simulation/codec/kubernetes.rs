@@ -7,7 +7,15 @@ use super::Message;
 use super::http::{Api, Request};
 use super::text::word;
 
-pub(crate) const API: Api = Api { request, body };
+pub(crate) const API: Api = Api {
+    request,
+    body,
+    overloaded: [
+        "429 Too Many Requests",
+        "application/json",
+        r#"{"kind":"Status","apiVersion":"v1","status":"Failure","message":"too many requests","reason":"TooManyRequests","code":429}"#,
+    ],
+};
 
 #[derive(Clone, PartialEq, prost::Message)]
 struct Envelope {

@@ -28,6 +28,8 @@ pub(super) struct Message {
     pub(super) is_setup: bool,
     /// Whether it looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
     pub(super) reads_data: bool,
+    /// Whether a real server may answer it with the error that [`Codec::reject`] gives.
+    pub(super) can_be_rejected: bool,
 }
 
 impl Message {
@@ -54,12 +56,56 @@ pub(super) struct Reply {
     pub(super) asks_to_resend: bool,
 }
 
+/// What the proxy sends for a request. Either part may be empty.
+#[derive(Debug, Default)]
+pub(super) struct Delivery {
+    /// To the server.
+    pub(super) request: Vec<u8>,
+    /// To the client, after the server's own reply.
+    pub(super) reply: Vec<u8>,
+}
+
+impl Delivery {
+    pub(super) fn of_request(request: Vec<u8>) -> Delivery {
+        Delivery {
+            request,
+            reply: Vec::new(),
+        }
+    }
+
+    pub(super) fn of_reply(reply: Vec<u8>) -> Delivery {
+        Delivery {
+            request: Vec::new(),
+            reply,
+        }
+    }
+}
+
+/// A name that no server knows. A request with it fails on the server, which aborts a transaction as any error does.
+const UNKNOWN_NAME: &str = "fencepost_rejected";
+
+fn mentions_unknown_name(bytes: &[u8]) -> bool {
+    bytes
+        .windows(UNKNOWN_NAME.len())
+        .any(|it| it == UNKNOWN_NAME.as_bytes())
+}
+
 /// Follows both directions of one connection.
 pub(super) trait Codec {
     /// The complete messages at the start of `bytes`, and their length. `None` if it cannot decode them.
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)>;
 
     fn replies(&mut self, bytes: &[u8]) -> Reply;
+
+    /// Makes a request that it has decoded fail with the server's usual transient error.
+    fn reject(&self, request: &[u8]) -> Delivery {
+        Delivery::of_request(request.into())
+    }
+
+    /// Replaces the server's errors about [`UNKNOWN_NAME`] with that transient error.
+    fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
+        reply
+    }
 
     /// Whether it has passed over bytes that it could not decode.
     fn has_skipped(&self) -> bool {

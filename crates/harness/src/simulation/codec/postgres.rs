@@ -8,11 +8,16 @@ use fallible_iterator::FallibleIterator;
 use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Message as Backend};
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, DATA_KEY, Fields, Message, Reply, Session, opaque};
+use super::{
+    Codec, DATA_KEY, Delivery, Fields, Message, Reply, Session, UNKNOWN_NAME,
+    mentions_unknown_name, opaque,
+};
 
 const LONGEST_STATEMENT: usize = 120;
 const CANCEL_REQUEST: i32 = 80_877_102;
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
+const SERIALIZATION_FAILURE: &str =
+    "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
 
 #[derive(Default)]
 pub(crate) struct Postgres {
@@ -23,6 +28,26 @@ pub(crate) struct Postgres {
     statements: HashMap<Vec<u8>, Vec<u8>>,
     incomplete: BytesMut,
     has_skipped: bool,
+}
+
+/// Only a statement that changes or locks rows can conflict. One that begins a transaction must reach the server.
+fn can_conflict(pattern: &str) -> bool {
+    let has_any = |words: &[&str]| {
+        pattern
+            .to_lowercase()
+            .split(' ')
+            .any(|it| words.contains(&it))
+    };
+    has_any(&["insert", "update", "delete", "merge"]) && !has_any(&["begin", "start", "prepare"])
+}
+
+fn encode(tag: u8, body: &str) -> Vec<u8> {
+    [
+        &[tag],
+        &(body.len() + 4).to_be_bytes()[4..],
+        body.as_bytes(),
+    ]
+    .concat()
 }
 
 fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
@@ -38,6 +63,7 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
     }
     Message {
         text,
+        can_be_rejected: can_conflict(&pattern),
         reads_data: verb.is_empty()
             && pattern
                 .split(' ')
@@ -52,6 +78,24 @@ impl Postgres {
         let tag = rest.take(self.has_started.into())?.first().copied();
         let length = usize::try_from(rest.i32()?).ok()?.checked_sub(4)?;
         Some((tag, Fields(rest.take(length)?)))
+    }
+
+    /// A copy of `bytes` in which `replacement` has replaced some messages.
+    fn replace(
+        &self,
+        mut bytes: &[u8],
+        mut replacement: impl FnMut(Option<u8>, Fields<'_>) -> Option<Vec<u8>>,
+    ) -> Vec<u8> {
+        let (mut rest, mut copy) = (Fields(bytes), Vec::new());
+        while let Some((tag, fields)) = self.frame(&mut rest) {
+            copy.extend(
+                replacement(tag, fields)
+                    .unwrap_or_else(|| bytes[..bytes.len() - rest.0.len()].into()),
+            );
+            bytes = rest.0;
+        }
+        copy.extend(bytes);
+        copy
     }
 
     /// `None` for the messages that only accompany a statement.
@@ -184,6 +228,32 @@ impl Codec for Postgres {
         reply
     }
 
+    fn reject(&self, request: &[u8]) -> Delivery {
+        let mut decoder = Postgres {
+            statements: self.statements.clone(),
+            ..Postgres::default()
+        };
+        let mut is_rejected = false;
+        Delivery::of_request(self.replace(request, |tag, fields| {
+            is_rejected = decoder
+                .request(tag, fields)
+                .map_or(is_rejected, |it| it.can_be_rejected);
+            match tag.filter(|_| is_rejected)? {
+                b'Q' => Some(encode(b'Q', &format!("EXECUTE {UNKNOWN_NAME}\0"))),
+                // The name of a portal, and no limit on its rows.
+                b'E' => Some(encode(b'E', &format!("{UNKNOWN_NAME}\0\0\0\0\0"))),
+                _ => None,
+            }
+        }))
+    }
+
+    fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
+        self.replace(&reply, |tag, fields| {
+            (tag == Some(b'E') && mentions_unknown_name(fields.0))
+                .then(|| encode(b'E', SERIALIZATION_FAILURE))
+        })
+    }
+
     fn has_skipped(&self) -> bool {
         self.has_skipped
     }
@@ -198,6 +268,25 @@ mod tests {
     use postgres_protocol::message::frontend;
 
     use super::*;
+
+    #[test]
+    fn only_the_statement_that_changes_rows_is_rejected() {
+        let execute = |sql: &str, portal: &str| {
+            [
+                encode(b'P', &format!("\0{sql}\0\0\0")),
+                encode(b'B', "\0\0\0\0\0\0\0\0"),
+                encode(b'E', &format!("{portal}\0\0\0\0\0")),
+            ]
+            .concat()
+        };
+        let request = |portal| [execute("BEGIN", ""), execute("DELETE FROM job", portal)].concat();
+        let codec = Postgres {
+            has_started: true,
+            ..Postgres::default()
+        };
+        assert_eq!(codec.reject(&request("")).request, request(UNKNOWN_NAME));
+        assert!(!statement("", b"select pg_advisory_unlock(1)", &[]).can_be_rejected);
+    }
 
     #[test]
     fn statements_and_rows_are_described() {

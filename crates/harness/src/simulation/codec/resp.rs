@@ -8,7 +8,7 @@ use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
 use super::text::{list, word};
-use super::{Codec, DATA_KEY, Message, Reply};
+use super::{Codec, DATA_KEY, Delivery, Message, Reply, UNKNOWN_NAME, mentions_unknown_name};
 use crate::error::{Error, Result};
 
 /// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
@@ -16,11 +16,40 @@ const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
 
+/// Other commands that get no `LOADING`, besides subscriptions. Except for PING, Redis executes them while it loads.
+const NEVER_REJECTED: [&str; 9] = [
+    "CONFIG", "DISCARD", "EXEC", "MULTI", "PING", "PUBLISH", "TIME", "UNWATCH", "WATCH",
+];
+const LOADING: &[u8] = b"-LOADING Redis is loading the dataset in memory\r\n";
+
 pub(crate) struct Resp;
 
 impl Codec for Resp {
     fn requests(&mut self, bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
-        commands(bytes)
+        let (messages, parts): (_, Vec<_>) = commands(bytes)?.into_iter().unzip();
+        Some((messages, parts.iter().map(|it| it.len()).sum()))
+    }
+
+    fn reject(&self, request: &[u8]) -> Delivery {
+        let unknown = format!("{UNKNOWN_NAME}\r\n");
+        let commands = commands(request).into_iter().flatten();
+        let parts = commands.flat_map(|(it, bytes)| {
+            if it.can_be_rejected {
+                unknown.as_bytes()
+            } else {
+                bytes
+            }
+        });
+        Delivery::of_request(parts.copied().collect())
+    }
+
+    fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
+        let lines = reply.split_inclusive(|it| *it == b'\n');
+        let is_rejection = |line: &[u8]| line.starts_with(b"-ERR") && mentions_unknown_name(line);
+        lines
+            .map(|it| if is_rejection(it) { LOADING } else { it })
+            .collect::<Vec<_>>()
+            .concat()
     }
 
     fn replies(&mut self, bytes: &[u8]) -> Reply {
@@ -37,18 +66,22 @@ fn message(words: &[Vec<u8>]) -> Message {
     let text = |index: usize| String::from_utf8_lossy(words.get(index).map_or(&[], |it| it));
     let name = text(0).to_uppercase();
     let arguments = words.iter().skip(1).map(|it| word(it));
+    let is_setup = SETUP.contains(&name.as_str());
     Message {
         // The first argument is usually a key or a script.
         pattern: format!("{name} {}", text(1)),
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
-        is_setup: SETUP.contains(&name.as_str()),
+        is_setup,
+        can_be_rejected: !is_setup
+            && !NEVER_REJECTED.contains(&name.as_str())
+            && !name.ends_with("SUBSCRIBE"),
         reads_data: name != "WATCH" && words.iter().any(|it| it == DATA_KEY),
         name,
     }
 }
 
-/// The complete commands at the start of `bytes`, and their length. `None` if the bytes are not RESP.
-fn commands(bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
+/// The complete commands at the start of `bytes`, each with its own bytes. `None` if the bytes are not RESP.
+fn commands(bytes: &[u8]) -> Option<Vec<(Message, &[u8])>> {
     let (mut commands, mut length) = (Vec::new(), 0);
     while let Some(first) = bytes.get(length) {
         let rest = &bytes[length..];
@@ -60,10 +93,10 @@ fn commands(bytes: &[u8]) -> Option<(Vec<Message>, usize)> {
             _ => return None,
         };
         let Some((words, size)) = command else { break };
-        commands.push(message(&words));
+        commands.push((message(&words), &rest[..size]));
         length += size;
     }
-    Some((commands, length))
+    Some(commands)
 }
 
 fn inline_command(bytes: &[u8]) -> Option<(Vec<Vec<u8>>, usize)> {
@@ -187,9 +220,19 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_rejected_transaction_keeps_its_frame() {
+        let delivery = Resp.reject(b"MULTI\r\nDEL job\r\nEXEC\r\n");
+        assert_eq!(delivery.request, b"MULTI\r\nfencepost_rejected\r\nEXEC\r\n");
+        let reply = Resp
+            .translate("+OK\r\n-ERR unknown command 'fencepost_rejected'\r\n-EXECABORT\r\n".into());
+        assert_eq!(reply, [b"+OK\r\n", LOADING, b"-EXECABORT\r\n"].concat());
+    }
+
+    #[test]
     fn an_incomplete_command_stays_in_the_buffer() {
-        let (commands, length) =
-            commands(b"*2\r\n$3\r\nget\r\n$1\r\nk\r\nPING\r\n*1\r\n$4\r\nEX").unwrap();
+        let (commands, length) = Resp
+            .requests(b"*2\r\n$3\r\nget\r\n$1\r\nk\r\nPING\r\n*1\r\n$4\r\nEX")
+            .unwrap();
         let texts: Vec<_> = commands.into_iter().map(|it| it.text).collect();
         assert_eq!(
             (texts, length),

@@ -4,7 +4,7 @@ use super::Run;
 use crate::error::Result;
 use crate::findings::Action;
 use crate::schedule::{Fault, Trigger};
-use crate::simulation::codec::Reply;
+use crate::simulation::codec::{Delivery, Reply};
 use crate::simulation::contract::is_first_write;
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
@@ -63,7 +63,10 @@ impl Run<'_, '_> {
         let Some((.., index)) = ready.min() else {
             return Ok(false);
         };
-        match self.number_request(index) {
+        match self
+            .number_request(index)
+            .filter(|it| self.conditions(index).allow(it.kind))
+        {
             Some(fault) => self.inject(fault, index)?,
             None => self.forward(index)?,
         }
@@ -115,7 +118,7 @@ impl Run<'_, '_> {
     /// Lets the server execute the oldest request of a connection.
     pub(super) fn forward(&mut self, index: usize) -> Result<()> {
         let Connection { worker, node, .. } = self.connections[index];
-        let name = self.server_name(node);
+        let (name, conditions) = (self.server_name(node), self.conditions(index));
         let (connection, server) = (&mut self.connections[index], &mut self.lane.nodes[node]);
         let Some(request) = connection.requests.pop_front() else {
             return Ok(());
@@ -131,16 +134,21 @@ impl Run<'_, '_> {
         if let Some(key) = watched {
             server.service.watch(key)?;
         }
-        let correction = server.service.correction(&request.bytes)?;
-        if correction.is_none() {
-            connection.forward_request(&request)?;
+        let delivery = match request.is_rejected {
+            true => connection.codec.reject(&request.bytes),
+            false => match server.service.correction(&request.bytes)? {
+                Some(reply) => Delivery::of_reply(reply),
+                None => Delivery::of_request(request.bytes.clone()),
+            },
+        };
+        if !delivery.request.is_empty() {
+            connection.forward_request(&delivery.request)?;
             server.settle()?;
         }
         let is_late_write = watched.is_some() && server.service.unwatch()?;
-        let reply = match correction {
-            Some(bytes) => connection.queue_reply(&bytes),
-            None => connection.receive_reply().unwrap_or_default(),
-        };
+        let reply = connection
+            .receive_reply(&delivery.reply)
+            .unwrap_or_default();
         if let Some(number) = request.number {
             let (action, arrow) = match reply.text.is_empty() {
                 true => (Action::Request, ""),
@@ -162,6 +170,7 @@ impl Run<'_, '_> {
                         request: number,
                         node,
                         prefix: self.record.digest(),
+                        conditions,
                     },
                     &pattern,
                 );

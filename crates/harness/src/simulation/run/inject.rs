@@ -7,8 +7,8 @@ use crate::schedule::{Fault, Kind};
 use crate::simulation::faults;
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
-use crate::simulation::proxy::Connection;
-use crate::simulation::record::{Applied, FaultPoint};
+use crate::simulation::proxy::{Connection, Request};
+use crate::simulation::record::{Applied, Conditions, FaultPoint};
 
 /// How often a holder's repeated request, such as a renewal, gets faults. A waiter's poll gets them once.
 const HOLDER_REPEATS: usize = 2;
@@ -35,6 +35,29 @@ impl Run<'_, '_> {
         Ok(())
     }
 
+    /// What decides which faults can happen at the oldest request of a connection.
+    pub(super) fn conditions(&self, index: usize) -> Conditions {
+        let Connection {
+            worker,
+            node,
+            ref requests,
+            ..
+        } = self.connections[index];
+        let (record, conduct) = (&self.record, &self.record.workers[worker]);
+        let command = match record.is_holding(worker) {
+            true => conduct.commands.get(&Kind::Shutdown).copied(),
+            false => (conduct.is_cancellable && node != STORE).then_some(Kind::Cancel),
+        };
+        Conditions {
+            can_be_rejected: node != STORE
+                && requests.front().is_some_and(Request::can_be_rejected),
+            command,
+            has_grant: record
+                .last_grant(worker, record.moment())
+                .is_some_and(|it| it.end.is_none()),
+        }
+    }
+
     /// Applies a fault at the oldest request of a connection.
     pub(super) fn inject(&mut self, fault: Fault, index: usize) -> Result<()> {
         let Connection {
@@ -45,7 +68,12 @@ impl Run<'_, '_> {
         self.record.apply(fault, node, duration.unwrap_or(0));
         let mut beginning = faults::beginning(kind, fault.request, &self.server_name(lock_node));
         match kind {
-            Kind::PauseReply | Kind::DelayReply | Kind::LoseReply => self.forward(index)?,
+            Kind::PauseReply
+            | Kind::DelayReply
+            | Kind::LoseReply
+            | Kind::Cancel
+            | Kind::Shutdown => self.forward(index)?,
+            Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
             _ => beginning += &format!(" ({})", self.connections[index].requests[0].text()),
         }
         self.record.mark(worker, Action::Fault, beginning);
@@ -81,6 +109,12 @@ impl Run<'_, '_> {
                 )?;
                 self.observe_node(lock_node, origin)
             }
+            Kind::Cancel | Kind::Shutdown => {
+                self.record.workers[worker].is_cancellable = false;
+                self.lane.workers[worker].commands.send(kind)?;
+                self.observe_worker(worker)
+            }
+            Kind::DeleteKey => self.delete_key(),
             Kind::Yield => {
                 self.yielded.retain(|it| *it != worker);
                 self.yielded.push(worker);
@@ -89,6 +123,21 @@ impl Run<'_, '_> {
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
         }
+    }
+
+    fn delete_key(&mut self) -> Result<()> {
+        for node in lock_node(STORE)..self.lane.nodes.len() {
+            let server = &mut self.lane.nodes[node];
+            if let Some((name, key)) = self
+                .setup
+                .lock_key
+                .and_then(|it| server.keys.get_key_value(it))
+            {
+                server.service.delete(name, key)?;
+                self.observe_node(node, Origin::ServerFault)?;
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn update_refusals(&self) -> Result<()> {
@@ -129,7 +178,11 @@ impl Run<'_, '_> {
                 .applied
                 .iter()
                 .all(|it| (it.fault.worker, it.fault.request) != (worker, point.request));
-        if !is_after_faults || record.workers[worker].exit.is_some() || is_last_use {
+        if !is_after_faults
+            || record.workers[worker].exit.is_some()
+            || is_last_use
+            || self.schedule.rest.is_some()
+        {
             return;
         }
         let state = |&it: &usize| {

@@ -126,8 +126,7 @@ impl Run<'_, '_> {
         let lease = self.lane.options.lease;
         for &worker in &self.workers {
             let work = self.schedule.workload.0[worker].duration(lease);
-            // Some defects need a second round at once, and others one after the first lease has ended.
-            let rest = if worker == 0 { 0 } else { lease * 3 / 2 };
+            let rest = self.schedule.rest_of(worker, lease);
             self.lane.workers[worker].start(vec![
                 ("FENCEPOST_WORK_MS", work.to_string()),
                 ("FENCEPOST_ROUNDS", self.setup.rounds.to_string()),

@@ -3,7 +3,7 @@
 use super::{LINGER, Run};
 use crate::error::Result;
 use crate::findings::Action;
-use crate::schedule::{Trigger, Work};
+use crate::schedule::{Kind, Trigger, Work};
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
 use crate::simulation::proxy::Connection;
@@ -79,6 +79,15 @@ impl Run<'_, '_> {
                         .error("printed `hold` with a token that is not a whole number")
                 })?),
             ),
+            ["accept", "cancel"] => {
+                self.record.workers[worker].commands.insert(Kind::Cancel);
+                self.record.workers[worker].is_cancellable = true;
+                return Ok(());
+            }
+            ["accept", "shutdown"] => {
+                self.record.workers[worker].commands.insert(Kind::Shutdown);
+                return Ok(());
+            }
             ["drop"] => {
                 let was_holding = self.record.is_holding(worker);
                 self.record.mark(worker, Action::Drop, "drop");
@@ -96,6 +105,7 @@ impl Run<'_, '_> {
             }
             _ => return Ok(()),
         };
+        self.record.workers[worker].is_cancellable = false;
         self.record.mark(worker, Action::Hold, line.trim());
         if !self.record.is_holding(worker)
             && self.record.holds_of(worker).count() < self.setup.rounds
@@ -163,7 +173,9 @@ impl Run<'_, '_> {
             .filter(|it| nodes.host(it.node) == host)
         {
             let Connection { worker, node, .. } = *connection;
-            let reply = connection.receive_reply().filter(|it| !it.text.is_empty());
+            let reply = connection
+                .receive_reply(&[])
+                .filter(|it| !it.text.is_empty());
             replies.extend(reply.map(|it| (worker, node, it.text)));
             self.ledger
                 .sessions

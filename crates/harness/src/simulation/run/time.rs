@@ -104,12 +104,7 @@ impl Run<'_, '_> {
         let later = self.record.now + LINGER + 1;
         for &worker in &self.workers {
             // Nothing depends on whether an isolated worker waits.
-            let is_isolated = self
-                .record
-                .applied
-                .iter()
-                .any(|it| (it.fault.worker, it.fault.kind) == (worker, Kind::Isolate));
-            if is_isolated
+            if self.record.fault_count(worker, Kind::Isolate) > 0
                 || !self.setup.lingers
                 || !self.record.is_waiting(worker, self.setup.rounds)
             {

@@ -70,6 +70,17 @@ impl Service for Etcd {
         mirror.revoke_leases()
     }
 
+    fn delete(&mut self, name: &[u8], key: &Key) -> Result<()> {
+        let mirror = connected(&mut self.mirror)?;
+        let prefix = name.strip_suffix(b"*").filter(|_| key.is_collection);
+        let queue = mirror
+            .items()?
+            .values()
+            .filter(|it| it.lease != 0 && prefix.is_some_and(|prefix| it.key.starts_with(prefix)));
+        let first = queue.min_by_key(|it| it.created).map(|it| it.key.clone());
+        mirror.delete(first.unwrap_or_else(|| name.into()))
+    }
+
     fn timer_resolution(&self) -> Millis {
         TICK
     }

@@ -87,15 +87,17 @@ impl Mirror {
             .filter(|it| !kept.contains_key(*it))
             .cloned()
             .collect();
-        keys.into_iter().try_for_each(|key| {
-            self.call(
-                "KV/DeleteRange",
-                &Range {
-                    key,
-                    end: Vec::new(),
-                },
-            )
-        })
+        keys.into_iter().try_for_each(|key| self.delete(key))
+    }
+
+    pub(super) fn delete(&mut self, key: Vec<u8>) -> Result<()> {
+        self.call(
+            "KV/DeleteRange",
+            &Range {
+                key,
+                end: Vec::new(),
+            },
+        )
     }
 
     pub(super) fn revoke_leases(&mut self) -> Result<()> {

@@ -43,6 +43,8 @@ const OPTIONS: &str = "--bind-address 127.0.0.1 --advertise-address 127.0.0.1 --
     --enable-priority-and-fairness=false --feature-gates APIServerIdentity=false --profiling=false \
     --etcd-compaction-interval 0 --etcd-count-metric-poll-period 0 --etcd-db-metric-poll-interval 0";
 
+const LEASES: &[u8] = b"/registry/leases/";
+
 #[derive(Default)]
 struct Kubernetes {
     tick: Millis,
@@ -112,6 +114,10 @@ impl Service for Kubernetes {
         connected(&mut self.mirror)?.delete_except(&self.built_in)
     }
 
+    fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {
+        connected(&mut self.mirror)?.delete([LEASES, name].concat())
+    }
+
     fn timer_resolution(&self) -> Millis {
         self.tick
     }
@@ -119,12 +125,7 @@ impl Service for Kubernetes {
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         let items = connected(&mut self.mirror)?.items()?.values();
         Ok(items
-            .filter_map(|it| {
-                Some((
-                    it.key.strip_prefix(b"/registry/leases/")?.into(),
-                    lease(&it.value)?,
-                ))
-            })
+            .filter_map(|it| Some((it.key.strip_prefix(LEASES)?.into(), lease(&it.value)?)))
             .collect())
     }
 

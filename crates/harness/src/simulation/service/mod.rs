@@ -59,6 +59,11 @@ pub(super) trait Service {
     /// Deletes all data, and what clients have left.
     fn reset(&mut self) -> Result<()>;
 
+    /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.
+    fn delete(&mut self, _name: &[u8], _key: &Key) -> Result<()> {
+        Err(Error::new("delete-key is not supported on this server"))
+    }
+
     /// Makes the data survive the next restart.
     fn save(&mut self) -> Result<()> {
         Ok(())

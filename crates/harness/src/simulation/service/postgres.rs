@@ -156,6 +156,14 @@ impl Service for Postgres {
         Ok(())
     }
 
+    /// Only the end of its session takes a lock away.
+    fn delete(&mut self, _: &[u8], key: &Key) -> Result<()> {
+        key.session.map_or(Ok(()), |it| {
+            self.query(&format!("SELECT pg_terminate_backend({it})"))
+                .map(drop)
+        })
+    }
+
     fn become_store(&mut self) -> Result<()> {
         self.is_store = true;
         self.query(LOG).map(drop)

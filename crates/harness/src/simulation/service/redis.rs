@@ -72,6 +72,16 @@ impl Redis {
     fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
         connected(&mut self.0)?.call(words)
     }
+
+    /// Runs a command on a key, whose name may start with its database.
+    fn call_on(&mut self, command: &str, key: &[u8]) -> Result<()> {
+        let key = String::from_utf8_lossy(key);
+        let prefixed = key.strip_prefix("db").and_then(|it| it.split_once(':'));
+        let prefixed = prefixed.filter(|it| matches!(it.0.parse(), Ok(1..DATABASES)));
+        let (database, key) = prefixed.unwrap_or(("0", &key));
+        self.call(&["SELECT", database])?;
+        self.call(&[command, key]).map(drop)
+    }
 }
 
 impl Service for Redis {
@@ -119,13 +129,12 @@ impl Service for Redis {
         Ok(rows.as_chunks().0.iter().map(key).collect())
     }
 
+    fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {
+        self.call_on("DEL", name)
+    }
+
     fn watch(&mut self, key: &[u8]) -> Result<()> {
-        let key = String::from_utf8_lossy(key);
-        let prefixed = key.strip_prefix("db").and_then(|it| it.split_once(':'));
-        let prefixed = prefixed.filter(|it| matches!(it.0.parse(), Ok(1..DATABASES)));
-        let (database, key) = prefixed.unwrap_or(("0", &key));
-        self.call(&["SELECT", database])?;
-        self.call(&["WATCH", key]).map(drop)
+        self.call_on("WATCH", key)
     }
 
     fn unwatch(&mut self) -> Result<bool> {

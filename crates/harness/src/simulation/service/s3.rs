@@ -35,6 +35,11 @@ pub(super) const PROFILE: Profile = Profile {
         Box::new(Http::new(Api {
             request: describe,
             body: word,
+            overloaded: [
+                "429 Too Many Requests",
+                "application/xml",
+                "<Error><Code>SlowDown</Code><Message>Reduce your request rate</Message></Error>",
+            ],
         }))
     },
 };
@@ -195,6 +200,10 @@ impl Service for S3 {
         self.records()?
             .keys()
             .try_for_each(|it| on_object(self.port, "DELETE", it, "").map(drop))
+    }
+
+    fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {
+        on_object(self.port, "DELETE", name, "").map(drop)
     }
 
     fn timer_resolution(&self) -> Millis {

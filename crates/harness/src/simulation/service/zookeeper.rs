@@ -104,6 +104,13 @@ impl Zookeeper {
         Ok(paths)
     }
 
+    fn delete_all(&mut self, paths: &[Vec<u8>]) -> Result<()> {
+        for path in paths {
+            self.request(DELETE, &[&sized(path), &ANY_VERSION.to_be_bytes()])?;
+        }
+        Ok(())
+    }
+
     fn read_tree(&mut self) -> Result<Keys> {
         let mut keys = Keys::new();
         for mut path in self.descendants(b"")? {
@@ -157,10 +164,20 @@ impl Service for Zookeeper {
         if self.request(PING, &[]).is_err() {
             self.open_session()?;
         }
-        for path in self.descendants(b"")? {
-            self.request(DELETE, &[&sized(&path), &ANY_VERSION.to_be_bytes()])?;
-        }
-        Ok(())
+        let paths = self.descendants(b"")?;
+        self.delete_all(&paths)
+    }
+
+    fn delete(&mut self, name: &[u8], _: &Key) -> Result<()> {
+        let paths = match name.strip_suffix(b"/*") {
+            Some(parent) => Vec::from_iter(
+                self.descendants(parent)?
+                    .into_iter()
+                    .find(|it| sequence_number(it).is_some()),
+            ),
+            None => [self.descendants(name)?, vec![name.into()]].concat(),
+        };
+        self.delete_all(&paths)
     }
 
     fn timer_resolution(&self) -> Millis {

@@ -7,7 +7,15 @@ use crate::simulation::codec::http::{Api, Request};
 use crate::simulation::codec::text::{list, without_identifiers, word};
 use crate::simulation::codec::{DATA_KEY, Message};
 
-pub(super) const API: Api = Api { request, body };
+pub(super) const API: Api = Api {
+    request,
+    body,
+    overloaded: [
+        "503 Service Unavailable",
+        "application/json",
+        r#"{"error":"etcdserver: request timed out","message":"etcdserver: request timed out","code":14}"#,
+    ],
+};
 
 fn request(request: &Request<'_>) -> Message {
     let content = body(&request.body);

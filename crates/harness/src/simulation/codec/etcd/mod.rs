@@ -9,10 +9,10 @@ use self::messages::{
     Change, Changes, Comparison, Count, Found, KeyValue, Lease, Number, Operation, Put, Range,
     Transaction, Watch,
 };
-use super::grpc::{Event, PREFACE, Reader, Stream};
+use super::grpc::{self, Event, PREFACE, Reader, Stream};
 use super::http::Http;
 use super::text::{list, without_identifiers, word};
-use super::{Codec, DATA_KEY, Message, Reply};
+use super::{Codec, DATA_KEY, Delivery, Message, Reply};
 
 #[derive(Default)]
 pub(crate) struct Etcd {
@@ -102,6 +102,7 @@ fn request(method: &str, bytes: &[u8]) -> Message {
         pattern: without_identifiers(&text),
         // Whether Go's client cancels a watch before it closes the stream depends on a tie in `select`.
         is_setup: text == "Watch",
+        can_be_rejected: method != "Watch",
         reads_data: arguments
             .split([' ', ','])
             .any(|it| it.as_bytes() == DATA_KEY),
@@ -167,6 +168,19 @@ impl Codec for Etcd {
         messages.retain(|it| !it.is_setup);
         messages.sort_by(|a, b| a.name.cmp(&b.name));
         Some((messages, preface.len() + length))
+    }
+
+    fn reject(&self, request: &[u8]) -> Delivery {
+        let is_chosen = |stream| self.methods.get(&stream).is_some_and(|it| it != "Watch");
+        match &self.gateway {
+            Some(gateway) => gateway.reject(request),
+            None => grpc::reject(
+                request,
+                "etcdserver: request timed out",
+                is_chosen,
+                &self.replies,
+            ),
+        }
     }
 
     fn has_skipped(&self) -> bool {
