@@ -24,8 +24,10 @@ use crate::report::formats::text;
 /// Check a model's properties over all schedules
 ///
 /// By default, checks every variant against the verdicts that its file expects. With --fencing, --clients,
-/// --set or --variant, checks that one configuration and exits with 1 if a required property is violated: one
-/// selected with --property, else one that the model's `require` lists, else any but a note.
+/// --set or --variant, checks that one configuration and exits with 1 if a required property is violated.
+///
+/// --property or the model's `require` selects the required properties. Without either, every violation fails
+/// except those that the report calls a note or tolerated.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
@@ -63,7 +65,7 @@ pub(super) struct Check {
     #[command(flatten)]
     search: SearchArgs,
 
-    #[command(flatten)]
+    #[command(flatten, next_help_heading = "Report output")]
     outputs: Outputs,
 
     #[command(flatten)]

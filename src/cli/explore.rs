@@ -47,9 +47,6 @@ pub(super) struct Explore {
     #[arg(long, value_name = "NAME", value_parser = PropertyName)]
     property: Vec<PropertyId>,
 
-    #[command(flatten)]
-    search: SearchArgs,
-
     /// Listen address, as NAME:PORT; port 0 picks a free port
     ///
     /// The server accepts only requests addressed to this name, its IP address or `localhost`.
@@ -59,6 +56,9 @@ pub(super) struct Explore {
     /// Open the page in a browser
     #[arg(long)]
     open: bool,
+
+    #[command(flatten)]
+    search: SearchArgs,
 }
 
 impl Explore {

@@ -17,10 +17,11 @@ use crate::report::sanitise::Sanitised;
 /// Find the value of one key at which the verdict changes
 ///
 /// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
-/// the upper bound of a pause, a delay or a partition, the result covers every value. For other keys,
-/// it covers the values that were checked. The configuration as it stands is checked too. With real
-/// durations, it also prints the inequality that decides the violation. If no value is safe, it names the
-/// faults that cause that, and settings that prevent it.
+/// a pause, a delay, a partition or a clock offset, a safe value covers all smaller ones. For a parameter, the
+/// result covers only the checked values.
+///
+/// With real durations, the report also has the inequality that decides the violation. If no value is safe, it
+/// names the faults to blame, and settings that prevent the violation.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost margin pause-against-lease pause
@@ -40,7 +41,7 @@ pub(super) struct Margin {
     /// Require this property (repeatable) [default: those that the model requires]
     #[arg(long, value_name = "NAME", value_parser = PropertyName)]
     property: Vec<PropertyId>,
-    /// Precision of the result [default: 1ms for a duration, otherwise 1]
+    /// Precision of the result [default: 1ms for a duration; 1 for a whole number; 0.01% for a fraction, or 1% in ticks]
     #[arg(long, value_name = "VALUE")]
     resolution: Option<String>,
     /// Lowest value to check [default: the lowest that the key accepts]

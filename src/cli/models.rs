@@ -29,7 +29,7 @@ use crate::report::sanitise::Sanitised;
   fencepost models --format json
   fencepost models --pages catalogue          write it as Markdown pages")]
 pub(super) struct Models {
-    /// Built-in model name
+    /// Built-in model name; --expanded and --slots also take a model file
     #[arg(value_name = "NAME")]
     name: Option<String>,
 
@@ -63,7 +63,7 @@ enum Format {
     Human,
     /// JSON in a documented, versioned format
     Json,
-    /// Markdown tables with every verdict
+    /// Markdown with every verdict
     Markdown,
 }
 

@@ -16,9 +16,9 @@ use crate::schedule::catalogue;
 
 /// Execute one schedule and report its violations
 ///
-/// A schedule lists who acts at which tick. It runs as a path of its model; a step that the model does
-/// not allow is an error. Exits with 1 if the run violates a property that the model states or its
-/// fencing rule guarantees. A clean run proves nothing about other schedules: use `check` for that.
+/// A schedule lists who acts at which tick. A step that the model does not allow is an error. Exits with 1 if
+/// the run violates a required property. As in `check`, --property or the model's `require` selects those.
+/// A clean run proves nothing about other schedules: use `check` for that.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost run study-guide              a built-in schedule

@@ -26,7 +26,7 @@ use crate::search::Engine;
 #[derive(Args)]
 #[command(next_help_heading = "Search options")]
 pub(super) struct SearchArgs {
-    /// Search engine; all give the same verdicts
+    /// Search engine; timed models need the default
     #[arg(long, value_name = "ENGINE", value_enum, default_value_t = EngineKind::Fast)]
     engine: EngineKind,
 
@@ -34,7 +34,7 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=128))]
     threads: Option<u8>,
 
-    /// Disable symmetry reduction over servers and identical clients
+    /// Disable symmetry reduction, and the shortcuts for large models
     #[arg(long)]
     no_reductions: bool,
 
@@ -50,7 +50,7 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "DURATION", value_parser = time_limit)]
     timeout: Option<Duration>,
 
-    /// Search on a cluster: a file with one host:port per line, identical for all processes (see docs/guides/cluster.md)
+    /// Search on a cluster (`check` only): a file with one host:port per line (see docs/guides/cluster.md)
     #[arg(long, value_name = "FILE", requires = "process")]
     hosts: Option<PathBuf>,
 

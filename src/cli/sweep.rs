@@ -38,10 +38,9 @@ use crate::sweep::{
   fencepost sweep ttl=1..20 my-lock.toml
   fencepost sweep pause=1..40 ttl=1..40 --svg grid.svg --png grid.png --csv grid.csv
 
-Exit codes: 0 every cell is known, and the formula, if there is one, is right; 1 the formula is
-wrong; 2 invalid arguments or a model error; 3 some cells are unknown, because a limit or
-Ctrl-C came first. Partial results are still shown and written. A second Ctrl-C ends at once
-and writes nothing.")]
+Exit codes: 0 every cell has a verdict; 1 the formula is wrong; 2 invalid arguments or a model error; \
+3 some cells are unknown. After a limit or Ctrl-C, partial results are still shown and written. \
+A second Ctrl-C ends at once and writes nothing.")]
 pub(super) struct Sweep {
     /// One or two axes, then a model file or built-in model name [default: pause-against-lease]
     #[arg(value_name = "KEY=FROM..TO[..STEP] | MODEL", required = true)]

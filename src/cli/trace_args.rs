@@ -30,11 +30,11 @@ pub(super) struct TraceArgs {
     /// Write counterexamples to this file; `-` prints them instead of the report
     ///
     /// The extension (.txt, .svg, .html, .mmd, .itf.json, .json, .toml) selects the format unless
-    /// --trace-format is given. HTML holds all counterexamples; other formats hold one per file. With
-    /// one --property and one configuration, that file is FILE. Otherwise the property (and, for several
-    /// configurations, the model and variant) is added to the name: cex.svg becomes cex-lost-update.svg.
-    /// Examples of notes such as unlocked-write are written too. If there is no counterexample, only
-    /// HTML is written.
+    /// --trace-format is given. HTML holds all counterexamples, and is written even if there is none.
+    ///
+    /// Other formats get one file for each counterexample or note: cex.svg becomes cex-lost-update.svg.
+    /// With several configurations, the name also has the model and variant. To write exactly FILE, check
+    /// one --property in one configuration.
     #[arg(long, value_name = "FILE")]
     trace_out: Option<String>,
 
