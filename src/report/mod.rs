@@ -24,6 +24,7 @@ pub mod sanitise;
 pub mod schedule;
 mod searches;
 mod semantic_rules;
+mod symbol_table;
 pub(crate) mod trace_format;
 mod variant_table;
 mod verdict;

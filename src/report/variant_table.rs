@@ -6,20 +6,17 @@ use std::fmt::Write as _;
 use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
-use textwrap::core::display_width;
 
 use super::assumptions::Assumptions;
-use super::verdict::{VERDICTS, names_by, qualified};
-use super::{Paint, WIDTH, clients, wrapped};
+use super::symbol_table::{self, legend, margin, row_heading, symbol};
+use super::verdict::{names_by, qualified};
+use super::{Paint, clients, wrapped};
 use crate::check::{CheckResult, Status};
 
 const VACUOUS: (&str, char) = ("vacuous proof", 'v');
 const NOT_ASKED: (&str, char) = ("not asked", '·');
 const ERROR: (&str, char) = ("model error", 'E');
 const UNEXPECTED: (&str, char) = ("not as expected", '!');
-
-/// A longer variant name gets a line of its own.
-const MAX_NAME_WIDTH: usize = 32;
 
 /// `variants` must not be empty.
 pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
@@ -28,7 +25,7 @@ pub(super) fn render(variants: &[&CheckResult], paint: Paint) -> String {
 
 /// What each variant means, for those that say so.
 fn summaries(variants: &[&CheckResult]) -> String {
-    let indent = " ".repeat(margin(variants));
+    let indent = " ".repeat(margin(&names(variants)));
     let mut text = String::new();
     for variant in variants {
         if let Some(summary) = &variant.plan.variant_summary {
@@ -36,7 +33,7 @@ fn summaries(variants: &[&CheckResult]) -> String {
             let _ = writeln!(
                 text,
                 "{}{}",
-                row_heading(variant, indent.len()),
+                row_heading(&name(variant), indent.len()),
                 summary.trim_start()
             );
         }
@@ -47,21 +44,8 @@ fn summaries(variants: &[&CheckResult]) -> String {
     text
 }
 
-/// The column at which the text beside the names of variants starts.
-fn margin(variants: &[&CheckResult]) -> usize {
-    let widths = variants.iter().map(|it| display_width(&name(it)));
-    4 + widths
-        .filter(|it| *it <= MAX_NAME_WIDTH)
-        .fold(0, usize::max)
-}
-
-/// The name, padded to the margin.
-fn row_heading(variant: &CheckResult, margin: usize) -> String {
-    let name = name(variant);
-    match margin.checked_sub(display_width(&name) + 4) {
-        Some(padding) => format!("  {name}  {:padding$}", ""),
-        None => format!("  {name}\n{:margin$}", ""),
-    }
+fn names(variants: &[&CheckResult]) -> Vec<String> {
+    variants.iter().map(|it| name(it)).collect()
 }
 
 fn name(variant: &CheckResult) -> String {
@@ -74,36 +58,12 @@ fn table(variants: &[&CheckResult], paint: Paint) -> String {
     if columns.is_empty() {
         return String::new();
     }
-    let margin = margin(variants);
-    let mut text = String::new();
     let mut symbols = String::new();
-    for block in blocks(columns, WIDTH - margin) {
-        for (index, id) in block.iter().enumerate() {
-            let _ = writeln!(text, "{:margin$}{}{id}", "", "│ ".repeat(index));
-        }
-        for variant in variants {
-            let mut line = row_heading(variant, margin);
-            for id in &block {
-                symbols += &cell(variant, *id, Paint { color: false });
-                line += &cell(variant, *id, paint);
-            }
-            let _ = writeln!(text, "{}", line.trim_end());
-        }
-        text.push('\n');
-    }
-    text + &legend(&symbols)
-}
-
-/// Splits the columns into tables whose staggered headings fit the width.
-fn blocks(columns: BTreeSet<PropertyId>, width: usize) -> Vec<Vec<PropertyId>> {
-    let mut blocks: Vec<Vec<PropertyId>> = Vec::new();
-    for id in columns {
-        match blocks.last_mut() {
-            Some(block) if 2 * block.len() + id.name().len().max(2) <= width => block.push(id),
-            _ => blocks.push(vec![id]),
-        }
-    }
-    blocks
+    let text = symbol_table::render(&names(variants), columns, |row, id| {
+        symbols += &cell(variants[row], id, Paint { color: false });
+        cell(variants[row], id, paint)
+    });
+    text + &legend(&symbols, &[VACUOUS, NOT_ASKED, ERROR, UNEXPECTED]) + "\n\n"
 }
 
 /// Two characters wide.
@@ -116,28 +76,13 @@ fn cell(variant: &CheckResult, id: PropertyId, paint: Paint) -> String {
     };
     let symbol: String = match row.vacuity() {
         Some(_) => VACUOUS.1.into(),
-        None => VERDICTS
-            .iter()
-            .filter(|(word, _)| *word == row.word())
-            .map(|(_, symbol)| symbol)
-            .collect(),
+        None => symbol(row.word()),
     };
     match row.status {
         status if status.is_failure() => paint.bad(&format!("{symbol}{}", UNEXPECTED.1)),
         Status::Good => symbol + " ",
         _ => paint.note(&symbol) + " ",
     }
-}
-
-fn legend(used: &str) -> String {
-    const NO_BREAK: &str = "\u{a0}";
-    let entries: Vec<_> = VERDICTS
-        .into_iter()
-        .chain([VACUOUS, NOT_ASKED, ERROR, UNEXPECTED])
-        .filter(|(_, symbol)| used.contains(*symbol))
-        .map(|(meaning, symbol)| format!("{symbol} {meaning}").replace(' ', NO_BREAK))
-        .collect();
-    wrapped(&entries.join("   "), "  ", "  ").replace(NO_BREAK, " ") + "\n\n"
 }
 
 /// One assumption or bound, with the heading of the list that it belongs to, if any.

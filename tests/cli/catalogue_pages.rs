@@ -7,7 +7,8 @@ use fencepost::catalogue;
 use fencepost::report::catalogue as report;
 use fencepost_loader::{ModelFile, VariantKind};
 
-use crate::process::{fencepost, stderr};
+use super::catalogue_claims::{rows, text};
+use crate::process::{fencepost, stderr, stdout};
 
 const MODELS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/models");
 
@@ -38,11 +39,36 @@ fn the_pages_are_current() {
     );
 }
 
-/// The table at the top of a system's page.
+#[test]
+fn a_system_page_starts_with_causes_and_fixes_and_reads_as_plain_text() {
+    for row in rows() {
+        let page = fs::read_to_string(format!("{MODELS}/{}.md", text(&row, "model"))).unwrap();
+        let headings = Vec::from_iter(page.lines().filter(|it| it.starts_with("## ")));
+        assert_eq!(headings[..2], ["## What breaks it", "## What fixes it"]);
+        // A command stays on one line, so that it can be copied.
+        for line in page.lines().filter(|it| !it.contains("`fencepost ")) {
+            assert!(line.chars().count() <= 120, "{line}");
+        }
+    }
+}
+
+#[test]
+fn a_table_of_expectations_matches_the_table_of_check() {
+    let page = report::markdown(&[catalogue::get("no-expiry").unwrap()]);
+    let (_, rest) = page.split_once("```text\n").unwrap();
+    let (table, _) = rest.split_once("\n\n").unwrap();
+    let printed = stdout(&fencepost(&["check", "no-expiry"]));
+    assert!(
+        table.contains(" X ") && printed.contains(table),
+        "{table}\n{printed}"
+    );
+}
+
+/// A system's results by fault, with each item on one line.
 fn summary(name: &str) -> String {
     let page = report::markdown(&[catalogue::get(name).unwrap()]);
-    let (_, rest) = page.split_once("| Faults |").unwrap();
-    rest.split_once("| Variant |").unwrap().0.to_string()
+    let (_, rest) = page.split_once("\n- With ").unwrap();
+    rest.split_once("```").unwrap().0.replace("\n    ", " ")
 }
 
 #[test]
@@ -53,8 +79,14 @@ fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
     assert!(!election.contains("recheck = true"), "{election}");
     assert!(election.contains("prevented by `fence = \"revision\""));
     let consul = summary("consul");
-    let restart = consul.lines().find(|it| it.contains("consul.restart"));
-    assert!(restart.unwrap().contains("| depends on speed |"));
+    let restart = consul
+        .split("- With ")
+        .find(|it| it.contains("consul.restart"));
+    assert!(
+        restart
+            .unwrap()
+            .contains("stale-overwrite: depends on speed")
+    );
     assert!(!summary("kafka-leader").contains("depends on speed"));
 }
 
@@ -62,16 +94,16 @@ fn a_summary_does_not_rely_on_the_speed_of_the_clients() {
 fn a_summary_says_when_a_proof_has_bounds() {
     // Every variant of Patroni bounds the time of a demotion.
     let bounded = summary("patroni");
-    assert!(bounded.contains("| proved within bounds |") && !bounded.contains("| proved |"));
-    assert!(summary("study-guide").contains("| proved |"));
+    assert!(bounded.contains(": proved within bounds\n") && !bounded.contains(": proved\n"));
+    assert!(summary("study-guide").contains(": proved\n"));
 }
 
 #[test]
 fn a_summary_leaves_out_historical_and_hypothetical_variants() {
     let kafka = summary("kafka-leader");
-    assert!(kafka.contains("--variant unclean-election") && !kafka.contains("before-kip-101"));
+    assert!(kafka.contains("in `unclean-election`") && !kafka.contains("before-kip-101"));
     let raft = summary("redis-raft");
-    assert!(raft.contains("--variant as-documented") && !raft.contains("by-the-log"));
+    assert!(raft.contains("in `as-documented`") && !raft.contains("by-the-log"));
 }
 
 #[test]

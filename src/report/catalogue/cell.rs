@@ -1,18 +1,5 @@
 //! Formatting of Markdown table cells and paragraphs.
 
-use fencepost_loader::{ModelFile, Variant};
-use fencepost_semantics::property::PropertyId;
-
-/// A bold "violated" whose tooltip is the command that prints the counterexample.
-pub(super) fn violated(model: &ModelFile, variant: &Variant, property: PropertyId) -> String {
-    format!(
-        "[**violated**](#{0} \"fencepost check {0} --variant {1} --property {2}\")",
-        model.name,
-        variant.name,
-        property.name()
-    )
-}
-
 /// Escapes text for a table cell.
 pub(super) fn cell(text: &str) -> String {
     line(text).replace('|', "\\|")
@@ -21,6 +8,17 @@ pub(super) fn cell(text: &str) -> String {
 /// Replaces line breaks with spaces.
 pub(super) fn line(text: &str) -> String {
     text.replace(['\n', '\r'], " ")
+}
+
+/// A wrapped paragraph and the blank line after it.
+pub(super) fn paragraph(text: &str) -> String {
+    wrapped(text, "", "") + "\n\n"
+}
+
+/// A wrapped list item, nested in `depth` others.
+pub(super) fn item(depth: usize, text: &str) -> String {
+    let indent = "  ".repeat(depth);
+    wrapped(&line(text), &format!("{indent}- "), &format!("{indent}  ")) + "\n"
 }
 
 /// Wraps long lines at spaces, so that a page can be read as plain text. Unlike in a terminal, a break inside a word

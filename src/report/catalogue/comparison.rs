@@ -6,18 +6,17 @@ use std::fmt::Write as _;
 use fencepost_loader::ModelFile;
 use serde::Deserialize;
 
-use super::cell::{cell, line, wrapped};
+use super::cell::{cell, item, line, paragraph, wrapped};
 
 const COMPARISON: &str = include_str!("../../../models/comparison.json");
 
 const INTRODUCTION: &str = "## Choosing a lock\n\n\
     Clients read a value under the lock and write it back. A lock is *broken* if an update can be lost, unless the \
-    entry names another harm. A tolerated pause is the longest single pause of a client for which no update is lost, \
-    rounded down to 100 ms. It assumes exact clocks and instant requests, unless it says otherwise. Each entry names \
-    a variant, and the system's page has the command that checks it, with two clients unless it says \
-    [any number](../docs/guides/clients.md) \
-    ([three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work)). The causes are those \
-    that the models include, and each file's header lists what it leaves out.\n";
+    entry names another harm. Only the causes that a model includes are listed; its file's header says what it leaves out.\n\n\
+    A *tolerated* pause is the longest single pause of a client that loses no update, rounded down to 100 ms. Clocks \
+    are exact and requests instant, unless the entry says otherwise.\n\n\
+    Each entry names a variant, and the system's page has the command that checks it. Most variants have two clients; \
+    see [three clients and longer work](../docs/results/real-systems.md#three-clients-and-longer-work).\n";
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -77,19 +76,25 @@ struct Claim {
 }
 
 impl Row {
-    /// Its claims under their headings. `item` writes one of them.
-    fn lists(&self, item: impl Fn(&Claim) -> String) -> String {
-        let lists = [
-            ("What breaks it", &self.breaks),
-            ("Pause that it tolerates", &self.pauses),
-            ("Fix", &self.fixes),
-        ];
-        let mut text = String::new();
-        for (heading, claims) in lists.into_iter().filter(|it| !it.1.is_empty()) {
-            let _ = writeln!(text, "- {heading}:");
-            text.extend(claims.iter().map(|it| item(it) + "\n"));
-        }
-        text
+    /// Its lists of claims, each with a heading and the sentence that introduces it on the system's page.
+    fn lists(&self) -> [(&str, &str, &[Claim]); 3] {
+        [
+            (
+                "What breaks it",
+                "Each cause can lose an update, unless it names another harm. The command prints the counterexample.",
+                &self.breaks,
+            ),
+            (
+                "What fixes it",
+                "A fix is proved only for the faults and bounds of its variant, which the command prints.",
+                &self.fixes,
+            ),
+            (
+                "Tolerated pause",
+                "The longest single pause that loses no update, with exact clocks and instant requests unless stated:",
+                &self.pauses,
+            ),
+        ]
     }
 }
 
@@ -100,66 +105,79 @@ pub(super) fn section(models: &[ModelFile]) -> Result<String, serde_json::Error>
             continue;
         };
         let _ = write!(text, "\n### [{}]({}.md)\n\n", row.system, row.model);
-        text += &row.lists(|it| wrapped(&entry(model, it).0, "  - ", "    "));
+        for (heading, _, claims) in row.lists() {
+            let _ = writeln!(text, "- {heading}:");
+            text.extend(claims.iter().map(|it| item(1, &entry(model, it).0)));
+        }
     }
     Ok(text)
 }
 
-/// The paragraphs on a system's page about its claims, its options and time: its inequality and what delay and drift break,
-/// or why it has no real durations.
-pub(super) fn timing(model: &ModelFile) -> Result<String, serde_json::Error> {
+/// The first sections of a system's page. Empty for a model that is not compared.
+pub(super) fn claims(model: &ModelFile) -> Result<String, serde_json::Error> {
     let rows = serde_json::from_str::<Vec<Row>>(COMPARISON)?;
     let mut text = String::new();
-    for row in rows.iter().filter(|it| it.model == model.name) {
-        text += &row.lists(|it| {
-            let (claim, command) = entry(model, it);
-            format!("  - {claim}:\n    `{command}`")
-        });
+    let Some(row) = rows.iter().find(|it| it.model == model.name) else {
+        return Ok(text);
+    };
+    for (heading, introduction, claims) in row.lists() {
+        let _ = write!(text, "## {heading}\n\n{introduction}\n\n");
+        for (claim, command) in claims.iter().map(|it| entry(model, it)) {
+            let _ = writeln!(text, "{}  `{command}`", item(0, &(claim + ":")));
+        }
         text.push('\n');
-        if !row.options.is_empty() {
-            text += "| In the real system | In the model (`--set`) |\n|---|---|\n";
-            for (option, parameter) in &row.options {
-                let _ = writeln!(text, "| {} | `{parameter}` |", cell(option));
-            }
-            text.push('\n');
+    }
+    text += &timing(model, row);
+    if !row.options.is_empty() {
+        text +=
+            "## Your own settings\n\n| In the real system | In the model (`--set`) |\n|---|---|\n";
+        for (option, parameter) in &row.options {
+            let _ = writeln!(text, "| {} | `{parameter}` |", cell(option));
         }
-        if let Some(Inequality {
-            text: sum,
-            pause,
-            set,
-        }) = &row.inequality
-        {
-            let set = options(set);
-            let legend = match sum.contains("allowance") {
-                true => "The allowance covers a few steps and message delays. ",
-                false => "",
-            };
-            let _ = write!(
-                text,
-                "**Margin.** `defaults{set}` loses an update from a pause of {pause}, \
-                 by a schedule that is possible when\n\n\
-                 ```text\n{sum}\n```\n\n\
-                 {legend}For [your settings](../docs/reference/margin.md#the-inequality), \
-                 add `--set` and `--tolerate` to \
-                 `fencepost margin {} pause --variant defaults{set} --property lost-update`.\n\n",
-                model.name
-            );
-        }
-        for note in &row.notes {
-            let (claim, command) = entry(model, note);
-            let _ = write!(text, "**Delay and drift.** {claim}:\n`{command}`\n\n");
-        }
-        if let Some(untimed) = &row.untimed {
-            let _ = write!(
-                text,
-                "**Safety does not depend on time**, so there is no variant with real durations. {} The \
-                 [comparison](README.md#choosing-a-lock) has the same verdicts with `{}`.\n\n",
-                untimed.reason,
-                options(&untimed.set).trim_start()
-            );
-        }
+        text.push('\n');
     }
     Ok(text)
+}
+
+/// A system's inequality and what delay and drift break, or why it has no real durations.
+fn timing(model: &ModelFile, row: &Row) -> String {
+    let mut text = String::new();
+    if let Some(Inequality {
+        text: sum,
+        pause,
+        set,
+    }) = &row.inequality
+    {
+        let set = options(set);
+        text += &paragraph(&format!(
+            "**Margin.** In `defaults{set}`, a pause of {pause} loses an update. That counterexample is possible when"
+        ));
+        let legend = match sum.contains("allowance") {
+            true => "The allowance covers a few steps and message delays.\n",
+            false => "",
+        };
+        let _ = write!(
+            text,
+            "```text\n{sum}\n```\n\n\
+             {legend}For [your settings](../docs/reference/margin.md#the-inequality), \
+             add `--set` and `--tolerate` to\n\
+             `fencepost margin {} pause --variant defaults{set} --property lost-update`.\n\n",
+            model.name
+        );
+    }
+    for (claim, command) in row.notes.iter().map(|it| entry(model, it)) {
+        let claim = wrapped(&format!("**Delay and drift.** {claim}:"), "", "");
+        let _ = write!(text, "{claim}\n`{command}`\n\n");
+    }
+    if let Some(untimed) = &row.untimed {
+        text += &paragraph(&format!(
+            "**Safety does not depend on time**, so there is no variant with real durations. {} \
+             With each variant's own clients, the claims above also hold with\n`{}`.",
+            untimed.reason,
+            options(&untimed.set).trim_start()
+        ));
+    }
+    text
 }
 
 /// The `--set` options of a shell command, each after a space.

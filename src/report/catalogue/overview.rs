@@ -1,21 +1,21 @@
-//! Summary table of one model: the worst verdicts of the released system under each set of faults, with known fixes.
+//! Summary of one model: the worst verdicts of the released system under each set of faults, with known fixes.
 
 use std::collections::BTreeSet;
-use std::fmt::Write as _;
 
 use fencepost_loader::{ExpectedVerdict, ModelFile, Settings, Variant, VariantKind};
 use fencepost_semantics::property::{Property, PropertyId};
+use indexmap::IndexMap;
 
-use super::cell::{cell, violated};
+use super::cell::item;
 use crate::check::Verdicts;
 use crate::report::remedies::{in_words, price};
 
-/// The properties in the summary, with their column headings.
-const COLUMNS: [(Property, &str); 4] = [
-    (Property::DoubleGrant, "Double grant"),
-    (Property::BeliefOverlap, "Two act as holder"),
-    (Property::StaleOverwrite, "Stale overwrite"),
-    (Property::LostUpdate, "Lost update"),
+/// The properties in the summary, the most harmful first.
+const PROPERTIES: [Property; 4] = [
+    Property::LostUpdate,
+    Property::StaleOverwrite,
+    Property::BeliefOverlap,
+    Property::DoubleGrant,
 ];
 
 /// A variant with its resolved settings.
@@ -40,41 +40,43 @@ impl Configuration<'_> {
     }
 }
 
-/// Renders one row for each set of faults and kind of variant. Historical and hypothetical variants are left out.
-pub(super) fn table(model: &ModelFile) -> String {
+/// Renders one item for each set of faults and kind of variant. Historical and hypothetical variants are left out.
+pub(super) fn list(model: &ModelFile) -> String {
     let variants = model.variants.iter();
     let available = variants.filter(|it| it.kind.is_none_or(VariantKind::is_available));
     let configurations = available.filter_map(|variant| {
         let settings = model.settings(Some(&variant.name), &[]).ok()?;
         Some(Configuration { variant, settings })
     });
-    let mut by_faults: Vec<(String, Vec<Configuration>)> = Vec::new();
+    let mut by_faults = IndexMap::<_, Vec<_>>::new();
     for configuration in configurations {
         let faults = faults(&configuration.settings);
-        match by_faults.iter_mut().find(|(known, _)| *known == faults) {
-            Some((_, others)) => others.push(configuration),
-            None => by_faults.push((faults, vec![configuration])),
-        }
+        by_faults.entry(faults).or_default().push(configuration);
     }
-    let headings = COLUMNS.map(|(_, heading)| heading).join(" | ");
-    let mut text = format!(
-        "| Faults | Kind | {headings} |\n|---|---|{}\n",
-        "---|".repeat(COLUMNS.len())
-    );
+    let mut text = String::new();
     for (faults, group) in by_faults {
         let kinds: BTreeSet<_> = group.iter().map(|it| it.variant.kind).collect();
         for kind in kinds {
-            let verdicts = COLUMNS.map(|(it, _)| verdict(model, &group, kind, it.into()));
-            let _ = writeln!(
-                text,
-                "| {} | {} | {} |",
-                cell(&faults),
-                kind.map_or("–", VariantKind::word),
-                verdicts.join(" | ")
-            );
+            let label = kind.map_or_else(String::new, |it| format!(" ({})", it.word()));
+            text += &item(0, &format!("With {faults}{label}:"));
+            text += &verdicts(&group, kind);
         }
     }
     text
+}
+
+/// One nested item for each distinct verdict, with its properties.
+fn verdicts(group: &[Configuration], kind: Option<VariantKind>) -> String {
+    let mut by_verdict = IndexMap::<_, Vec<_>>::new();
+    for property in PROPERTIES {
+        if let Some(verdict) = verdict(group, kind, property.into()) {
+            by_verdict.entry(verdict).or_default().push(property.name());
+        }
+    }
+    by_verdict
+        .iter()
+        .map(|(verdict, names)| item(1, &format!("{}: {verdict}", names.join(", "))))
+        .collect()
 }
 
 /// Values that turn a fault off.
@@ -90,38 +92,37 @@ fn faults(settings: &Settings) -> String {
     });
     let named: Vec<_> = named.collect();
     match named.is_empty() {
-        true => "none".to_string(),
+        true => "no faults".to_string(),
         false => named.join(", "),
     }
 }
 
 /// The worst verdict among the variants of one kind, and the settings with which any of the group prevents it.
 fn verdict(
-    model: &ModelFile,
     group: &[Configuration],
     kind: Option<VariantKind>,
     property: PropertyId,
-) -> String {
+) -> Option<String> {
     let of_kind = || group.iter().filter(|it| it.variant.kind == kind);
     let with = |holds| of_kind().filter(move |it| it.known().holds(property) == Some(holds));
     let Some(broken) = with(false).next() else {
         if of_kind().any(|it| it.depends_on_speed(property)) {
-            return "depends on speed".to_string();
+            return Some("depends on speed".to_string());
         }
         let proofs = with(true).filter_map(|it| it.variant.expectations[&property].expected);
         let weakest = proofs.max_by_key(|it| it.verdict == ExpectedVerdict::ProvedWithinBounds);
-        return weakest.map_or("–", |it| it.verdict.word()).to_string();
+        return weakest.map(|it| it.verdict.word().to_string());
     };
-    let violated = violated(model, broken.variant, property);
+    let violated = format!("**violated** in `{}`", broken.variant.name);
     let candidates = group.iter().filter(|it| !it.depends_on_speed(property));
     let known: Vec<_> = candidates.map(Configuration::known).collect();
     let fixes = broken.known().fixes(property, &known);
-    match fixes.is_empty() {
+    Some(match fixes.is_empty() {
         true => violated,
         false => format!(
             "{violated}; prevented by `{}`{}",
-            cell(&in_words(&fixes)),
+            in_words(&fixes),
             price(&fixes)
         ),
-    }
+    })
 }

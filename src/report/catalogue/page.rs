@@ -1,13 +1,12 @@
 //! The catalogue in Markdown: as one document, or as the pages in `models/`.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use fencepost_loader::{ModelFile, Variant, VariantKind, path_of};
-use fencepost_semantics::property::PropertyId;
+use fencepost_loader::{ModelFile, Variant, path_of};
 
-use super::cell::{cell, line, violated, wrapped};
+use super::cell::{item, line, paragraph, wrapped};
 use super::{comparison, overview, replayed};
+use crate::report::symbol_table::{self, legend, symbol};
 
 /// The directory under `models/` and the heading of each group of models.
 const GROUPS: [(&str, &str); 3] = [
@@ -18,21 +17,23 @@ const GROUPS: [(&str, &str); 3] = [
 
 const GENERATED: &str = "<!-- Generated: cargo run -- models --pages models -->\n\n";
 
+const NO_EXPECTATION: (&str, char) = ("no expectation", '·');
+
 const LEGEND: &str = "\n## Reading the verdicts\n\n\
     The tables have the verdicts that the files expect and `fencepost check models/` verifies. A proof covers \
     executions of any length, with the clients of the model (usually two) and within the bounds listed for its \
-    variant. A dash means that the property does not apply. Hover over **violated** for the command that prints \
-    the counterexample: `fencepost check MODEL --variant VARIANT --property PROPERTY`.\n\n\
+    variant. A property without an expectation is not checked, except that `leaked-lock` must then hold. \
+    This command prints a counterexample:\n\n\
+    ```sh\nfencepost check MODEL --variant VARIANT --property PROPERTY\n```\n\n\
     | Kind of variant | Describes |\n|---|---|\n\
     | as-shipped | The system as released, with no option beyond what turns the lock on |\n\
     | configurable | The system as released, with other options or added application code |\n\
     | historical | An earlier release |\n\
     | hypothetical | A repair or a defect that no release has |\n\n\
-    Each system starts with a summary of the first two kinds: the worst verdict among the variants with the same \
-    faults and kind, and any single setting that another of them shows to prevent the violation within its own \
-    bounds. It says *proved* only if none of these variants has bounds. Where an \
-    update is lost and nothing fences the writes, a proof of `stale-overwrite` holds only for clients with the \
-    model's speed, so the summary says *depends on speed*.\n";
+    A system's results by fault summarise its as-shipped and configurable variants. Each line has the worst \
+    verdict among the variants with the same faults and kind.\n\n\
+    - *Prevented by* names one setting with which another variant proves the property, within that variant's bounds.\n\
+    - *Depends on speed* means that nothing fences the writes: `stale-overwrite` is proved only at the model's speed.\n";
 
 /// Renders an index of the models, followed by their expected verdicts.
 #[must_use]
@@ -50,8 +51,18 @@ pub fn markdown(models: &[ModelFile]) -> String {
     text.push_str(LEGEND);
     text.push_str("\n## Verdicts\n");
     for model in models {
-        let section = section(model, directory(model));
-        let _ = write!(text, "\n### {}\n\n{section}", model.name);
+        let path = directory(model);
+        let _ = write!(
+            text,
+            "\n### {}\n\n{}",
+            model.name,
+            introduction(model, path)
+        );
+        if path.is_empty() {
+            text += &replayed::paragraphs(&model.name);
+            let _ = writeln!(text, "{}", overview::list(model));
+        }
+        text += &verdicts(model);
     }
     text
 }
@@ -72,13 +83,7 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
     );
     let mut pages = Vec::new();
     for model in systems {
-        let text = format!(
-            "{GENERATED}# {}\n\n{}\n{}[How to read these tables](README.md#reading-the-verdicts)\n",
-            model.name,
-            section(model, ""),
-            comparison::timing(model)?
-        );
-        pages.push((format!("{}.md", model.name), text));
+        pages.push((format!("{}.md", model.name), system_page(model)?));
     }
     for (path, heading) in others {
         let group = group(models, path);
@@ -92,12 +97,26 @@ pub fn pages(models: &[ModelFile]) -> Result<Vec<(String, String)>, serde_json::
             index(&group, anchor)
         );
         for model in group {
-            let _ = write!(text, "\n## {}\n\n{}", model.name, section(model, ""));
+            let _ = write!(text, "\n## {}\n\n{}", model.name, introduction(model, ""));
+            text += &verdicts(model);
         }
         pages.push((format!("{path}README.md"), text));
     }
     pages.push(("README.md".to_string(), front + &wrapped(LEGEND, "", "")));
     Ok(pages)
+}
+
+fn system_page(model: &ModelFile) -> Result<String, serde_json::Error> {
+    Ok(format!(
+        "{GENERATED}# {}\n\n{}{}## Results by fault\n\n{}\n## All verdicts\n\n{}\n{}\
+         [How to read the verdicts](README.md#reading-the-verdicts)\n",
+        model.name,
+        introduction(model, ""),
+        comparison::claims(model)?,
+        overview::list(model),
+        verdicts(model),
+        replayed::paragraphs(&model.name)
+    ))
 }
 
 fn group<'a>(models: &'a [ModelFile], path: &str) -> Vec<&'a ModelFile> {
@@ -116,79 +135,61 @@ fn directory(model: &ModelFile) -> &str {
 }
 
 fn index(models: &[&ModelFile], link: impl Fn(&str) -> String) -> String {
-    let mut text = "| Model | Description | Variants |\n|---|---|---|\n".to_string();
-    for model in models {
-        let _ = writeln!(
-            text,
-            "| [`{}`]({}) | {} | {} |",
-            model.name,
-            link(&model.name),
-            cell(&model.summary),
-            model.variants.len()
-        );
-    }
-    text
+    let entry = |it: &&ModelFile| format!("[`{}`]({}): {}", it.name, link(&it.name), it.summary);
+    models.iter().map(|it| item(0, &entry(it))).collect()
 }
 
 /// `path` leads from the page to the directory of the model.
-fn section(model: &ModelFile, path: &str) -> String {
-    let mut text = format!(
-        "{1}. Source: {2}. File: [`{0}.toml`]({path}{0}.toml).\n\n",
+fn introduction(model: &ModelFile, path: &str) -> String {
+    paragraph(&format!(
+        "{1}.\nSource: {2}. File: [`{0}.toml`]({path}{0}.toml).",
         model.name,
         line(&model.summary),
         line(&model.source),
-    );
-    if directory(model).is_empty() {
-        text.push_str(&replayed::paragraphs(&model.name));
-        let _ = writeln!(text, "{}", overview::table(model));
-    }
-    let properties: BTreeSet<_> = model
-        .variants
-        .iter()
-        .flat_map(|variant| variant.expectations.keys().copied())
-        .collect();
-    let has_kinds = model.variants.iter().any(|it| it.kind.is_some());
-    let names = properties.iter().map(|property| property.name());
-    let names: Vec<_> = has_kinds
-        .then_some("Kind")
-        .into_iter()
-        .chain(names)
-        .collect();
-    let _ = writeln!(text, "| Variant | {} | Description |", names.join(" | "));
-    let _ = writeln!(text, "|---|{}---|", "---|".repeat(names.len()));
-    for variant in &model.variants {
-        let verdicts = properties.iter().map(|it| verdict(model, variant, *it));
-        let kind = has_kinds.then(|| variant.kind.map_or("–", VariantKind::word).to_string());
-        let cells: Vec<_> = kind.into_iter().chain(verdicts).collect();
-        let _ = writeln!(
-            text,
-            "| `{}` | {} | {} |",
-            variant.name,
-            cells.join(" | "),
-            cell(&description(model, variant))
-        );
+    ))
+}
+
+/// The expected verdicts, laid out as `check` prints them, and a description of each variant.
+fn verdicts(model: &ModelFile) -> String {
+    let variants = &model.variants;
+    let names = Vec::from_iter(variants.iter().map(|it| line(&it.name)));
+    let properties = variants.iter().flat_map(|it| it.expectations.keys());
+    let mut used = String::new();
+    let table = symbol_table::render(&names, properties.copied().collect(), |row, id| {
+        let expected = variants[row].expectations.get(&id);
+        let symbol = expected.map_or_else(|| NO_EXPECTATION.1.into(), |it| symbol(it.word));
+        used += &symbol;
+        symbol + " "
+    });
+    let legend = legend(&used, &[NO_EXPECTATION]);
+    format!("```text\n{table}{legend}\n```\n\n{}", descriptions(model))
+}
+
+/// Each variant's kind, summary and bounds. The bounds that all variants share are stated once.
+fn descriptions(model: &ModelFile) -> String {
+    let bounds_of = |variant: &Variant| {
+        let loaded = model.model(Some(&variant.name), &[]);
+        loaded.map_or_else(|_| Vec::new(), |it| it.bounds())
+    };
+    let bounds = Vec::from_iter(model.variants.iter().map(bounds_of));
+    let mut shared = bounds.first().cloned().unwrap_or_default();
+    shared.retain(|bound| bounds.iter().all(|it| it.contains(bound)));
+    let mut text = match shared.is_empty() {
+        true => String::new(),
+        false => paragraph(&format!(
+            "Bounds of all variants: {}.",
+            line(&shared.join("; "))
+        )),
+    };
+    for (variant, mut own) in model.variants.iter().zip(bounds) {
+        own.retain(|it| !shared.contains(it));
+        let mut entry = format!("`{}`", variant.name);
+        entry.extend(variant.kind.map(|it| format!(" ({})", it.word())));
+        entry.extend(variant.summary.iter().map(|it| format!(": {it}")));
+        if !own.is_empty() {
+            let _ = write!(entry, ". Bounds: {}", own.join("; "));
+        }
+        text += &item(0, &entry);
     }
     text
-}
-
-/// A variant's summary and the bounds on its proofs.
-fn description(model: &ModelFile, variant: &Variant) -> String {
-    let summary = variant.summary.as_deref().unwrap_or_default();
-    let known = model.model(Some(&variant.name), &[]);
-    let bounds = known.map_or_else(|_| Vec::new(), |known| known.bounds());
-    match bounds.is_empty() {
-        true => summary.to_string(),
-        false => format!("{summary}. Bounds: {}", bounds.join(", ")),
-    }
-}
-
-fn verdict(model: &ModelFile, variant: &Variant, property: PropertyId) -> String {
-    match variant
-        .expectations
-        .get(&property)
-        .map_or("–", |it| it.word)
-    {
-        "violated" => violated(model, variant, property),
-        word => word.to_string(),
-    }
 }

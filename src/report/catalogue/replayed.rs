@@ -1,6 +1,8 @@
 //! Marks the counterexamples that the tests of `fencepost-replay` reproduce on real servers, and those that the tests of
 //! `fencepost-harness` confirm on real libraries.
 
+use super::cell::wrapped;
+
 const REPLAYED: &str = include_str!("../../../models/replayed.csv");
 const CONFIRMED: &str = include_str!("../../../models/confirmed.csv");
 
@@ -22,6 +24,7 @@ pub(super) fn paragraphs(model: &str) -> String {
         .skip(1)
         .filter_map(paragraph)
         .chain(confirmed)
+        .map(|it| wrapped(&it, "", ""))
         .collect()
 }
 
