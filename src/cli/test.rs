@@ -21,8 +21,8 @@ const STOPPING: &str = "note: stopping; the findings so far will be reported";
 /// Test real lock code against a real server, with one fault at a time
 ///
 /// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
-/// lost messages, partitions, crashes, restarts and clock faults at each request, and prints the
-/// shortest schedule that violates each property. Needs Linux with glibc.
+/// lost messages, partitions, crashes, restarts and clock faults at each request, and names each
+/// defect, with a timeline and the usual repair. Needs Linux with glibc.
 #[derive(Args)]
 #[command(after_help = "A worker:
   connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
@@ -36,10 +36,10 @@ const STOPPING: &str = "note: stopping; the findings so far will be reported";
 Examples:
   fencepost new worker --worker python
   fencepost test --fork -- python3 worker.py
-  fencepost test --accept lease --rounds 2 --fork -- python3 worker.py
+  fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
   fencepost test --nodes 3 --expect findings.toml -- node worker.mjs
 
-Exit codes: 0 nothing but notes was found, or just what was expected; 1 a property is violated or an \
+Exit codes: 0 nothing but notes was found, or just what was accepted or expected; 1 a property is violated or an \
 expectation is not met; 2 invalid arguments, a missing server, or a worker that breaks its contract; 3 unknown, \
 because the search was stopped or a violation did not replay.")]
 pub(super) struct Test {

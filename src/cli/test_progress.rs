@@ -34,7 +34,8 @@ impl Progress {
         } = progress;
         let message = match planned {
             0 => "running each worker alone".to_owned(),
-            _ => format!("{done} of {planned} schedules so far, {violated} violated"),
+            _ if violated == 1 => format!("{done} of {planned} schedules so far, 1 failure"),
+            _ => format!("{done} of {planned} schedules so far, {violated} failures"),
         };
         if !stderr_is_terminal() && self.last_logged.elapsed() >= LOG_INTERVAL {
             self.last_logged = Instant::now();

@@ -6,9 +6,10 @@ use std::path::Path;
 
 use toml::de::{DeTable, DeValue};
 
+use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::property::Property;
-use crate::schedule::Schedule;
+use crate::schedule::{Schedule, named};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Expected {
@@ -18,8 +19,13 @@ pub(crate) enum Expected {
     ViolatedBy(BTreeSet<String>),
 }
 
-/// What is expected of each property, and the line that says so.
-pub(crate) type Expectations = BTreeMap<Property, (Expected, usize)>;
+/// Each expectation has the line that states it.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Expectations {
+    pub(crate) properties: BTreeMap<Property, (Expected, usize)>,
+    /// All defects that would fail the test, if the file lists them.
+    pub(crate) defects: Option<(BTreeSet<Defect>, usize)>,
+}
 
 /// A file of format 1 has no `format`. A file is held only to the schedules and the properties that its format knew.
 pub(crate) const FORMAT: u8 = 3;
@@ -32,7 +38,7 @@ pub(crate) fn read(path: &Path) -> Result<(u8, Expectations)> {
     parse(&text).map_err(|(line, message)| Error::new(format!("{shown}:{line}: {message}")))
 }
 
-fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
+pub(crate) fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
     let line = |span: Range<usize>| {
         text.bytes()
             .take(span.start)
@@ -48,10 +54,15 @@ fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
             .filter(|it| (1..=FORMAT).contains(it))
             .ok_or_else(|| (line(value.span()), format!("this version reads `format = {FORMAT}` and older; a newer file needs a newer Fencepost")))?,
     };
+    let defects = table.get_ref().get("defects").map(|value| {
+        let line = line(value.span());
+        let names = defects(value.get_ref(), format).map_err(|message| (line, message))?;
+        Ok::<_, (usize, String)>((names, line))
+    });
     let entries = table
         .get_ref()
         .iter()
-        .filter(|it| it.0.get_ref() != "format");
+        .filter(|it| it.0.get_ref() != "format" && it.0.get_ref() != "defects");
     let entries = entries.map(|(key, value)| {
         let line = line(key.span());
         let property = Property::all()
@@ -61,7 +72,7 @@ fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
                 (
                     line,
                     format!(
-                        "`{}` is not a property; use one of {}",
+                        "`{}` is not a property; list defects as in `defects = [\"late-grant\"]`, or use one of {}",
                         key.get_ref(),
                         names.join(", ")
                     ),
@@ -70,7 +81,22 @@ fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
         let expected = expected(value.get_ref()).map_err(|message| (line, message))?;
         Ok((property, (expected, line)))
     });
-    Ok((format, entries.collect::<Result<_, _>>()?))
+    let expectations = Expectations {
+        properties: entries.collect::<Result<_, (usize, String)>>()?,
+        defects: defects.transpose()?,
+    };
+    Ok((format, expectations))
+}
+
+fn defects(value: &DeValue<'_>, format: u8) -> Result<BTreeSet<Defect>, String> {
+    let usage = r#"write a list of names, as in ["late-grant", "hung-renewal"]"#;
+    if format < 3 {
+        return Err(format!("`defects` needs `format = {FORMAT}`"));
+    }
+    let items = value.as_array().ok_or(usage)?.iter();
+    items
+        .map(|it| named(it.get_ref().as_str().ok_or(usage)?, "a defect"))
+        .collect()
 }
 
 fn expected(value: &DeValue<'_>) -> Result<Expected, String> {
@@ -101,8 +127,14 @@ mod tests {
             parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]").unwrap();
         assert_eq!(format, 1);
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
-        assert_eq!(read[&Property::StuckLock], (Expected::NotFound, 1));
-        assert_eq!(read[&Property::WorkDone], (Expected::ViolatedBy(kinds), 3));
+        assert_eq!(
+            read.properties[&Property::StuckLock],
+            (Expected::NotFound, 1)
+        );
+        assert_eq!(
+            read.properties[&Property::WorkDone],
+            (Expected::ViolatedBy(kinds), 3)
+        );
     }
 
     #[test]
@@ -113,6 +145,9 @@ mod tests {
             ("\nstuck-lock = []", "kinds of fault"),
             ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
             ("\nstuck-lock", "="),
+            ("\ndefects = []", "needs `format = 3`"),
+            ("format = 3\ndefects = [\"late\"]", "is not a defect"),
+            ("format = 3\ndefects = \"late-grant\"", "a list of names"),
             ("\nformat = 4", "newer Fencepost"),
         ] {
             let error = parse(text).unwrap_err();

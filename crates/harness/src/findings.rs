@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_audit::{Event, Property as Audited};
 
+use crate::defect::{Defect, Evidence};
 use crate::property::{Cause, Property};
 use crate::schedule::{Kind, Millis, Schedule};
 
@@ -44,13 +45,64 @@ pub enum Action {
     Other,
 }
 
+#[derive(Clone, Debug)]
+pub(crate) struct Violation {
+    pub(crate) property: Property,
+    pub(crate) cause: Cause,
+    /// Its excuse, or all of its defects. Empty if the run shows neither.
+    pub(crate) evidence: Vec<Evidence>,
+    pub(crate) message: String,
+    /// The number of steps up to it.
+    pub(crate) steps: usize,
+}
+
+impl Violation {
+    pub(crate) fn defects(&self) -> BTreeSet<Defect> {
+        self.evidence.iter().filter_map(Evidence::defect).collect()
+    }
+
+    pub(crate) fn class(&self) -> Class {
+        Class {
+            property: self.property,
+            cause: self.cause,
+            defects: self.defects(),
+        }
+    }
+}
+
+/// What violations share that count as the same finding.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Class {
+    pub(crate) property: Property,
+    pub(crate) cause: Cause,
+    pub(crate) defects: BTreeSet<Defect>,
+}
+
+impl Class {
+    /// Whether `other` is nothing new in a schedule with one more fault. Whatever accepts this class must accept it too.
+    pub(crate) fn explains(&self, other: &Class) -> bool {
+        let has_cause = self.cause == other.cause
+            || self.cause == Cause::Library && other.cause != Cause::Lease;
+        let has_defects = self.defects.is_empty()
+            || !other.defects.is_empty() && other.defects.is_subset(&self.defects);
+        self.property == other.property && has_cause && has_defects
+    }
+
+    /// The same for an expectations file that knows no defects, and lists its kinds of fault by this rule.
+    pub(crate) fn explains_in_older_formats(&self, other: &Class) -> bool {
+        self.property == other.property
+            && (self.cause == other.cause
+                || (self.cause, other.cause) == (Cause::Library, Cause::Server))
+    }
+}
+
 /// A violation in a schedule that has shown it twice, unless the search was stopped in between.
 #[derive(Clone, Debug)]
 pub(crate) struct Example {
     pub(crate) schedule: Schedule,
-    pub(crate) message: String,
-    /// Up to the violation.
-    pub(crate) timeline: Vec<Step>,
+    pub(crate) violation: Violation,
+    /// Up to the violation and all of its evidence.
+    pub(crate) steps: Vec<Step>,
 }
 
 /// What the runs without rivals and faults have shown about the workers.
@@ -63,6 +115,16 @@ pub(crate) struct Traits {
     pub(crate) is_semaphore: bool,
     /// Whether a holder neither renews its lease nor watches it: it sends nothing to the lock servers, and never stops.
     pub(crate) has_fixed_lease: bool,
+    /// Whether a holder sends requests to the lock servers during its work.
+    pub(crate) renews: bool,
+    /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
+    pub(crate) usual_exchanges: BTreeSet<String>,
+    /// How many requests a worker sends before it asks for the lock.
+    pub(crate) setup_requests: usize,
+    /// Without a key: whether the lock ends when its holder's connection closes.
+    pub(crate) ends_with_connection: bool,
+    /// Whether such a lock stays with an isolated holder, until TCP keepalives would end it.
+    pub(crate) outlives_isolation: bool,
     /// Whether workers live on after their last round.
     pub(crate) lingers: bool,
     /// Whether a worker releases the lock before it prints `drop`.
@@ -92,7 +154,10 @@ impl Traits {
             }
             Property::Audited(Audited::StaleOverwrite | Audited::LostUpdate) => writes,
             Property::Audited(Audited::UnlockedWrite) => grants.or(writes),
-            Property::Audited(_) | Property::ShortLease => grants,
+            Property::Audited(_) | Property::ShortLease | Property::UnreleasedLock => grants,
+            Property::LeakedLock => {
+                grants.or((!self.lingers).then_some("the workers exit at once"))
+            }
         }
     }
 }
@@ -108,12 +173,14 @@ pub(crate) struct SingleRun {
 pub(crate) struct Findings {
     pub(crate) server: String,
     pub(crate) traits: Traits,
-    /// For each property and cause, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
-    pub(crate) examples: BTreeMap<(Property, Cause), BTreeMap<String, Example>>,
+    /// For each class, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
+    pub(crate) examples: BTreeMap<Class, BTreeMap<String, Example>>,
     /// Violations that did not recur when their schedule ran again.
-    pub(crate) unconfirmed: BTreeMap<(Property, Cause), Schedule>,
+    pub(crate) unconfirmed: BTreeMap<Class, Schedule>,
     /// The number of schedules that were run, by their number of faults.
     pub(crate) schedules: [usize; 3],
+    /// The kinds of fault that have happened in them.
+    pub(crate) applied_kinds: BTreeSet<Kind>,
     /// A digest of the schedules and of the order of their steps.
     pub(crate) digest: u64,
     /// Schedules with two faults that the budget left out.
@@ -122,8 +189,8 @@ pub(crate) struct Findings {
     pub(crate) diverged: Vec<Schedule>,
     /// Schedules that reached the limit of steps before their horizon.
     pub(crate) cut_short: Vec<Schedule>,
-    /// Workers that gave up without a fault of their own and without a long holder, each with the first such schedule.
-    pub(crate) gave_up: BTreeMap<usize, Schedule>,
+    /// The schedules in which a worker never held and gave up without a fault of its own, each with that worker.
+    pub(crate) gave_up: Vec<(usize, Schedule)>,
     /// The kinds of server with traffic that was not decoded, each with the first such schedule.
     pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
     /// Whether a fault could have ended at an event that is newer than the expectations file.

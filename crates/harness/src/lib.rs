@@ -8,6 +8,7 @@
     allow(dead_code, reason = "without a virtual clock, nothing is run")
 )]
 
+mod defect;
 mod error;
 mod expectations;
 mod findings;
@@ -40,7 +41,7 @@ pub struct Progress {
     pub done: usize,
     /// Those known so far. It grows, because a run shows where the next faults can go.
     pub planned: usize,
-    /// The properties that are violated so far.
+    /// The defects and properties that fail the test so far.
     pub violated: usize,
 }
 
@@ -62,10 +63,11 @@ pub fn run(
         .unzip();
     let mut options = options.clone();
     options.expectations_format = format.unwrap_or(expectations::FORMAT);
+    let expectations = expectations.unwrap_or_default();
     Ok(Report {
-        findings: search(&options, stop, progress)?,
+        findings: search(&options, &expectations, stop, progress)?,
         options,
-        expectations: expectations.unwrap_or_default(),
+        expectations,
     })
 }
 
@@ -75,6 +77,7 @@ use simulation::search;
 #[cfg(not(virtual_time))]
 fn search(
     _: &Options,
+    _: &expectations::Expectations,
     _: &Arc<AtomicBool>,
     _: &mut dyn FnMut(Progress),
 ) -> Result<findings::Findings> {

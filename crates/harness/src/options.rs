@@ -2,10 +2,13 @@
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
+use std::sync::LazyLock;
 use std::time::Duration;
 
+use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum, value_parser};
 
+use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, name_of};
 
@@ -65,11 +68,32 @@ impl ServerKind {
     }
 }
 
-/// A cause whose findings do not fail the test.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+/// A reason for findings that does not fail the test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Accepted {
-    /// What every lease suffers without a fence at the data
+    /// What every lease suffers without a fence at the data.
     Lease,
+    Defect(Defect),
+}
+
+impl ValueEnum for Accepted {
+    fn value_variants<'a>() -> &'a [Accepted] {
+        static ALL: LazyLock<Vec<Accepted>> = LazyLock::new(|| {
+            let defects = Defect::value_variants()
+                .iter()
+                .copied()
+                .map(Accepted::Defect);
+            [Accepted::Lease].into_iter().chain(defects).collect()
+        });
+        &ALL
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        match self {
+            Accepted::Lease => Some(PossibleValue::new("lease")),
+            Accepted::Defect(defect) => defect.to_possible_value(),
+        }
+    }
 }
 
 /// What to run, and under which schedules.
@@ -158,9 +182,9 @@ pub struct Options {
     #[arg(long, value_name = "DURATION", value_parser = timeout, help_heading = "Schedules")]
     pub(crate) timeout: Option<Duration>,
 
-    /// Pass if all findings have this cause
-    #[arg(long, value_enum, value_name = "CAUSE")]
-    pub(crate) accept: Option<Accepted>,
+    /// Defects that do not fail the test, separated by commas; `lease` is what every lease suffers without a fence
+    #[arg(long, value_enum, value_name = "NAME", value_delimiter = ',')]
+    pub(crate) accept: Vec<Accepted>,
 
     /// The format of the file that `expect` names, which selects the defaults of its time.
     #[arg(skip = crate::expectations::FORMAT)]
@@ -287,8 +311,25 @@ impl Options {
         workloads.iter().map(|it| it.0.len()).max().unwrap_or(1)
     }
 
+    pub(crate) fn accepts_lease(&self) -> bool {
+        self.accept.contains(&Accepted::Lease)
+    }
+
+    pub(crate) fn accepts(&self, defect: Defect) -> bool {
+        self.accept.contains(&Accepted::Defect(defect))
+    }
+
+    /// Whether there is no expectations file, or one that knows the named defects.
+    pub(crate) fn expects_current_format(&self) -> bool {
+        self.expectations_format >= 3
+    }
+
     pub(crate) fn expects_format_1(&self) -> bool {
         self.expectations_format == 1
+    }
+
+    pub(crate) fn names_kind(&self, kind: Kind) -> bool {
+        self.kinds.contains(&kind)
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
@@ -335,7 +376,12 @@ impl Options {
             (self.lock_key.as_ref())
                 .and_then(|it| shlex::try_quote(it).ok())
                 .map(|it| format!("--lock-key={it}")),
-            self.accept.map(|it| format!("--accept {}", name_of(&it))),
+            (!self.accept.is_empty()).then(|| {
+                format!(
+                    "--accept {}",
+                    Vec::from_iter(self.accept.iter().map(name_of)).join(",")
+                )
+            }),
             (self.seed != 1).then(|| format!("--seed {}", self.seed)),
             self.fork.then(|| "--fork".to_owned()),
         ];

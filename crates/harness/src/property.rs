@@ -11,6 +11,8 @@ pub(crate) enum Property {
     HoldWithoutGrant,
     ShortLease,
     WorkerFailure,
+    LeakedLock,
+    UnreleasedLock,
 }
 
 impl From<Audited> for Property {
@@ -28,6 +30,8 @@ impl Property {
             Property::HoldWithoutGrant,
             Property::ShortLease,
             Property::WorkerFailure,
+            Property::LeakedLock,
+            Property::UnreleasedLock,
         ];
         Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
@@ -41,12 +45,18 @@ impl Property {
             Property::HoldWithoutGrant => "hold-without-grant",
             Property::ShortLease => "short-lease",
             Property::WorkerFailure => "worker-failure",
+            Property::LeakedLock => "leaked-lock",
+            Property::UnreleasedLock => "unreleased-lock",
         }
     }
 
-    /// Whether an expectations file without a `format` knows it.
-    pub(crate) fn is_in_format_1(self) -> bool {
-        self <= Property::WorkDone
+    /// The first format of expectations files that knows it.
+    pub(crate) fn first_format(self) -> u8 {
+        match self {
+            _ if self <= Property::WorkDone => 1,
+            _ if self <= Property::WorkerFailure => 2,
+            _ => 3,
+        }
     }
 
     /// Whether its violation damages the data.

@@ -21,7 +21,7 @@ pub(crate) fn name_of(value: &impl ValueEnum) -> String {
     value.map_or_else(String::new, |value| value.get_name().to_owned())
 }
 
-fn named<T: ValueEnum>(text: &str, what: &str) -> Result<T, String> {
+pub(crate) fn named<T: ValueEnum>(text: &str, what: &str) -> Result<T, String> {
     T::from_str(text, false).map_err(|_| {
         let names: Vec<_> = T::value_variants().iter().map(name_of).collect();
         format!("`{text}` is not {what}; use one of {}", names.join(", "))

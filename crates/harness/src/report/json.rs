@@ -2,8 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::{Group, Report, Status};
-use crate::findings::Step;
+use super::defects::Found;
+use super::{Report, Status};
+use crate::defect::{Defect, Evidence, Reason};
+use crate::findings::{Example, Step};
 use crate::property::Property;
 use crate::schedule::{Kind, Schedule, name_of, worker_name};
 
@@ -23,6 +25,24 @@ fn timeline(steps: &[Step]) -> Vec<Value> {
     steps.iter().map(step).collect()
 }
 
+fn names(defects: impl IntoIterator<Item = Defect>) -> Vec<String> {
+    defects.into_iter().map(|it| it.to_string()).collect()
+}
+
+fn evidence(evidence: &Evidence) -> Value {
+    let (kind, name) = match evidence.reason {
+        Reason::Defect(it) => ("defect", name_of(&it)),
+        Reason::Excuse(it) => ("excuse", name_of(&it)),
+    };
+    json!({
+        "kind": kind,
+        "name": name,
+        "worker": worker_name(evidence.worker),
+        "ms": evidence.time,
+        "text": evidence.to_string(),
+    })
+}
+
 impl Report {
     /// The report as JSON, with a trailing newline.
     pub fn json(&self) -> String {
@@ -35,7 +55,8 @@ impl Report {
             "server": findings.server,
             "store": name_of(&self.options.store),
             "status": status(self.status()),
-            "accept": options.accept.as_ref().map(name_of),
+            "accept": options.accepts_lease().then_some("lease"),
+            "accepted": options.accept.iter().map(name_of).collect::<Vec<_>>(),
             "exit_code": self.status().exit_code(),
             "bounds": {
                 "nodes": options.nodes,
@@ -55,11 +76,17 @@ impl Report {
                 "over_budget": findings.over_budget,
                 "diverged": findings.diverged.len(),
                 "cut_short": findings.cut_short.len(),
+                "rival_gave_up": findings.gave_up.len(),
                 "stopped": findings.was_stopped,
                 "digest": format!("{:016x}", findings.digest),
             },
             "lock_key": findings.traits.lock_key.as_deref().map(String::from_utf8_lossy),
             "warnings": self.warnings(),
+            "untested": self.untested().iter().map(|it| name_of(&it.0)).collect::<Vec<_>>(),
+            "failures": self.rules().failing_names(),
+            "defects": self.defects().iter().map(|it| self.defect_json(it)).collect::<Vec<_>>(),
+            "new_defects": names(self.rules().new_defects()),
+            "gone_defects": names(self.gone_defects()),
             "properties": Property::all().map(|it| self.property_json(it)).collect::<Vec<_>>(),
             "timeline": findings.single_run.as_ref().map(|it| timeline(&it.timeline)),
         });
@@ -73,22 +100,37 @@ impl Report {
             "verdict": self.verdict(property).name(),
             "status": status(judgement),
             "summary": summary,
-            "findings": self.groups_of(property).iter().flat_map(|it| self.findings_json(it)).collect::<Vec<_>>(),
+            "findings": self.examples_of(property).iter().map(|it| self.finding_json(it)).collect::<Vec<_>>(),
         })
     }
 
-    fn findings_json(&self, group: &Group<'_>) -> Vec<Value> {
-        let findings = group.examples.iter().map(|example| {
-            json!({
-                "cause": group.cause.name(),
-                "decides": group.decides,
-                "faults": example.schedule.kinds(),
-                "schedule": example.schedule.to_string(),
-                "message": example.message,
-                "command": self.options.repeat_command(&example.schedule),
-                "timeline": timeline(&example.timeline),
-            })
-        });
-        findings.collect()
+    fn defect_json(&self, found: &Found<'_>) -> Value {
+        let example = found.shown[0];
+        json!({
+            "name": found.defect.to_string(),
+            "status": found.standing.name(),
+            "summary": found.defect.summary(),
+            "repair": found.defect.repair(),
+            "properties": found.properties,
+            "faults": found.kinds,
+            "schedule": example.schedule.to_string(),
+            "command": self.options.repeat_command(&example.schedule),
+            "timeline": timeline(&example.steps),
+        })
+    }
+
+    fn finding_json(&self, example: &Example) -> Value {
+        let violation = &example.violation;
+        json!({
+            "cause": violation.cause.name(),
+            "defects": names(violation.defects()),
+            "evidence": violation.evidence.iter().map(evidence).collect::<Vec<_>>(),
+            "decides": self.rules().decides(&violation.class()),
+            "faults": example.schedule.kinds(),
+            "schedule": example.schedule.to_string(),
+            "message": violation.message,
+            "command": self.options.repeat_command(&example.schedule),
+            "timeline": timeline(&example.steps[..violation.steps]),
+        })
     }
 }

@@ -1,20 +1,26 @@
 //! Turns findings into verdicts, and decides whether the test passes.
 
+mod conclusion;
+mod defects;
 mod json;
 pub(crate) mod rows;
+pub(crate) mod rules;
 mod scope;
+#[cfg(test)]
+mod tests;
 mod text;
 mod timeline;
 mod wording;
 
 use std::collections::BTreeSet;
 
-use fencepost_audit::Property as Audited;
-
+use self::rules::Rules;
+use self::wording::{count, joined};
 use crate::expectations::{Expectations, Expected};
 use crate::findings::{Example, Findings};
 use crate::options::Options;
-use crate::property::{Cause, Property};
+use crate::property::Property;
+use crate::schedule::name_of;
 
 /// Whether a property, or the whole test, passes. The worst comes last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,7 +47,7 @@ impl Status {
 /// The result for one property, worded for a CI system.
 #[derive(Clone, Debug)]
 pub struct Case {
-    /// The property.
+    /// The property, or `defects` for that line of an expectations file.
     pub name: &'static str,
     /// Whether it passes.
     pub status: Status,
@@ -55,16 +61,6 @@ pub struct Case {
     pub command: Option<String>,
     /// The line of the expectations file that names the property.
     pub line: Option<usize>,
-}
-
-/// The violations of one property that have one cause.
-struct Group<'a> {
-    property: Property,
-    cause: Cause,
-    /// Whether it fails a test that does not expect it.
-    decides: bool,
-    /// One for each kind of fault, the shortest first. Never empty.
-    examples: Vec<&'a Example>,
 }
 
 enum Verdict {
@@ -85,6 +81,17 @@ impl Verdict {
     }
 }
 
+fn kinds(examples: &[&Example]) -> BTreeSet<String> {
+    examples.iter().map(|it| it.schedule.kinds()).collect()
+}
+
+fn toml_list(names: BTreeSet<impl std::fmt::Display>) -> String {
+    format!(
+        "[{}]",
+        joined(names.into_iter().map(|it| format!("\"{it}\"")), ", ")
+    )
+}
+
 /// The result of a test.
 #[derive(Clone, Debug)]
 pub struct Report {
@@ -97,26 +104,55 @@ impl Report {
     /// Whether the test passes.
     pub fn status(&self) -> Status {
         let statuses = Property::all().map(|it| self.judge(it).0);
+        let statuses = statuses.chain(self.case_of_defects().map(|it| it.status));
         statuses.max().unwrap_or(Status::Passed)
     }
 
-    /// One case for each property.
+    /// One case for each property, and one for the defects that an expectations file lists.
     pub fn cases(&self) -> Vec<Case> {
         let case = |property: Property| {
             let (status, summary) = self.judge(property);
-            let groups = self.groups_of(property);
-            let group = groups.iter().find(|it| it.decides).or(groups.first());
+            let rules = self.rules();
+            let examples = self.examples_of(property).into_iter();
+            let example =
+                examples.min_by_key(|it| (!rules.fails(it), !rules.decides(&it.violation.class())));
             Case {
                 name: property.name(),
                 status,
                 verdict: self.verdict(property).name(),
                 summary,
-                details: group.map(|it| text::example(&[it])).unwrap_or_default(),
-                command: group.map(|it| self.options.repeat_command(&it.examples[0].schedule)),
-                line: self.expectations.get(&property).map(|it| it.1),
+                details: example.map(text::details).unwrap_or_default(),
+                command: example.map(|it| self.options.repeat_command(&it.schedule)),
+                line: self.expectations.properties.get(&property).map(|it| it.1),
             }
         };
-        Property::all().map(case).collect()
+        Property::all()
+            .map(case)
+            .chain(self.case_of_defects())
+            .collect()
+    }
+
+    fn case_of_defects(&self) -> Option<Case> {
+        let (_, line) = self.expectations.defects.as_ref()?;
+        let changes = self.changed_defects();
+        let (status, summary) = match changes.trim() {
+            "" => (Status::Passed, "no defect is new or gone"),
+            changes => (Status::Failed, changes),
+        };
+        let verdict = if self.rules().defects().is_empty() {
+            Verdict::NotFound
+        } else {
+            Verdict::Violated
+        };
+        Some(Case {
+            name: "defects",
+            status,
+            verdict: verdict.name(),
+            summary: summary.to_owned(),
+            details: String::new(),
+            command: None,
+            line: Some(*line),
+        })
     }
 
     /// The history of a run of `--schedule`, in the JSON Lines format of `fencepost audit`.
@@ -133,68 +169,41 @@ impl Report {
         if !self.options.expects_format_1() {
             header += &format!("format = {}\n", self.options.expectations_format);
         }
-        let lines = Property::all().filter_map(|property| {
-            let kinds = self.kinds(property, |it| it.decides);
-            let kinds = if kinds.is_empty() {
-                kinds
-            } else {
-                self.kinds(property, |_| true)
-            };
-            let kinds: Vec<_> = kinds.iter().map(|it| format!("\"{it}\"")).collect();
-            (!kinds.is_empty()).then(|| format!("{} = [{}]\n", property.name(), kinds.join(", ")))
+        let rules = self.rules();
+        if self.options.expects_current_format() {
+            header += &format!("defects = {}\n", toml_list(rules.deciding_defects()));
+        }
+        let decides = |property: &Property| {
+            self.findings
+                .examples
+                .keys()
+                .any(|it| it.property == *property && rules.decides(it))
+        };
+        let lines = Property::all().filter(decides).map(|it| {
+            format!(
+                "{} = {}\n",
+                it.name(),
+                toml_list(kinds(&self.examples_of(it)))
+            )
         });
         (!self.findings.was_stopped).then(|| std::iter::once(header).chain(lines).collect())
     }
 
-    fn groups(&self) -> Vec<Group<'_>> {
-        let groups = self
-            .findings
-            .examples
-            .iter()
-            .map(|(&(property, cause), examples)| {
-                let mut examples: Vec<_> = examples.values().collect();
-                examples.sort_by_key(|it| it.schedule.complexity());
-                Group {
-                    property,
-                    cause,
-                    decides: self.decides(property, cause),
-                    examples,
-                }
-            });
-        groups.collect()
-    }
-
-    fn groups_of(&self, property: Property) -> Vec<Group<'_>> {
-        let groups = self.groups().into_iter();
-        groups.filter(|it| it.property == property).collect()
-    }
-
-    fn decides(&self, property: Property, cause: Cause) -> bool {
-        let (traits, is_old) = (&self.findings.traits, self.options.expects_format_1());
-        match (property, cause) {
-            (_, Cause::Lease) => property.is_effect() && self.options.accept.is_none(),
-            // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
-            (Property::Audited(Audited::HoldAfterExpiry), _) => {
-                !traits.has_tokens || traits.writers.is_empty()
-            }
-            // Such a file lists only what failed a test in its time.
-            (Property::Audited(Audited::UnlockedWrite), _) if is_old => false,
-            (_, Cause::Server) if is_old && self.options.nodes == 1 => property.is_effect(),
-            _ => !is_old || property.is_in_format_1(),
+    fn rules(&self) -> Rules<'_> {
+        Rules {
+            options: &self.options,
+            expectations: &self.expectations,
+            findings: &self.findings,
         }
     }
 
-    fn kinds(
-        &self,
-        property: Property,
-        is_wanted: impl Fn(&Group<'_>) -> bool,
-    ) -> BTreeSet<String> {
-        let groups = self.groups_of(property);
-        let examples = groups
-            .iter()
-            .filter(|it| is_wanted(it))
-            .flat_map(|it| &it.examples);
-        examples.map(|it| it.schedule.kinds()).collect()
+    fn examples_of(&self, property: Property) -> Vec<&Example> {
+        self.rules().examples(|it| it.property == property)
+    }
+
+    /// The schedules that are evidence for a pass.
+    fn contested_schedules(&self) -> String {
+        count(self.schedules() - self.findings.gave_up.len(), "schedule")
     }
 
     fn schedules(&self) -> usize {
@@ -207,14 +216,27 @@ impl Report {
         if findings.was_stopped {
             return Some(format!(
                 "the search was stopped after {}",
-                wording::count(self.schedules(), "schedule")
+                count(self.schedules(), "schedule")
             ));
         }
-        let unconfirmed = findings.unconfirmed.iter().find_map(|(group, schedule)| {
-            let matters = self.decides(property, group.1) || self.groups_of(property).is_empty();
-            (group.0 == property && matters && !findings.examples.contains_key(group))
-                .then_some(schedule)
-        });
+        // Released kinds keep their exit codes.
+        let mut untested = self.untested().into_iter();
+        if let Some((kind, reason)) =
+            untested.find(|it| self.options.names_kind(it.0) && it.0.first_format() >= 3)
+        {
+            return Some(format!("--kinds names {}, but {reason}", name_of(&kind)));
+        }
+        let unconfirmed =
+            findings.unconfirmed.iter().find_map(|(class, schedule)| {
+                let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
+                let is_known = findings.examples.keys().any(|it| {
+                    match self.options.expects_current_format() {
+                        true => it == class,
+                        false => it.explains_in_older_formats(class),
+                    }
+                });
+                (class.property == property && matters && !is_known).then_some(schedule)
+            });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         let cut_short = findings.cut_short.first();
@@ -225,7 +247,7 @@ impl Report {
     fn verdict(&self, property: Property) -> Verdict {
         let is_calibrated = self.schedules() > 0;
         match self.findings.traits.obstacle(property) {
-            _ if !self.groups_of(property).is_empty() => Verdict::Violated,
+            _ if !self.examples_of(property).is_empty() => Verdict::Violated,
             Some(reason) if is_calibrated => Verdict::NotAsked(reason),
             _ => self
                 .doubt(property)
@@ -233,33 +255,45 @@ impl Report {
         }
     }
 
+    /// The kinds of fault with which a property fails, and the defects behind that.
+    fn unexpected(&self, property: Property) -> Option<String> {
+        let mut examples = self.examples_of(property);
+        examples.retain(|it| self.rules().fails(it));
+        let defects: BTreeSet<_> = examples
+            .iter()
+            .flat_map(|it| it.violation.defects())
+            .collect();
+        let kinds = joined(kinds(&examples), ", ");
+        (!examples.is_empty()).then(|| match defects.is_empty() {
+            true => kinds,
+            false => format!("{kinds} ({})", joined(defects, ", ")),
+        })
+    }
+
+    /// The kinds of fault with which a property is expected to be violated, and is not.
+    fn missing(&self, property: Property) -> Option<String> {
+        let found = kinds(&self.examples_of(property));
+        match &self.expectations.properties.get(&property)?.0 {
+            Expected::ViolatedBy(kinds) => {
+                Some(joined(kinds - &found, ", ")).filter(|it| !it.is_empty())
+            }
+            Expected::Violated => found.is_empty().then(|| "any fault".to_owned()),
+            Expected::NotFound => None,
+        }
+    }
+
     /// The status of a property, and the reason in one line.
     fn judge(&self, property: Property) -> (Status, String) {
-        let expected = self.expectations.get(&property).map(|it| &it.0);
-        let found = self.kinds(property, |it| it.decides || expected.is_some());
-        let list = |kinds: Vec<&String>| kinds.into_iter().cloned().collect::<Vec<_>>().join(", ");
-        let (unexpected, missing) = match expected {
-            Some(Expected::ViolatedBy(kinds)) => (
-                found.difference(kinds).collect(),
-                Some(list(kinds.difference(&found).collect())).filter(|it| !it.is_empty()),
-            ),
-            Some(Expected::Violated) => {
-                (Vec::new(), found.is_empty().then(|| "any fault".to_owned()))
-            }
-            Some(Expected::NotFound) | None => (found.iter().collect(), None),
-        };
-        if !unexpected.is_empty() {
+        if let Some(kinds) = self.unexpected(property) {
             let remark = if self.options.expect.is_some() {
                 ", which is not expected"
             } else {
                 ""
             };
-            return (
-                Status::Failed,
-                format!("violated with {}{remark}", list(unexpected)),
-            );
+            return (Status::Failed, format!("violated with {kinds}{remark}"));
         }
-        let schedules = wording::count(self.schedules(), "schedule");
+        let expected = self.expectations.properties.get(&property);
+        let (missing, schedules) = (self.missing(property), self.contested_schedules());
         match (self.verdict(property), self.doubt(property), missing) {
             (Verdict::NotAsked(reason), ..) if expected.is_some() => (
                 Status::Failed,

@@ -1,8 +1,8 @@
 //! The timelines of a report as rows, for drawing them.
 
 use super::Report;
-use super::timeline::{Line, lines, seconds};
-use super::wording::joined;
+use super::text::heading;
+use super::timeline::{Line, annotated, lines, seconds};
 use crate::findings::{Action, Step};
 use crate::schedule::worker_name;
 
@@ -23,37 +23,45 @@ pub struct Row {
 }
 
 impl Report {
-    /// The shortest example of each finding with a title, failures first. Findings with the same schedule share one.
+    /// A timeline with a title for each defect and each other finding, failures first.
     pub fn timelines(&self) -> Vec<(String, Vec<Row>)> {
-        let mut groups = self.groups();
-        groups.sort_by_key(|it| (&it.examples[0].schedule, it.examples[0].timeline.len()));
-        let mut runs: Vec<_> = groups
-            .chunk_by(|a, b| a.examples[0].schedule == b.examples[0].schedule)
+        let rules = self.rules();
+        let named = self.defects().into_iter();
+        let mut runs: Vec<_> = named
+            .map(|it| {
+                (
+                    format!("{} in {}", it.defect, it.shown[0].schedule),
+                    it.shown,
+                )
+            })
             .collect();
-        runs.sort_by_key(|run| run.iter().map(|it| (!it.decides, it.cause)).min());
+        let mut others = rules.examples(|it| it.defects.is_empty());
+        others.dedup_by_key(|it| it.violation.class());
+        others.sort_by_key(|it| (&it.schedule, it.violation.steps));
+        let others = others.chunk_by(|a, b| a.schedule == b.schedule);
+        runs.extend(others.map(|it| (heading(it), it.to_vec())));
+        runs.sort_by_key(|run| {
+            run.1
+                .iter()
+                .map(|it| (!rules.fails(it), it.violation.cause))
+                .min()
+        });
         let mut timelines = Vec::new();
-        for run in runs {
-            let (mut all, mut shown) = (Vec::new(), 0);
-            for group in run {
-                let (example, name) = (group.examples[0], group.property.name());
-                all.extend(rows(&example.timeline[shown..]));
+        for (title, examples) in runs {
+            let mut all = Vec::new();
+            for (steps, text, example) in annotated(&examples) {
+                all.extend(rows(steps));
+                let action = match rules.decides(&example.violation.class()) {
+                    true => Action::Violation,
+                    false => Action::Other,
+                };
                 all.push(Row {
-                    action: if group.decides {
-                        Action::Violation
-                    } else {
-                        Action::Other
-                    },
-                    text: format!(
-                        "{name} (cause: {}): {}",
-                        group.cause.name(),
-                        example.message
-                    ),
+                    action,
+                    text,
                     ..Row::default()
                 });
-                shown = example.timeline.len();
             }
-            let names = joined(run.iter().map(|it| it.property.name()), ", ");
-            timelines.push((format!("{names} in {}", run[0].examples[0].schedule), all));
+            timelines.push((title, all));
         }
         let whole = self.findings.single_run.iter();
         timelines

@@ -20,6 +20,9 @@ impl Report {
                 joined(traits.other_keys.iter().map(quoted), " or ")
             );
         }
+        if traits.ends_with_connection {
+            text += ". The lock ends with its holder's connection";
+        }
         Some(
             text + if traits.has_fixed_lease {
                 ". A holder never renews."
@@ -27,6 +30,26 @@ impl Report {
                 "."
             },
         )
+    }
+
+    /// The kinds of fault that the search should have tried and could not, each with the reason.
+    pub(super) fn untested(&self) -> Vec<(Kind, &'static str)> {
+        let (options, findings) = (&self.options, &self.findings);
+        let has_searched = options.schedule.is_none() && options.faults > 0 && self.schedules() > 0;
+        let kinds = Kind::faults().filter(|it| {
+            has_searched && options.tries(*it) && !findings.applied_kinds.contains(it)
+        });
+        let with_reason = |kind: Kind| {
+            let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
+                "the workers do not opt in (`fencepost new --worker` writes one that does)"
+            } else if findings.was_stopped {
+                "the search was stopped"
+            } else {
+                "no request of these workers to this server allows it"
+            };
+            (kind, reason)
+        };
+        kinds.map(with_reason).collect()
     }
 
     pub(super) fn warnings(&self) -> Vec<String> {
@@ -38,11 +61,13 @@ impl Report {
                 count(findings.diverged.len(), "schedule")
             )
         });
-        let gave_up = findings.gave_up.iter().map(|(worker, schedule)| {
+        let gave_up = findings.gave_up.first().map(|(worker, schedule)| {
             format!(
-                "Warning: worker {} gives up in {schedule}, without a fault of its own. Let it \
-                 wait or retry, or takeovers and stuck locks are not fully tested.",
-                worker_name(*worker)
+                "Warning: worker {} gives up in {schedule}, without a fault of its own. A schedule without a rival \
+                 is no evidence for a pass ({} of {}). Let workers wait without a limit, and ask again after an error.",
+                worker_name(*worker),
+                findings.gave_up.len(),
+                self.schedules()
             )
         });
         let drops_late = findings.traits.drops_late.then(|| {
@@ -127,7 +152,9 @@ impl Report {
             count(options.rounds(), "round"),
             count(options.permits(), "permit"),
         ];
-        let keepalive = match options.server.relies_on_keepalives() {
+        let keepalive = match options.server.relies_on_keepalives()
+            || findings.traits.outlives_isolation
+        {
             true => {
                 " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
             }

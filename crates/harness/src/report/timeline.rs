@@ -1,7 +1,7 @@
 //! Prints the steps of a run.
 
 use super::wording::count;
-use crate::findings::Step;
+use crate::findings::{Example, Step};
 use crate::schedule::worker_name;
 
 pub(super) enum Line<'a> {
@@ -33,6 +33,37 @@ pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
 
 fn remark<'a>(omitted: usize) -> Option<Line<'a>> {
     (omitted > 0).then(|| Line::Omitted(format!("… {}", count(omitted, "repeated request"))))
+}
+
+/// Splits the run that these examples share after each piece of evidence and each violation, with a remark on it.
+pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String, &'a Example)> {
+    let mut remarks: Vec<(usize, String, &Example)> = Vec::new();
+    for example in examples {
+        for evidence in &example.violation.evidence {
+            let name = evidence
+                .defect()
+                .map_or("every lease".to_owned(), |it| it.to_string());
+            let text = format!("{name}: {evidence}");
+            if remarks.iter().all(|it| it.1 != text) {
+                remarks.push((evidence.steps, text, example));
+            }
+        }
+    }
+    remarks.extend(examples.iter().map(|example| {
+        let it = &example.violation;
+        (
+            it.steps,
+            format!("{}: {}", it.property.name(), it.message),
+            *example,
+        )
+    }));
+    remarks.sort_by_key(|it| it.0);
+    let mut shown = 0;
+    let part = |(end, text, example): (usize, String, &'a Example)| {
+        let steps = example.steps.get(std::mem::replace(&mut shown, end)..end);
+        (steps.unwrap_or_default(), text, example)
+    };
+    remarks.into_iter().map(part).collect()
 }
 
 pub(super) fn seconds(step: &Step) -> String {

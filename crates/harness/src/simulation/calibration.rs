@@ -5,13 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::codec::text::word;
 use super::contract::{self, FLUSH};
 use super::lane::Lane;
+use super::ledger::shortest_lease;
 use super::pool::Pool;
 use super::record::{End, Hold, Moment, Record};
 use super::run::{Setup, run};
 use crate::error::{Error, Result};
-use crate::findings::Traits;
+use crate::findings::{Action, Traits};
 use crate::options::Options;
-use crate::schedule::{Kind, Schedule, Work, Workload};
+use crate::schedule::{Fault, Kind, Schedule, Work, Workload};
 
 struct SoloRun {
     hold: Hold,
@@ -22,6 +23,9 @@ struct SoloRun {
     lingers: bool,
     commands: BTreeSet<Kind>,
     has_fixed_lease: bool,
+    renews: bool,
+    usual_exchanges: Vec<String>,
+    setup_requests: usize,
     server: String,
 }
 
@@ -59,7 +63,18 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
             "no key shows who has the lock, so delete-key has nothing to delete; name one with --lock-key",
         ));
     }
+    let probes = Vec::from_iter(lock_key.is_none().then_some(()));
+    let sessions = pool.map(probes, |lane, ()| probe_session(lane))?;
+    let (ends_with_connection, outlives_isolation) = sessions.first().copied().unwrap_or_default();
     let traits = Traits {
+        ends_with_connection,
+        outlives_isolation,
+        renews: solos.iter().any(|it| it.renews),
+        usual_exchanges: solos
+            .iter()
+            .flat_map(|it| it.usual_exchanges.clone())
+            .collect(),
+        setup_requests: solos[0].setup_requests,
         drops_late: best.is_some_and(|it| it.0.drops_late),
         other_keys: candidates
             .into_iter()
@@ -158,7 +173,21 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     }
     check_rounds(lane, worker, &short)?;
     let is_silent = |hold: &Hold| endless.workers[worker].last_request <= hold.from.time;
+    // Later, a lock that does not renew properly gets refusals.
+    let first_lease = hold.from.time + shortest_lease(lane.options.lease);
+    let usual_steps = endless.steps.iter().filter(|it| it.time <= first_lease);
+    let usual_steps = usual_steps.chain(&short.steps[..hold.until.unwrap_or(hold.from).step]);
+    let is_renewal = |at: &Moment| {
+        endless.steps[at.step - 1].action != Action::Notice
+            && endless
+                .holds
+                .iter()
+                .any(|it| it.includes(*at) && it.from.time < at.time)
+    };
     Ok(SoloRun {
+        renews: endless.workers[worker].contacts.iter().any(is_renewal),
+        usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
+        setup_requests: setup_requests(&short, &hold),
         hold,
         candidates,
         key_creations: short.key_creations,
@@ -171,6 +200,53 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
             .any(|it| it.until.is_none() && is_silent(it)),
         server: lane.nodes[1].version(),
     })
+}
+
+/// The number of requests before the first that changes a key, or else before the last of the acquisition.
+fn setup_requests(record: &Record, hold: &Hold) -> usize {
+    let change = record.changes.first().map_or(hold.from, |it| it.at);
+    let steps = record.steps[..change.min(hold.from).step].iter();
+    let requests = steps.filter(|it| matches!(it.action, Action::Call | Action::Request));
+    requests.count().saturating_sub(1)
+}
+
+/// Whether a lock without a key ends with its connection, and whether an isolated holder then keeps it for ever.
+///
+/// It does if a rival gets it within the lease of a holder that crashes, and later if that holder is only cut off.
+fn probe_session(lane: &mut Lane<'_>) -> Result<(bool, bool)> {
+    let (lease, permits) = (lane.options.lease, lane.options.permits());
+    let record = run_without_faults(lane, Work::Short, Setup::ONE_ROUND)?;
+    let Some(hold) = record.holds.first() else {
+        return Ok((false, false));
+    };
+    let steps = record.steps[..hold.from.step].iter();
+    let requests = steps.filter(|it| {
+        it.worker == Some(hold.worker) && matches!(it.action, Action::Call | Action::Request)
+    });
+    let request = requests.fold(1, |number, _| number + 1);
+    let mut takeover = |kind| -> Result<_> {
+        let schedule = Schedule {
+            rest: None,
+            workload: Workload(vec![Work::Short; lane.workers.len()]),
+            faults: vec![Fault {
+                worker: hold.worker,
+                request,
+                kind,
+                until: None,
+            }],
+        };
+        let record = run(lane, &schedule, Setup::ONE_ROUND)?;
+        Ok(record.holds.get(permits).map(|it| it.from.time))
+    };
+    let expiry = hold.from.time + shortest_lease(lease);
+    let Some(after_crash) = takeover(Kind::Crash)?.filter(|it| *it < expiry) else {
+        return Ok((false, false));
+    };
+    let after_isolation = takeover(Kind::Isolate)?;
+    Ok((
+        after_isolation.is_none_or(|it| it > after_crash),
+        after_isolation.is_none(),
+    ))
 }
 
 /// A worker that does exactly the same with several rounds as with one does not know of them.

@@ -9,7 +9,7 @@ use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
 use super::codec::Session;
 use super::codec::text::word;
-use super::record::{End, Grant, Hold, Record, Write, nanos};
+use super::record::{Change, End, Grant, Hold, Record, Write, nanos};
 use super::service::{Entries, Key, Keys};
 use crate::property::Property;
 use crate::schedule::{MOST_WORKERS, Millis, worker_name};
@@ -221,6 +221,18 @@ impl Ledger {
     fn observe_any_keys(&mut self, node: usize, keys: &Keys, origin: Origin, record: &mut Record) {
         let now = record.moment();
         let mut old = std::mem::replace(&mut self.last_keys[node], keys.clone());
+        if let Some((worker, sent)) = origin.request().filter(|_| old != *keys) {
+            let is_of_lock = self
+                .lock_key
+                .as_ref()
+                .is_some_and(|it| old.get(it) != keys.get(it));
+            record.changes.push(Change {
+                worker,
+                sent,
+                at: now,
+                is_of_lock,
+            });
+        }
         for name in keys.keys().filter(|it| !old.contains_key(*it)) {
             record.key_creations.entry(name.clone()).or_insert(now);
         }
@@ -323,19 +335,21 @@ impl Ledger {
             );
             record
                 .key_violations
-                .push((Property::ShortLease, message, record.moment()));
+                .push((Property::ShortLease, worker, message, record.moment()));
         }
     }
 
-    /// The lock's key, if a worker acts as holder under a grant that has ended, and another has one now.
-    pub(super) fn key_of_successor(&self, worker: usize, record: &Record) -> Option<&[u8]> {
-        let is_replaced = record.is_holding(worker)
-            && self.has_lost_grant(worker, record)
-            && self.grants.iter().any(Option::is_some);
-        self.lock_key.as_deref().filter(|_| is_replaced)
+    /// The lock's key, if a worker holds while another has the grant, or has the grant and does not hold.
+    pub(super) fn key_to_watch(&self, worker: usize, record: &Record) -> Option<&[u8]> {
+        let is_watched = match record.is_holding(worker) {
+            true => self.has_lost_grant(worker, record) && self.grants.iter().any(Option::is_some),
+            false => self.grants[worker].is_some(),
+        };
+        self.lock_key.as_deref().filter(|_| is_watched)
     }
 
-    /// Such a worker has written the key. A renewal in the instant of the owner's leaves even the expiry as it was.
+    /// Such a worker has written the key. A renewal in the instant of the owner's leaves even the expiry as it was, and
+    /// so does a release with a minimum holding time of one lease.
     pub(super) fn observe_late_write(
         &self,
         node: usize,
@@ -344,7 +358,15 @@ impl Ledger {
         record: &mut Record,
     ) {
         let new = self.lock_key.as_ref().and_then(|it| keys.get(it));
-        if let (Some(old), Some(new)) = (&self.claims[node], new)
+        if !record.is_holding(worker) {
+            let (sent, at) = (record.now, record.moment());
+            record.changes.push(Change {
+                worker,
+                sent,
+                at,
+                is_of_lock: true,
+            });
+        } else if let (Some(old), Some(new)) = (&self.claims[node], new)
             && old.owner != worker
             && old.key.entries == new.entries
             && new.expires.is_some()
@@ -359,7 +381,7 @@ impl Ledger {
             let property = Property::Audited(Audited::RegrantWhileHolding);
             record
                 .key_violations
-                .push((property, message, record.moment()));
+                .push((property, worker, message, record.moment()));
         }
     }
 

@@ -16,6 +16,7 @@ mod lane;
 mod ledger;
 mod node;
 mod nodes;
+mod order;
 mod pool;
 mod proxy;
 mod quiescence;

@@ -27,6 +27,8 @@ pub(super) struct FaultPoint {
     pub(super) node: usize,
     /// The digest of the steps before it.
     pub(super) prefix: u64,
+    /// Whether its worker acts as holder.
+    pub(super) is_of_holder: bool,
     pub(super) conditions: Conditions,
 }
 
@@ -38,6 +40,7 @@ impl FaultPoint {
             request: 0,
             node: STORE,
             prefix: Record::default().digest(),
+            is_of_holder: false,
             conditions: Conditions::default(),
         }
     }
@@ -147,6 +150,16 @@ pub(super) struct Write {
     pub(super) event: usize,
 }
 
+/// A request that has written a key of a lock server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Change {
+    pub(super) worker: usize,
+    pub(super) sent: Millis,
+    pub(super) at: Moment,
+    /// Whether it has written the lock's key.
+    pub(super) is_of_lock: bool,
+}
+
 /// What else is known of a worker.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Conduct {
@@ -181,12 +194,13 @@ pub(super) struct Record {
     pub(super) event_moments: Vec<Moment>,
     pub(super) workers: [Conduct; MOST_WORKERS],
     pub(super) grants: Vec<Grant>,
+    pub(super) changes: Vec<Change>,
     pub(super) holds: Vec<Hold>,
     pub(super) writes: Vec<Write>,
     /// The value of the last write.
     pub(super) data: Vec<u8>,
-    /// The violations that show in the lock's key, and in no event.
-    pub(super) key_violations: Vec<(Property, String, Moment)>,
+    /// The violations that show in the lock's key, and in no event, each with its worker.
+    pub(super) key_violations: Vec<(Property, usize, String, Moment)>,
     /// When each key first appeared on a lock server.
     pub(super) key_creations: BTreeMap<Vec<u8>, Moment>,
     /// The keys without an expiry or a session that a server has removed by itself, as ZooKeeper does an empty container.

@@ -3,27 +3,30 @@
 //! A run shows its requests, which are the places for one more fault or change of order. A run with a fault of fixed
 //! length also shows the events that could end that fault early; the schedules for other events would be the same run.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::calibration::calibrate;
-use super::judge::Violation;
+use super::order::{Priority, Queue, prioritised};
 use super::pool::{Pool, with_pool};
 use super::record::FaultPoint;
 use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
-use crate::findings::{Example, Findings, SingleRun};
+use crate::expectations::Expectations;
+use crate::findings::{Class, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
-use crate::schedule::{Fault, Kind, Schedule, Trigger, Work, worker_name};
+use crate::report::rules::Rules;
+use crate::schedule::{Fault, Kind, Schedule, Trigger, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;
 
 pub(crate) fn search(
     options: &Options,
+    expectations: &Expectations,
     stop: &Arc<AtomicBool>,
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Findings> {
@@ -32,6 +35,7 @@ pub(crate) fn search(
         (findings.traits, findings.server) = calibrate(pool, options)?;
         let mut search = Search {
             options,
+            expectations,
             pool,
             findings: &mut findings,
         };
@@ -64,6 +68,7 @@ fn length(schedule: &Schedule, steps: usize) -> impl Ord + Clone + use<> {
 
 struct Search<'a, 'b> {
     options: &'a Options,
+    expectations: &'a Expectations,
     pool: &'a mut Pool<'b>,
     findings: &'a mut Findings,
 }
@@ -84,8 +89,12 @@ impl Search<'_, '_> {
             }
         }
         confirmed?;
-        let violated: BTreeSet<_> = self.findings.examples.keys().map(|it| it.0).collect();
-        self.pool.progress.violated = violated.len();
+        let rules = Rules {
+            options: self.options,
+            expectations: self.expectations,
+            findings: self.findings,
+        };
+        self.pool.progress.violated = rules.failing_names().len();
         Ok(outcomes)
     }
 
@@ -103,30 +112,27 @@ impl Search<'_, '_> {
         findings
             .cut_short
             .extend(record.is_cut_short.then(|| schedule.clone()));
+        findings
+            .applied_kinds
+            .extend(record.applied.iter().map(|it| it.fault.kind));
         for server in &record.undecoded {
             findings
                 .undecoded
                 .entry(server)
                 .or_insert_with(|| schedule.clone());
         }
-        let is_easy =
-            schedule.faults.is_empty() && schedule.workload.0.iter().all(|it| *it == Work::Short);
-        for worker in 0..schedule.workload.0.len() {
-            let is_spared = schedule
-                .faults
-                .iter()
-                .all(|it| it.worker != worker && !it.kind.strikes_server());
-            let was_free = record
-                .gave_up_at(worker, 1)
-                .is_some_and(|at| !record.holds.iter().any(|it| it.includes(at)));
-            let has_given_up = record.last_hold(worker).is_none() && !record.is_waiting(worker, 1);
-            if has_given_up && (is_easy || is_spared && was_free) {
-                findings
-                    .gave_up
-                    .entry(worker)
-                    .or_insert_with(|| schedule.clone());
-            }
-        }
+        // A worker that gives up after a fault of its own is like one that crashes.
+        let has_given_up = |worker: &usize| {
+            let is_struck = |it: &Fault| {
+                it.worker == *worker && it.kind != Kind::Yield && !it.kind.strikes_server()
+            };
+            let has_held = record.last_hold(*worker).is_some();
+            !(has_held || record.is_waiting(*worker, 1) || schedule.faults.iter().any(is_struck))
+        };
+        let rival = (0..schedule.workload.0.len()).find(has_given_up);
+        findings
+            .gave_up
+            .extend(rival.map(|it| (it, schedule.clone())));
     }
 
     fn repeat(&mut self, schedule: &Schedule) -> Result<()> {
@@ -158,57 +164,71 @@ impl Search<'_, '_> {
     }
 
     fn explore(&mut self) -> Result<()> {
-        let workloads = self.options.workloads().into_iter();
-        let trial = |workload| Trial::of(Schedule::without_faults(workload));
-        let mut level: VecDeque<_> = workloads.map(trial).collect();
-        if self.options.rounds() > 1 && self.options.expectations_format >= 3 {
-            let workloads = self.options.workloads();
-            level.extend(
-                workloads
-                    .iter()
-                    .flat_map(Schedule::with_varied_rests)
-                    .map(Trial::of),
-            );
-        }
-        for faults in 0..=self.options.faults {
-            let mut budget = usize::MAX;
-            if faults == 2 {
-                budget = self.options.budget();
-                level
-                    .make_contiguous()
-                    .sort_by_cached_key(|it| digest(&it.schedule));
-            }
-            let mut next_level = VecDeque::new();
-            while budget > 0 && !level.is_empty() {
-                self.pool.progress.planned = self.pool.progress.done + level.len().min(budget);
-                let batch: Vec<_> = level.drain(..level.len().min(budget).min(BATCH)).collect();
-                budget -= batch.len();
-                for outcome in self.try_all(batch)?.iter().rev() {
-                    let mut ends = outcome.record.triggers.iter();
-                    self.findings.has_untried_ends |=
-                        ends.any(|it| it.first_format() > self.options.expectations_format);
-                    ending_early(outcome, self.options)
-                        .rev()
-                        .for_each(|it| level.push_front(it));
-                    let schedule = &outcome.trial.schedule;
-                    if self.can_yield(schedule) {
-                        level.extend(extensions(
-                            outcome,
-                            outcome.record.races.iter().map(|it| (*it, Kind::Yield)),
-                        ));
-                    }
-                    if faults < self.options.faults && !schedule.has(|it| it == Kind::Yield) {
-                        next_level.extend(self.with_another_fault(outcome));
-                    }
+        let workloads = self.options.workloads();
+        let varies_rest = self.options.rounds() > 1 && self.options.expects_current_format();
+        let rests = workloads
+            .iter()
+            .filter(|_| varies_rest)
+            .flat_map(Schedule::with_varied_rests);
+        let roots = workloads
+            .iter()
+            .cloned()
+            .map(Schedule::without_faults)
+            .chain(rests);
+        let mut pairs = self.try_with_variations(roots.map(Trial::of).collect(), usize::MAX)?;
+        pairs.sort_by_cached_key(|it| digest(&it.schedule));
+        self.try_with_variations(pairs, self.options.budget())
+            .map(drop)
+    }
+
+    /// Runs up to `budget` of these trials and of those that they lead to. Returns those that add a second fault.
+    fn try_with_variations(&mut self, trials: Vec<Trial>, mut budget: usize) -> Result<Vec<Trial>> {
+        let (mut queue, mut pairs) = (Queue::default(), Vec::new());
+        queue.extend(trials);
+        while budget.min(queue.len()) > 0 {
+            self.pool.progress.planned = self.pool.progress.done + queue.len().min(budget);
+            let batch = queue.take(budget.min(BATCH));
+            budget -= batch.len();
+            let outcomes = self.try_all(batch)?;
+            let early = outcomes
+                .iter()
+                .flat_map(|it| ending_early(it, self.options));
+            early.rev().for_each(|it| queue.push_front(it));
+            for outcome in &outcomes {
+                let mut ends = outcome.record.triggers.iter();
+                self.findings.has_untried_ends |=
+                    ends.any(|it| it.first_format() > self.options.expectations_format);
+                let (schedule, setup) =
+                    (&outcome.trial.schedule, self.findings.traits.setup_requests);
+                if self.can_yield(schedule) {
+                    let races = outcome.record.races.iter().map(|it| {
+                        let priority = if it.request as usize <= setup {
+                            Priority::Other
+                        } else {
+                            Priority::Yield
+                        };
+                        (*it, Kind::Yield, priority.max(outcome.trial.priority))
+                    });
+                    queue.extend(extensions(outcome, races));
+                }
+                if schedule.faults.len() >= self.options.faults.into()
+                    || schedule.has(|it| it == Kind::Yield)
+                {
+                    continue;
+                }
+                let faults = self.further_faults(outcome);
+                if schedule.faults.is_empty() {
+                    queue.extend(extensions(outcome, prioritised(&faults, setup)));
+                } else {
+                    pairs.extend(extensions(
+                        outcome,
+                        faults.iter().map(|it| (it.0, it.1, Priority::Other)),
+                    ));
                 }
             }
-            self.findings.over_budget = level.len();
-            next_level
-                .make_contiguous()
-                .sort_by(|a, b| a.schedule.cmp(&b.schedule));
-            level = next_level;
         }
-        Ok(())
+        self.findings.over_budget = queue.len();
+        Ok(pairs)
     }
 
     /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
@@ -220,36 +240,39 @@ impl Search<'_, '_> {
         }
     }
 
-    fn with_another_fault(&self, outcome: &Outcome) -> Vec<Trial> {
+    fn further_faults(&self, outcome: &Outcome) -> Vec<(FaultPoint, Kind)> {
         let schedule = &outcome.trial.schedule;
         let starts = (0..schedule.workload.0.len())
             .filter(|_| schedule.faults.is_empty() && schedule.rest.is_none())
             .map(FaultPoint::start);
         let points = starts.chain(outcome.record.points.iter().copied());
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
-        extensions(
-            outcome,
-            faults.filter(|it| self.options.tries(it.1) && it.0.admits(it.1)),
-        )
+        faults
+            .filter(|it| self.options.tries(it.1) && it.0.admits(it.1))
+            .collect()
     }
 
     /// Whether the violation would add a kind of fault to the report, or shorten an example.
     fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
-        let Some(known) = self
-            .findings
-            .examples
-            .get(&(violation.property, violation.cause))
-        else {
-            return true;
+        let class = violation.class();
+        // An older file lists no pair of faults of which one is enough, whatever the defects.
+        let is_alike = |it: &Class| match self.options.expects_current_format() {
+            true => *it == class,
+            false => (it.property, it.cause) == (class.property, class.cause),
         };
+        let known = &self.findings.examples;
+        let mut alike = known
+            .iter()
+            .filter(|it| is_alike(it.0))
+            .flat_map(|it| it.1.values());
         let is_explained = |example: &Example| match example.schedule.faults[..] {
             [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
             _ => false,
         };
-        let same_kinds = known.get(&schedule.kinds());
-        !known.values().any(is_explained)
+        let same_kinds = known.get(&class).and_then(|it| it.get(&schedule.kinds()));
+        !alike.any(is_explained)
             && same_kinds.is_none_or(|it| {
-                length(schedule, violation.steps) < length(&it.schedule, it.timeline.len())
+                length(schedule, violation.steps) < length(&it.schedule, it.violation.steps)
             })
     }
 
@@ -257,33 +280,33 @@ impl Search<'_, '_> {
         let mut shortest = BTreeMap::new();
         for outcome in outcomes {
             let trial = &outcome.trial;
-            for violation in outcome.new_violations() {
-                let group = (violation.property, violation.cause);
+            for violation in &outcome.violations {
+                let class = violation.class();
                 if self.is_news(&trial.schedule, violation) {
                     let candidate = (length(&trial.schedule, violation.steps), &trial.schedule);
                     let best = shortest
-                        .entry((group, trial.schedule.kinds()))
+                        .entry((class, trial.schedule.kinds()))
                         .or_insert_with(|| candidate.clone());
                     *best = candidate.min(best.clone());
                 }
             }
         }
         let mut wanted: BTreeMap<Schedule, Vec<_>> = BTreeMap::new();
-        for ((group, _), (_, schedule)) in shortest {
-            wanted.entry(schedule.clone()).or_default().push(group);
+        for ((class, _), (_, schedule)) in shortest {
+            wanted.entry(schedule.clone()).or_default().push(class);
         }
         let (wanted, traits): (Vec<_>, _) =
             (wanted.into_iter().collect(), self.findings.traits.clone());
         let confirmed = self
             .pool
-            .map(wanted.clone(), move |lane, (schedule, groups)| {
-                confirm(lane, &traits, schedule, groups)
+            .map(wanted.clone(), move |lane, (schedule, classes)| {
+                confirm(lane, &traits, schedule, classes)
             })?;
-        for ((schedule, groups), examples) in wanted.into_iter().zip(confirmed) {
-            for group in groups.into_iter().filter(|it| !examples.contains_key(it)) {
+        for ((schedule, classes), examples) in wanted.into_iter().zip(confirmed) {
+            for class in classes.into_iter().filter(|it| !examples.contains_key(it)) {
                 self.findings
                     .unconfirmed
-                    .entry(group)
+                    .entry(class)
                     .or_insert_with(|| schedule.clone());
             }
             self.keep_shortest(examples);
@@ -292,9 +315,9 @@ impl Search<'_, '_> {
     }
 
     fn keep_shortest(&mut self, examples: Examples) {
-        for (group, example) in examples {
-            let known = self.findings.examples.entry(group).or_default();
-            let length = |it: &Example| length(&it.schedule, it.timeline.len());
+        for (class, example) in examples {
+            let known = self.findings.examples.entry(class).or_default();
+            let length = |it: &Example| length(&it.schedule, it.violation.steps);
             let kinds = example.schedule.kinds();
             if known
                 .get(&kinds)
@@ -307,14 +330,17 @@ impl Search<'_, '_> {
 }
 
 /// The same schedule, with each of these faults added.
-fn extensions(outcome: &Outcome, faults: impl Iterator<Item = (FaultPoint, Kind)>) -> Vec<Trial> {
-    let violated = outcome.violations.iter().map(|it| (it.property, it.cause));
+fn extensions(
+    outcome: &Outcome,
+    faults: impl Iterator<Item = (FaultPoint, Kind, Priority)>,
+) -> Vec<Trial> {
+    let violated = outcome.violations.iter().map(Violation::class);
     let inherited: Arc<BTreeSet<_>> = Arc::new(
         violated
-            .chain(outcome.trial.inherited.iter().copied())
+            .chain(outcome.trial.inherited.iter().cloned())
             .collect(),
     );
-    let trial = |(point, kind): (FaultPoint, Kind)| {
+    let trial = |(point, kind, priority): (FaultPoint, Kind, Priority)| {
         let mut schedule = outcome.trial.schedule.clone();
         schedule.faults.push(Fault {
             worker: point.worker,
@@ -324,6 +350,7 @@ fn extensions(outcome: &Outcome, faults: impl Iterator<Item = (FaultPoint, Kind)
         });
         Trial {
             schedule,
+            priority,
             prefix: Some(point.prefix),
             inherited: Arc::clone(&inherited),
         }
@@ -341,6 +368,7 @@ fn ending_early(outcome: &Outcome, options: &Options) -> impl DoubleEndedIterato
         .filter(is_tried)
         .map(|trigger| {
             let mut trial = outcome.trial.clone();
+            trial.priority = trial.priority.max(Priority::FirstEndingEarly);
             if let Some(fault) = trial.schedule.faults.last_mut() {
                 fault.until = Some(*trigger);
             }

@@ -3,14 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use super::judge::{Judge, Violation};
+use super::judge::{Judge, blame_clock};
 use super::lane::Lane;
+use super::order::Priority;
 use super::record::Record;
 use super::run::{Setup, run};
 use crate::error::{Error, Result};
-use crate::findings::{Example, Traits};
-use crate::property::{Cause, Property};
-use crate::schedule::Schedule;
+use crate::findings::{Class, Example, Traits, Violation};
+use crate::property::Cause;
+use crate::schedule::{Kind, Schedule};
 
 /// How often a schedule runs before it counts as diverged, or a violation as unconfirmed.
 const ATTEMPTS: usize = 3;
@@ -19,15 +20,17 @@ const ATTEMPTS: usize = 3;
 #[derive(Clone)]
 pub(super) struct Trial {
     pub(super) schedule: Schedule,
+    pub(super) priority: Priority,
     /// The digest of the steps before its last fault, in the run without that fault.
     pub(super) prefix: Option<u64>,
     /// What is violated even without that fault.
-    pub(super) inherited: Arc<BTreeSet<(Property, Cause)>>,
+    pub(super) inherited: Arc<BTreeSet<Class>>,
 }
 
 pub(super) struct Outcome {
     pub(super) trial: Trial,
     pub(super) record: Record,
+    /// Those that need its last fault.
     pub(super) violations: Vec<Violation>,
 }
 
@@ -35,6 +38,7 @@ impl Trial {
     pub(super) fn of(schedule: Schedule) -> Trial {
         Trial {
             schedule,
+            priority: Priority::NoFault,
             prefix: None,
             inherited: Arc::default(),
         }
@@ -42,23 +46,22 @@ impl Trial {
 }
 
 impl Outcome {
-    /// The violations that need its last fault.
-    pub(super) fn new_violations(&self) -> impl Iterator<Item = &Violation> {
-        let is_inherited = |property, cause| self.trial.inherited.contains(&(property, cause));
-        self.violations.iter().filter(move |it| {
-            !(is_inherited(it.property, it.cause)
-                || it.cause == Cause::Server && is_inherited(it.property, Cause::Library))
-        })
-    }
-
     pub(super) fn examples(&self) -> Examples {
-        let example = |it: &Violation| Example {
-            schedule: self.trial.schedule.clone(),
-            message: it.message.clone(),
-            timeline: self.record.steps[..it.steps].to_vec(),
+        let example = |it: &Violation| {
+            let shown = it
+                .evidence
+                .iter()
+                .map(|it| it.steps)
+                .fold(it.steps, usize::max);
+            Example {
+                schedule: self.trial.schedule.clone(),
+                violation: it.clone(),
+                steps: self.record.steps.iter().take(shown).cloned().collect(),
+            }
         };
-        self.new_violations()
-            .map(|it| ((it.property, it.cause), example(it)))
+        self.violations
+            .iter()
+            .map(|it| (it.class(), example(it)))
             .collect()
     }
 
@@ -86,13 +89,35 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         )),
         Error::Interrupted => error,
     })?;
-    let violations = Judge {
+    let mut violations = Judge {
         options,
         traits,
         schedule,
         record: &record,
     }
     .violations()?;
+    let is_new = |violation: &Violation| {
+        let class = violation.class();
+        !trial
+            .inherited
+            .iter()
+            .any(|it| match options.expects_current_format() {
+                true => it.explains(&class),
+                false => it.explains_in_older_formats(&class),
+            })
+    };
+    violations.retain(is_new);
+    // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
+    let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();
+    if let Some(fault) = record.applied.iter().find(|it| is_clock(it.fault.kind))
+        && violations.iter().any(|it| it.cause != Cause::Lease)
+    {
+        let mut control = schedule.clone();
+        control.faults.retain(|it| !is_clock(it.kind));
+        let control = run_and_judge(lane, traits, Trial::of(control))?;
+        blame_clock(&mut violations, &record, fault, &control.violations);
+        violations.retain(is_new);
+    }
     Ok(Outcome {
         trial,
         record,
@@ -116,15 +141,15 @@ fn replay(
     lane: &mut Lane<'_>,
     traits: &Traits,
     schedule: &Schedule,
-    wanted: &[(Property, Cause)],
+    wanted: &[Class],
 ) -> Result<Examples> {
     let outcome = run_and_judge(lane, traits, Trial::of(schedule.clone()))?;
     let mut examples = outcome.examples();
-    examples.retain(|group, _| !outcome.has_diverged() && wanted.contains(group));
+    examples.retain(|class, _| !outcome.has_diverged() && wanted.contains(class));
     Ok(examples)
 }
 
-pub(super) type Examples = BTreeMap<(Property, Cause), Example>;
+pub(super) type Examples = BTreeMap<Class, Example>;
 
 /// The schedules that lack one fault, or a worker beyond the first rival.
 fn smaller(schedule: &Schedule, permits: usize) -> Vec<Schedule> {
@@ -150,14 +175,14 @@ pub(super) fn confirm(
     lane: &mut Lane<'_>,
     traits: &Traits,
     schedule: &Schedule,
-    wanted: &[(Property, Cause)],
+    wanted: &[Class],
 ) -> Result<Examples> {
     let mut examples = Examples::new();
     let missing = |examples: &Examples| {
         wanted
             .iter()
-            .copied()
             .filter(|it| !examples.contains_key(it))
+            .cloned()
             .collect::<Vec<_>>()
     };
     for smaller in smaller(schedule, lane.options.permits()) {

@@ -7,85 +7,85 @@ use fencepost_harness::{Report, Status};
 
 use crate::common::{failures, json, python};
 
-/// The worker, the options that describe its lock, the schedules that show its defect, and the property.
+/// The worker, the options that describe its lock, the schedules that show its defect, a property, and all names that fail.
 #[rustfmt::skip]
-const REPORTED: [(&str, &str, &str, &str); 11] = [
-    ("fail_open", "", "--kinds refuse", "hold-without-grant"),
-    ("failover", "--nodes 3 --kinds restart-empty", "", "belief-overlap"),
-    ("pg_leader", "--server postgres --workload endless", "--kinds reset", "belief-without-end"),
-    ("pg_pool", "--server postgres", "--kinds isolate", "stuck-lock"),
-    ("pg_row", "--server postgres", "--faults 0", "belief-overlap"),
-    ("quorum_error", "--nodes 3", "--kinds lose-request", "worker-failure"),
-    ("reacquire", "--rounds 2", "--faults 0", "worker-failure"),
-    ("semaphore", "--permits 2", "--faults 0", "belief-overlap"),
-    ("skew", "", "--kinds clock-ahead", "belief-overlap"),
-    ("ttl_truncated", "--lease 1900ms", "--faults 0", "short-lease"),
-    ("watchdog", "", "--kinds lose-request", "stuck-lock"),
+const REPORTED: [(&str, &str, &str, &str, &str); 11] = [
+    ("fail_open", "", "--kinds refuse", "hold-without-grant", "error-as-grant"),
+    ("failover", "--nodes 3 --kinds restart-empty", "", "belief-overlap", "lost-grant"),
+    ("pg_leader", "--server postgres --workload endless", "--kinds reset", "belief-without-end", "unwatched-session"),
+    ("pg_pool", "--server postgres", "--kinds isolate", "stuck-lock", "leaked-grant"),
+    ("pg_row", "--server postgres", "--faults 0", "belief-overlap", "belief-overlap, lost-update"),
+    ("quorum_error", "--nodes 3", "--kinds lose-request", "worker-failure", "worker-failure"),
+    ("reacquire", "--rounds 2", "--faults 0", "worker-failure", "worker-failure"),
+    ("semaphore", "--permits 2", "--faults 0", "belief-overlap", "belief-overlap"),
+    ("skew", "", "--kinds clock-ahead", "belief-overlap", "wall-clock"),
+    ("ttl_truncated", "--lease 1900ms", "--faults 0", "short-lease", "short-lease"),
+    ("watchdog", "", "--kinds lose-request", "stuck-lock", "leaked-grant"),
 ];
 
-/// The server, the defect, the schedules that show it, and the property.
+/// The server, the defect, the schedules that show it, a property, and all names that fail.
 #[rustfmt::skip]
-const SEEDED: [(&str, &str, &str, &str); 60] = [
-    ("redis", "set-then-verify", "--faults 0 --yields 2", "belief-overlap"),
-    ("redis", "get-then-set", "--faults 0", "grant-overlap"),
-    ("redis", "expiry-set-later", "--kinds crash", "stuck-lock"),
-    ("redis", "seconds-for-milliseconds", "--kinds crash", "stuck-lock"),
-    ("redis", "half-lease", "--faults 0", "short-lease"),
-    ("redis", "waiter-extends", "--kinds crash", "stuck-lock"),
-    ("redis", "error-is-grant", "--kinds refuse", "hold-without-grant"),
-    ("redis", "expiry-by-own-clock", "--kinds server-clock-ahead", "hold-without-grant"),
-    ("redis", "remembers-grant", "--faults 0 --rounds 2", "hold-without-grant"),
-    ("redis", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap"),
-    ("redis", "renewal-drops-expiry", "--workload long --kinds crash", "stuck-lock"),
-    ("redis", "renewal-of-wrong-key", "--workload long --faults 0", "belief-overlap"),
-    ("redis", "plain-delete", "--kinds delay", "foreign-release"),
-    ("redis", "get-then-delete", "--kinds pause", "foreign-release"),
-    ("redis", "renewal-error-ignored", "--workload long --kinds refuse", "belief-overlap"),
-    ("redis", "same-owner", "--kinds pause", "foreign-release"),
-    ("redis", "leaked-watchdog", "--kinds lose-request", "stuck-lock"),
-    ("redis", "no-deadline", "--workload endless --kinds isolate", "belief-overlap"),
-    ("postgres", "shared-lock", "--faults 0", "belief-overlap"),
-    ("postgres", "transaction-lock", "--faults 0", "belief-overlap"),
-    ("postgres", "key-of-own", "--faults 0", "belief-overlap"),
-    ("postgres", "result-ignored", "--faults 0", "hold-without-grant"),
-    ("postgres", "error-is-grant", "--kinds reset", "hold-without-grant"),
-    ("postgres", "check-locks-again", "--workload long --faults 0", "stuck-lock"),
-    ("postgres", "check-reconnects", "--workload endless --kinds reset", "belief-without-end"),
-    ("postgres", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
-    ("postgres", "unlock-on-other-connection", "--faults 0", "stuck-lock"),
-    ("zookeeper", "sorted-by-name", "--kinds pause", "hold-without-grant"),
-    ("zookeeper", "checked-before-create", "--faults 0", "hold-without-grant"),
-    ("zookeeper", "lost-node-forgotten", "--kinds lose-reply", "stuck-lock"),
-    ("zookeeper", "persistent-node", "--kinds crash", "stuck-lock"),
-    ("zookeeper", "missed-deletion", "--kinds delay", "stuck-lock"),
-    ("zookeeper", "error-is-grant", "--kinds lose-request", "hold-without-grant"),
-    ("zookeeper", "release-not-retried", "--kinds lose-request", "stuck-lock"),
-    ("zookeeper", "session-ignored", "--workload long --kinds isolate", "belief-overlap"),
-    ("zookeeper", "evicts-holder", "--workload long --faults 0", "foreign-release"),
-    ("etcd", "half-lease", "--faults 0", "short-lease"),
-    ("etcd", "milliseconds-for-seconds", "--kinds crash", "stuck-lock"),
-    ("etcd", "lease-not-attached", "--kinds crash", "stuck-lock"),
-    ("etcd", "get-then-put", "--faults 0", "belief-overlap"),
-    ("etcd", "result-ignored", "--faults 0", "hold-without-grant"),
-    ("etcd", "error-is-grant", "--kinds refuse", "hold-without-grant"),
-    ("etcd", "expiry-ignored", "--workload endless --kinds pause", "belief-without-end"),
-    ("etcd", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
-    ("etcd", "plain-delete", "--kinds delay", "foreign-release"),
-    ("s3", "get-then-put", "--faults 0", "belief-overlap"),
-    ("s3", "same-bytes", "--workload long --faults 0", "belief-overlap"),
-    ("s3", "expiry-by-own-clock", "--kinds clock-ahead", "belief-overlap"),
-    ("s3", "never-expires", "--kinds crash", "stuck-lock"),
-    ("s3", "error-is-grant", "--kinds refuse", "hold-without-grant"),
-    ("s3", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap"),
-    ("s3", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
-    ("s3", "release-ignores-owner", "--kinds pause", "foreign-release"),
-    ("kubernetes", "impatient", "--faults 0", "belief-overlap"),
-    ("kubernetes", "half-lease", "--faults 0", "short-lease"),
-    ("kubernetes", "renewals-unnoticed", "--workload long --faults 0", "belief-overlap"),
-    ("kubernetes", "result-ignored", "--faults 0", "hold-without-grant"),
-    ("kubernetes", "never-expires", "--kinds crash", "stuck-lock"),
-    ("kubernetes", "no-deadline", "--workload long --kinds isolate", "belief-overlap"),
-    ("kubernetes", "release-ignores-owner", "--kinds pause", "foreign-release"),
+const SEEDED: [(&str, &str, &str, &str, &str); 60] = [
+    ("redis", "set-then-verify", "--faults 0 --yields 2", "belief-overlap", "early-takeover"),
+    ("redis", "get-then-set", "--faults 0", "grant-overlap", "early-takeover"),
+    ("redis", "expiry-set-later", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("redis", "seconds-for-milliseconds", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("redis", "half-lease", "--faults 0", "short-lease", "short-lease"),
+    ("redis", "waiter-extends", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("redis", "error-is-grant", "--kinds refuse", "hold-without-grant", "error-as-grant"),
+    ("redis", "expiry-by-own-clock", "--kinds server-clock-ahead", "hold-without-grant", "wall-clock"),
+    ("redis", "remembers-grant", "--faults 0 --rounds 2", "hold-without-grant", "assumed-grant"),
+    ("redis", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap", "unchecked-renewal"),
+    ("redis", "renewal-drops-expiry", "--workload long --kinds crash", "stuck-lock", "no-expiry"),
+    ("redis", "renewal-of-wrong-key", "--workload long --faults 0", "belief-overlap", "refused-renewal, missed-renewal"),
+    ("redis", "plain-delete", "--kinds delay", "foreign-release", "unchecked-release"),
+    ("redis", "get-then-delete", "--kinds pause", "foreign-release", "unchecked-release"),
+    ("redis", "renewal-error-ignored", "--workload long --kinds refuse", "belief-overlap", "failed-renewal"),
+    ("redis", "same-owner", "--kinds pause", "foreign-release", "unchecked-renewal, unchecked-release"),
+    ("redis", "leaked-watchdog", "--kinds lose-request", "stuck-lock", "leaked-grant"),
+    ("redis", "no-deadline", "--workload endless --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("postgres", "shared-lock", "--faults 0", "belief-overlap", "belief-overlap, lost-update"),
+    ("postgres", "transaction-lock", "--faults 0", "belief-overlap", "belief-overlap, lost-update"),
+    ("postgres", "key-of-own", "--faults 0", "belief-overlap", "belief-overlap, lost-update"),
+    ("postgres", "result-ignored", "--faults 0", "hold-without-grant", "assumed-grant"),
+    ("postgres", "error-is-grant", "--kinds reset", "hold-without-grant", "error-as-grant"),
+    ("postgres", "check-locks-again", "--workload long --faults 0", "stuck-lock", "failed-release"),
+    ("postgres", "check-reconnects", "--workload endless --kinds reset", "belief-without-end", "failed-renewal"),
+    ("postgres", "no-deadline", "--workload long --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("postgres", "unlock-on-other-connection", "--faults 0", "stuck-lock", "failed-release"),
+    ("zookeeper", "sorted-by-name", "--kinds pause", "hold-without-grant", "assumed-grant"),
+    ("zookeeper", "checked-before-create", "--faults 0", "hold-without-grant", "assumed-grant"),
+    ("zookeeper", "lost-node-forgotten", "--kinds lose-reply", "stuck-lock", "unclaimed-grant"),
+    ("zookeeper", "persistent-node", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("zookeeper", "missed-deletion", "--kinds delay", "stuck-lock", "stalled-waiter"),
+    ("zookeeper", "error-is-grant", "--kinds lose-request", "hold-without-grant", "error-as-grant"),
+    ("zookeeper", "release-not-retried", "--kinds lose-request", "stuck-lock", "leaked-grant"),
+    ("zookeeper", "session-ignored", "--workload long --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("zookeeper", "evicts-holder", "--workload long --faults 0", "foreign-release", "early-takeover"),
+    ("etcd", "half-lease", "--faults 0", "short-lease", "short-lease"),
+    ("etcd", "milliseconds-for-seconds", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("etcd", "lease-not-attached", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("etcd", "get-then-put", "--faults 0", "belief-overlap", "early-takeover"),
+    ("etcd", "result-ignored", "--faults 0", "hold-without-grant", "assumed-grant"),
+    ("etcd", "error-is-grant", "--kinds refuse", "hold-without-grant", "error-as-grant"),
+    ("etcd", "expiry-ignored", "--workload endless --kinds pause", "belief-without-end", "refused-renewal"),
+    ("etcd", "no-deadline", "--workload long --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("etcd", "plain-delete", "--kinds delay", "foreign-release", "unchecked-release"),
+    ("s3", "get-then-put", "--faults 0", "belief-overlap", "early-takeover"),
+    ("s3", "same-bytes", "--workload long --faults 0", "belief-overlap", "early-takeover"),
+    ("s3", "expiry-by-own-clock", "--kinds clock-ahead", "belief-overlap", "wall-clock"),
+    ("s3", "never-expires", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("s3", "error-is-grant", "--kinds refuse", "hold-without-grant", "error-as-grant"),
+    ("s3", "renewal-ignores-owner", "--workload long --kinds delay", "grant-overlap", "unchecked-renewal"),
+    ("s3", "no-deadline", "--workload long --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("s3", "release-ignores-owner", "--kinds pause", "foreign-release", "unchecked-release"),
+    ("kubernetes", "impatient", "--faults 0", "belief-overlap", "early-takeover"),
+    ("kubernetes", "half-lease", "--faults 0", "short-lease", "short-lease"),
+    ("kubernetes", "renewals-unnoticed", "--workload long --faults 0", "belief-overlap", "early-takeover"),
+    ("kubernetes", "result-ignored", "--faults 0", "hold-without-grant", "assumed-grant"),
+    ("kubernetes", "never-expires", "--kinds crash", "stuck-lock", "no-expiry"),
+    ("kubernetes", "no-deadline", "--workload long --kinds isolate", "belief-overlap", "hung-renewal"),
+    ("kubernetes", "release-ignores-owner", "--kinds pause", "foreign-release", "unchecked-release"),
 ];
 
 fn runs_all() -> bool {
@@ -114,13 +114,13 @@ fn narrowed(options: &str) -> String {
     with_defaults(options, &["--workload short", "--yields 0", "--threads 1"])
 }
 
-fn assert_fails(report: &Report, property: &str) {
-    let has_failed = report.status() == Status::Failed;
+fn assert_fails(report: &Report, property: &str, names: &str) {
+    let text = report.text();
     assert!(
-        has_failed && failures(report).contains(property),
-        "{property}: {}",
-        report.text()
+        text.starts_with(&format!("Failed: {names}.")),
+        "{names}: {text}"
     );
+    assert!(failures(report).contains(property), "{property}: {text}");
 }
 
 fn assert_passes(report: &Report) {
@@ -130,9 +130,9 @@ fn assert_passes(report: &Report) {
 #[test]
 #[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
 fn reported_defects_fail_and_their_fixes_pass() {
-    for (script, lock, schedules, property) in REPORTED {
+    for (script, lock, schedules, property, names) in REPORTED {
         let mut options = narrowed(&format!("{lock} {schedules}"));
-        assert_fails(&test(script, "buggy", &options), property);
+        assert_fails(&test(script, "buggy", &options), property, names);
         if runs_all() {
             options = with_defaults(lock, &["--workload short"]);
         }
@@ -143,11 +143,15 @@ fn reported_defects_fail_and_their_fixes_pass() {
 #[test]
 #[ignore = "needs all servers, Python and pinned libraries"]
 fn seeded_defects_fail() {
-    for (server, defect, schedules, property) in
+    for (server, defect, schedules, property, names) in
         SEEDED.into_iter().step_by(if runs_all() { 1 } else { 7 })
     {
         let options = narrowed(&format!("--server {server} {schedules}"));
-        assert_fails(&test(&format!("on_{server}"), defect, &options), property);
+        assert_fails(
+            &test(&format!("on_{server}"), defect, &options),
+            property,
+            names,
+        );
     }
 }
 
@@ -193,19 +197,31 @@ fn zookeeper_runs_have_the_same_digest() {
 #[ignore = "needs MinIO, Redis, Python and pinned libraries"]
 fn waiters_race_for_the_lease_of_a_crashed_holder() {
     let options = narrowed("--server s3 --workers 3 --kinds crash --yields 1");
-    assert_fails(&test("on_s3", "blind-takeover", &options), "grant-overlap");
+    assert_fails(
+        &test("on_s3", "blind-takeover", &options),
+        "grant-overlap",
+        "early-takeover",
+    );
 }
 
 #[test]
 #[ignore = "needs MinIO, Redis, Python and pinned libraries"]
 fn an_object_that_a_release_rewrites_is_the_key() {
     let options = narrowed("--server s3 --kinds pause");
-    assert_fails(&test("on_s3", "blind-tombstone", &options), "grant-overlap");
+    assert_fails(
+        &test("on_s3", "blind-tombstone", &options),
+        "grant-overlap",
+        "unchecked-release",
+    );
     assert_passes(&test("on_s3", "tombstone", &options));
 }
 
 #[test]
 #[ignore = "needs Redis, Python and pinned libraries"]
 fn a_fence_that_refuses_every_write_fails() {
-    assert_fails(&test("refused", "", &narrowed("--faults 0")), "work-done");
+    assert_fails(
+        &test("refused", "", &narrowed("--faults 0")),
+        "work-done",
+        "work-done",
+    );
 }

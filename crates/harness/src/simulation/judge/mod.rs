@@ -1,36 +1,103 @@
-//! Finds the violations of one run, and says who could have prevented each.
+//! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
-mod blame;
+mod excuses;
+mod holder;
 mod progress;
+mod release;
 mod safety;
 #[cfg(test)]
 mod tests;
 
-use super::record::{Applied, Moment, Record};
+use super::record::{Applied, Change, Hold, Moment, Record};
+use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::Traits;
+use crate::findings::{Action, Step, Traits, Violation};
 use crate::options::Options;
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Schedule};
+use crate::schedule::{Kind, Millis, Schedule};
 
-#[derive(Clone, Debug)]
-pub(super) struct Violation {
-    pub(super) property: Property,
-    pub(super) cause: Cause,
-    pub(super) message: String,
-    /// The number of steps up to it.
-    pub(super) steps: usize,
+fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
+    Evidence {
+        reason,
+        worker,
+        time: at.time,
+        steps: at.step,
+    }
 }
 
+fn defect(defect: Defect, worker: usize, at: Moment) -> Evidence {
+    evidence(Reason::Defect(defect), worker, at)
+}
+
+/// Who could have prevented a violation, and what shows it.
+type Blame = (Cause, Vec<Evidence>);
+
 impl Violation {
-    fn new(property: impl Into<Property>, cause: Cause, message: String, at: Moment) -> Violation {
+    fn new(
+        property: impl Into<Property>,
+        (cause, mut evidence): Blame,
+        message: String,
+        at: Moment,
+    ) -> Violation {
+        evidence.sort();
+        evidence.dedup_by_key(|it| it.reason);
         Violation {
             property: property.into(),
             cause,
+            evidence,
             message,
             steps: at.step,
         }
     }
+
+    fn of_library(
+        property: Property,
+        evidence: impl IntoIterator<Item = Evidence>,
+        message: String,
+        at: Moment,
+    ) -> Violation {
+        Violation::new(
+            property,
+            (Cause::Library, Vec::from_iter(evidence)),
+            message,
+            at,
+        )
+    }
+}
+
+/// Keeps the first violation of each class, so that one that is excused or accepted hides no later one.
+fn keep_first(violations: &mut Vec<Violation>) {
+    violations.sort_by_cached_key(|it| (it.class(), it.steps));
+    violations.dedup_by_key(|it| it.class());
+}
+
+/// Names the wall clock in the violations that the same schedule does not have without this fault of a clock.
+pub(super) fn blame_clock(
+    violations: &mut Vec<Violation>,
+    record: &Record,
+    fault: &Applied,
+    control: &[Violation],
+) {
+    let at = Moment {
+        step: fault.from.step + 1,
+        ..fault.from
+    };
+    let is_symptom = |it: &Evidence| match it.defect() {
+        // A waiter deletes a key that looks old.
+        Some(Defect::UncheckedRelease) => record
+            .holds_of(it.worker)
+            .all(|hold| hold.from.step > it.steps),
+        other => other.is_some_and(Defect::can_follow_from_clock),
+    };
+    for violation in violations.iter_mut().filter(|it| it.cause != Cause::Lease) {
+        let class = violation.class();
+        if !control.iter().any(|it| it.class().explains(&class)) {
+            let evidence = &mut violation.evidence;
+            evidence.retain(|it| !is_symptom(it));
+            evidence.push(defect(Defect::WallClock, fault.fault.worker, at));
+        }
+    }
+    keep_first(violations);
 }
 
 pub(super) struct Judge<'a> {
@@ -41,16 +108,102 @@ pub(super) struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    /// The first violation of each property for each cause, so that one with an excuse hides no later one.
     pub(super) fn violations(&self) -> Result<Vec<Violation>> {
         let mut found = self.safety_violations()?;
         if !self.record.is_cut_short {
             found.extend(self.progress_violations());
         }
         found.retain(|it| self.traits.obstacle(it.property).is_none());
-        found.sort_by_key(|it| (it.property, it.cause, it.steps));
-        found.dedup_by_key(|it| (it.property, it.cause));
+        keep_first(&mut found);
         Ok(found)
+    }
+
+    /// The blame for a violation by these holds, which have no excuse.
+    fn blame(&self, mut defects: Vec<Evidence>, holds: &[&Hold], at: Moment) -> Blame {
+        let faults = || {
+            self.record
+                .applied
+                .iter()
+                .filter(|it| it.from <= at && it.fault.kind != Kind::Yield)
+        };
+        if let Some(fault) = faults().find(|it| it.fault.kind.breaks_server()) {
+            if defects.is_empty() {
+                let worker = holds.first().map_or(fault.fault.worker, |it| it.worker);
+                defects.push(defect(Defect::LostGrant, worker, at));
+            }
+            return (Cause::Server, defects);
+        }
+        let may_have_lost_lock = |hold: &&Hold| {
+            let mut faults = self.faults_in_round(hold, at);
+            self.expiry(hold, at).is_some()
+                || self.options.expects_current_format()
+                    && self.disconnection(hold, at).is_none()
+                    && !self.lacks_grant(hold)
+                    && faults.any(|it| holder::breaks_connection(it) && hold.includes(it.from))
+        };
+        let is_guess = !self.sees_grants()
+            && faults().next().is_some()
+            && holds.iter().any(may_have_lost_lock);
+        (
+            if is_guess {
+                Cause::Unknown
+            } else {
+                Cause::Library
+            },
+            defects,
+        )
+    }
+
+    fn end(&self, hold: &Hold) -> Moment {
+        hold.until.unwrap_or(self.record.moment())
+    }
+
+    fn work_of(&self, worker: usize) -> Millis {
+        self.schedule.workload.0[worker].duration(self.options.lease)
+    }
+
+    /// The first step at or after a time, or else the end of the run.
+    fn moment_at(&self, time: Millis) -> Moment {
+        let step = self.record.steps.partition_point(|it| it.time < time) + 1;
+        Moment { time, step }.min(self.record.moment())
+    }
+
+    /// When a lock server executed a request of the worker, or sent it something, between these moments.
+    fn contacts(
+        &self,
+        worker: usize,
+        after: Moment,
+        by: Moment,
+    ) -> impl DoubleEndedIterator<Item = Moment> {
+        let all = self.record.workers[worker].contacts.iter().copied();
+        all.filter(move |it| after < *it && *it <= by)
+    }
+
+    fn step(&self, contact: Moment) -> &Step {
+        &self.record.steps[contact.step - 1]
+    }
+
+    fn pattern(&self, contact: Moment) -> &str {
+        self.step(contact).pattern.as_deref().unwrap_or_default()
+    }
+
+    fn is_answer(&self, worker: usize, contact: Moment) -> bool {
+        let mut actions = self
+            .contacts(worker, Moment::default(), contact)
+            .rev()
+            .map(|it| self.step(it).action);
+        matches!(
+            (actions.next(), actions.next()),
+            (Some(Action::Call), _) | (Some(Action::Notice), Some(Action::Request))
+        )
+    }
+
+    /// The last request that had changed the lock's key before then.
+    fn change_before(&self, at: Moment) -> Option<&Change> {
+        self.record
+            .changes
+            .iter()
+            .rfind(|it| it.is_of_lock && it.at < at)
     }
 
     fn workers(&self) -> impl Iterator<Item = usize> + use<> {

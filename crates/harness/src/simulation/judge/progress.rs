@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{Judge, Violation};
+use super::excuses::excused;
+use super::{Judge, Violation, defect};
+use crate::defect::{Defect, Evidence, Excuse};
 use crate::property::{Cause, Property};
 use crate::schedule::{Kind, Work, worker_name};
 use crate::simulation::node::STORE;
@@ -16,17 +18,19 @@ impl Judge<'_> {
             .chain(self.stuck_lock().filter(|_| !self.awaits_keepalive()))
             .chain((0..holds.len()).filter_map(|it| self.work_done(it)))
             .chain(self.workers().filter_map(|it| self.worker_failure(it)))
+            .chain(self.leaked_lock())
+            .chain(holds.iter().filter_map(|it| self.unreleased_lock(it)))
             .collect()
     }
 
     /// The whole leases from then until the end of the run, if they are half a horizon or more.
-    fn long_since(&self, then: Moment) -> Option<u64> {
+    pub(super) fn long_since(&self, then: Moment) -> Option<u64> {
         let leases = (self.record.now - then.time) / self.options.lease;
         Some(leases).filter(|it| *it >= self.options.horizon / 2)
     }
 
     /// When a rival began to hold in its place, and was not stale itself.
-    fn replacement(&self, hold: &Hold) -> Option<Moment> {
+    pub(super) fn replacement(&self, hold: &Hold) -> Option<Moment> {
         let later = self
             .record
             .holds
@@ -35,7 +39,7 @@ impl Judge<'_> {
             .filter(|it| *it > hold.from);
         later.into_iter().find(|at| {
             let mut holds = self.holds_at(*at);
-            holds.retain(|it| it.from == hold.from || !self.is_excused(it, *at));
+            holds.retain(|it| it.from == hold.from || self.excuse(it, *at).is_none());
             self.are_too_many(&holds)
         })
     }
@@ -51,26 +55,30 @@ impl Judge<'_> {
         };
         let (name, leases) = (worker_name(hold.worker), self.long_since(lost)?);
         let message = format!("{name} still acts as holder {leases} leases after {event}");
-        let cause = self.cause(self.outlasts_fixed_lease(hold, lost), &[], lost);
+        let blame = match self.outlasts_fixed_lease(hold, lost) {
+            true => (Cause::Lease, vec![excused(Excuse::FixedLease, hold, lost)]),
+            false => self.blame(self.defects_of([(hold, now)]), &[], lost),
+        };
         Some(Violation::new(
             Property::BeliefWithoutEnd,
-            cause,
+            blame,
             message,
             now,
         ))
     }
 
-    fn is_isolated(&self, worker: usize) -> bool {
+    pub(super) fn is_isolated(&self, worker: usize) -> bool {
         self.faults_of(worker)
             .any(|it| it.fault.kind == Kind::Isolate)
     }
 
     /// Whether an isolated worker keeps a lock that TCP keepalives would free.
     fn awaits_keepalive(&self) -> bool {
-        self.options.server.relies_on_keepalives()
-            && self
-                .workers()
-                .any(|it| self.is_isolated(it) && self.record.workers[it].has_session_key)
+        self.workers().filter(|it| self.is_isolated(*it)).any(|it| {
+            self.traits.outlives_isolation
+                || self.options.server.relies_on_keepalives()
+                    && self.record.workers[it].has_session_key
+        })
     }
 
     fn stuck_lock(&self) -> Option<Violation> {
@@ -82,7 +90,8 @@ impl Judge<'_> {
         };
         let is_waiting =
             |it: &usize| record.is_waiting(*it, self.options.rounds()) && !self.is_isolated(*it);
-        let message = match self.workers().find(is_waiting).map(worker_name) {
+        let waiter = self.workers().find(is_waiting);
+        let message = match waiter.map(worker_name) {
             Some(name) => format!(
                 "{name} still waits after {} leases without a fault, and {free}",
                 self.options.horizon
@@ -91,29 +100,53 @@ impl Judge<'_> {
                 .leaked_grant()
                 .or_else(|| self.workers().find_map(|it| self.futile_wait(it)))?,
         };
+        // The server may be waiting for TCP to end the isolated worker's session or transaction.
+        let is_guess = !self.sees_grants()
+            && self.options.expects_current_format()
+            && self.workers().any(|it| self.is_isolated(it));
+        let cause = if is_guess {
+            Cause::Unknown
+        } else {
+            Cause::Library
+        };
+        let evidence = Vec::from_iter(self.defect_of_stuck_lock(waiter));
         Some(Violation::new(
             Property::StuckLock,
-            Cause::Library,
+            (cause, evidence),
             message,
             now,
         ))
     }
 
+    fn defect_of_stuck_lock(&self, waiter: Option<usize>) -> Option<Evidence> {
+        let record = self.record;
+        if !self.sees_grants() {
+            let hold = record.holds.last()?;
+            let (exit, _) = record.workers[hold.worker].exit?;
+            return (hold.until == Some(exit)).then(|| defect(Defect::NoExpiry, hold.worker, exit));
+        }
+        let grant = record.grants.last()?;
+        let Some((freed, _)) = grant.end else {
+            return self.defect_of_unused(self.unused_grant()?.0);
+        };
+        // On several nodes, what is left on a minority can block every majority.
+        self.long_since(freed).filter(|_| self.options.nodes == 1)?;
+        Some(defect(Defect::StalledWaiter, waiter?, freed))
+    }
+
     /// A waiter that gives up must not hide a grant that nobody uses.
     fn leaked_grant(&self) -> Option<String> {
         let record = self.record;
-        let grant = record.grants.iter().find(|it| it.end.is_none())?;
+        let (grant, leases) = self.unused_grant()?;
         let has_failed = |it: &usize| {
             *it != grant.worker
-                && record.holds_of(*it).count() < self.options.rounds()
+                && record.has_round_left(*it, self.options.rounds())
                 && self.faults_of(*it).all(|it| it.fault.kind.strikes_server())
         };
         let (rival, owner) = (
             worker_name(self.workers().find(has_failed)?),
             worker_name(grant.worker),
         );
-        let drops = record.holds_of(grant.worker).filter_map(|it| it.until);
-        let leases = self.long_since(drops.fold(grant.from, Moment::max))?;
         Some(format!(
             "{rival} has given up, and {owner} has kept the lock unused for {leases} leases"
         ))
@@ -154,21 +187,59 @@ impl Judge<'_> {
         })
     }
 
-    /// A worker that no fault has touched, and whose work fits in a lease, must get its write done once it holds.
+    fn has_written(&self, hold: usize) -> bool {
+        self.record.writes.iter().any(|it| it.hold == Some(hold))
+    }
+
+    /// Whether a holder stops before the end of its work, or has nothing to send to the store then.
+    fn skips_write(&self, hold: &Hold) -> bool {
+        let (record, conduct) = (self.record, &self.record.workers[hold.worker]);
+        let is_always_refused =
+            conduct.has_sent_write && record.writes.iter().all(|it| it.worker != hold.worker);
+        let finish = hold.from.time + self.work_of(hold.worker);
+        let mut steps = record.steps[hold.from.step..self.end(hold).step].iter();
+        !is_always_refused
+            && !steps.any(|it| {
+                it.worker == Some(hold.worker)
+                    && it.time >= finish
+                    && it.server.as_deref() == Some("store")
+            })
+    }
+
+    /// A holder that no fault has touched must get its write done, if its work fits in a lease or it has done such work before.
     fn work_done(&self, index: usize) -> Option<Violation> {
-        let Hold { worker, until, .. } = self.record.holds[index];
-        let should_write = self.traits.writers.contains(&worker)
-            && self.schedule.workload.0[worker] == Work::Short
+        let (holds, hold) = (&self.record.holds, &self.record.holds[index]);
+        let (worker, at) = (hold.worker, hold.until?);
+        let was_done = |it: usize| {
+            holds[it].worker == worker
+                && self.has_written(it)
+                && !self.is_stale(&holds[it], self.end(&holds[it]))
+        };
+        let can_finish = self.schedule.workload.0[worker] == Work::Short
+            || self.options.expects_current_format()
+                && self.traits.renews
+                && self.skips_write(hold)
+                && (0..index).any(was_done);
+        let should_write = can_finish
+            && self.traits.writers.contains(&worker)
             && self.faults_of(worker).next().is_none();
-        let has_written = self.record.writes.iter().any(|it| it.hold == Some(index));
-        let at = until.filter(|_| should_write && !has_written)?;
+        if !should_write || self.has_written(index) {
+            return None;
+        }
         let message = format!(
             "{} holds and suffers no fault, but no write of it is accepted",
             worker_name(worker)
         );
-        Some(Violation::new(
+        let evidence = match self.is_stale(hold, at) {
+            true => self.defects_of([(hold, at)]),
+            false => Vec::from_iter(
+                self.skips_write(hold)
+                    .then(|| defect(Defect::AbandonedWork, worker, at)),
+            ),
+        };
+        Some(Violation::of_library(
             Property::WorkDone,
-            Cause::Library,
+            evidence,
             message,
             at,
         ))
@@ -205,9 +276,9 @@ impl Judge<'_> {
             worker_name(worker),
             ending(status)
         );
-        Some(Violation::new(
+        Some(Violation::of_library(
             Property::WorkerFailure,
-            Cause::Library,
+            None,
             message,
             at,
         ))

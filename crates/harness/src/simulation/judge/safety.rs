@@ -2,7 +2,9 @@
 
 use fencepost_audit::{History, Op, Property as Audited, Verdict, show_duration};
 
-use super::{Judge, Violation};
+use super::excuses::excused;
+use super::{Blame, Judge, Violation, defect};
+use crate::defect::{Defect, Excuse};
 use crate::error::{Error, Result};
 use crate::property::{Cause, Property};
 use crate::schedule::worker_name;
@@ -25,8 +27,17 @@ impl Judge<'_> {
     pub(super) fn safety_violations(&self) -> Result<Vec<Violation>> {
         let record = self.record;
         let mut found = self.audit()?;
-        for (property, message, at) in record.key_violations.iter().cloned() {
-            found.push(Violation::new(property, Cause::Library, message, at));
+        for (property, worker, message, at) in record.key_violations.iter().cloned() {
+            let name = match property {
+                Property::ShortLease => Defect::ShortLease,
+                _ => Defect::UncheckedRenewal,
+            };
+            found.push(Violation::of_library(
+                property,
+                [defect(name, worker, at)],
+                message,
+                at,
+            ));
         }
         for hold in &record.holds {
             let violations = [
@@ -68,55 +79,75 @@ impl Judge<'_> {
         for result in results.filter(|it| it.verdict == Verdict::Violated) {
             for finding in result.findings {
                 let at = record.event_moments[indices[finding.culprit]];
-                let cause = match result.property {
+                let by_last_request = |name| {
+                    let evidence = self.change_before(at).map(|it| defect(name, it.worker, at));
+                    (Cause::Library, Vec::from_iter(evidence))
+                };
+                let blame = match result.property {
                     // The record says more about these than the history does.
                     Audited::BeliefOverlap | Audited::HoldAfterExpiry | Audited::UnlockedWrite => {
                         continue;
                     }
-                    Audited::ForeignRelease | Audited::RegrantWhileHolding => Cause::Library,
-                    Audited::GrantOverlap | Audited::TokenOrder => self.cause(false, &[], at),
+                    Audited::ForeignRelease
+                        if self
+                            .change_before(at)
+                            .is_some_and(|it| self.is_acquisition(it)) =>
+                    {
+                        by_last_request(Defect::EarlyTakeover)
+                    }
+                    Audited::ForeignRelease => by_last_request(Defect::UncheckedRelease),
+                    Audited::RegrantWhileHolding => by_last_request(Defect::UncheckedRenewal),
+                    Audited::GrantOverlap => {
+                        let mut grants = record.grants.iter();
+                        let taken = grants
+                            .rfind(|it| it.end.is_some_and(|it| it.0 <= at && it.1.is_early()));
+                        self.blame(
+                            Vec::from_iter(taken.and_then(|it| self.taking(it))),
+                            &[],
+                            at,
+                        )
+                    }
+                    Audited::TokenOrder => self.blame(Vec::new(), &[], at),
                     Audited::StaleOverwrite | Audited::LostUpdate => {
                         let is_involved = |write: &&Write| {
                             finding.events.iter().any(|it| indices[*it] == write.event)
                         };
-                        self.cause_of_conflict(record.writes.iter().filter(is_involved), at)
+                        self.blame_for_conflict(record.writes.iter().filter(is_involved), at)
                     }
                 };
-                found.push(Violation::new(result.property, cause, finding.message, at));
+                found.push(Violation::new(result.property, blame, finding.message, at));
             }
         }
         Ok(found)
     }
 
-    fn cause_of_conflict<'a>(&self, writes: impl Iterator<Item = &'a Write>, at: Moment) -> Cause {
-        let holds: Vec<_> = writes
-            .filter_map(|it| Some(&self.record.holds[it.hold?]))
+    fn blame_for_conflict<'a>(&self, writes: impl Iterator<Item = &'a Write>, at: Moment) -> Blame {
+        let record = self.record;
+        let mut writes: Vec<_> = writes
+            .filter_map(|it| Some((&record.holds[it.hold?], record.event_moments[it.event])))
             .collect();
+        let holds: Vec<_> = writes.iter().map(|it| it.0).collect();
         // Two writers are bound to conflict once both hold, so an excuse must date from then.
         let decided = match holds[..] {
             [a, b] if a.from != b.from => a.from.max(b.from),
             _ => at,
         };
-        self.cause(
-            holds.iter().any(|it| self.is_write_excused(it, decided)),
-            &holds,
-            decided,
-        )
+        if let Some(excuse) = holds.iter().find_map(|it| self.write_excuse(it, decided)) {
+            return (Cause::Lease, vec![excuse]);
+        }
+        writes.retain(|(hold, at)| self.write_excuse(hold, *at).is_none());
+        self.blame(self.defects_of(writes), &holds, decided)
     }
 
     fn hold_without_grant(&self, hold: &Hold) -> Option<Violation> {
-        let first_contact = self.record.workers[hold.worker].contacts.first();
-        let reason = if first_contact.is_none_or(|it| *it > hold.from) {
-            "no request of it has reached a lock server"
-        } else if self.sees_grants() && hold.grant.is_none() {
-            "it was not granted the lock"
-        } else {
-            return None;
-        };
+        let reason = self.lacks_grant(hold).then(|| match self.has_asked(hold) {
+            true => "it was not granted the lock",
+            false => "no request of it has reached a lock server",
+        })?;
         let message = format!("{} acts as holder, but {reason}", worker_name(hold.worker));
         Some(Violation::new(
             Property::HoldWithoutGrant,
-            self.cause(false, &[], hold.from),
+            self.blame(vec![self.missing_grant(hold)], &[], hold.from),
             message,
             hold.from,
         ))
@@ -129,18 +160,19 @@ impl Judge<'_> {
             .end_of_grant(hold)
             .filter(|it| it.0 <= at && matches!(it.1, End::Expired | End::Disconnected))?;
         // The library can check the time after the reply, but the worker can pause just after that check.
-        let is_excused = self.was_stalled(hold, at) || self.stopped_after_disconnection(hold, at);
+        let blame = if self.was_stalled(hold, at) {
+            (Cause::Lease, vec![excused(Excuse::Stalled, hold, at)])
+        } else if self.stopped_after_disconnection(hold, at) {
+            (Cause::Lease, vec![excused(Excuse::Disconnected, hold, at)])
+        } else {
+            self.blame(self.defects_of([(hold, at)]), &[hold], at)
+        };
         let message = format!(
             "{} begins to act as holder {}",
             worker_name(hold.worker),
             lateness(at, end)
         );
-        Some(Violation::new(
-            Audited::HoldAfterExpiry,
-            self.cause(is_excused, &[hold], at),
-            message,
-            at,
-        ))
+        Some(Violation::new(Audited::HoldAfterExpiry, blame, message, at))
     }
 
     /// Whether more workers hold than the lock admits.
@@ -171,9 +203,20 @@ impl Judge<'_> {
             "{} and {last} {all} act as holder {length}",
             others.join(", ")
         );
-        holds.retain(|it| !self.is_excused(it, at));
-        let cause = self.cause(!self.are_too_many(&holds), &holds, at);
-        Some(Violation::new(Audited::BeliefOverlap, cause, message, at))
+        let excuses = holds.iter().filter_map(|it| self.excuse(it, at)).collect();
+        holds.retain(|it| self.excuse(it, at).is_none());
+        let blame = if self.are_too_many(&holds) {
+            // The overlap lasts, so what a stale holder does later is a part of it.
+            let stale = holds.iter().filter(|it| self.is_stale(it, at));
+            self.blame(
+                self.defects_of(stale.map(|it| (*it, self.end(it)))),
+                &holds,
+                at,
+            )
+        } else {
+            (Cause::Lease, excuses)
+        };
+        Some(Violation::new(Audited::BeliefOverlap, blame, message, at))
     }
 
     fn unlocked_write(&self, write: &Write) -> Option<Violation> {
@@ -183,15 +226,12 @@ impl Judge<'_> {
             // A lease that was taken early is another property's violation.
             Some(grant) => lateness(at, grant.end.filter(|it| it.0 <= at && !it.1.is_early())?),
         };
-        let is_excused = write
-            .hold
-            .is_some_and(|it| self.is_write_excused(&self.record.holds[it], at));
+        let hold = write.hold.map(|it| &self.record.holds[it]);
+        let blame = match hold.and_then(|it| self.write_excuse(it, at)) {
+            Some(excuse) => (Cause::Lease, vec![excuse]),
+            None => self.blame(self.defects_of(hold.map(|it| (it, at))), &[], at),
+        };
         let message = format!("{} writes {when}", worker_name(write.worker));
-        Some(Violation::new(
-            Audited::UnlockedWrite,
-            self.cause(is_excused, &[], at),
-            message,
-            at,
-        ))
+        Some(Violation::new(Audited::UnlockedWrite, blame, message, at))
     }
 }

@@ -6,11 +6,9 @@ use std::process::ExitStatus;
 use clap::Parser;
 
 use super::*;
-use crate::findings::Action;
-use crate::schedule::{Fault, Millis};
+use crate::schedule::{Fault, name_of};
 use crate::simulation::ledger::{Ledger, Origin};
 use crate::simulation::node::STORE;
-use crate::simulation::record::Hold;
 use crate::simulation::service::{Key, Keys};
 
 #[derive(Parser)]
@@ -44,9 +42,12 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         worker,
         Action::Call,
         "server".to_owned(),
-        matches!(verb, "sets" | "locks" | "deletes" | "asks"),
+        matches!(
+            verb,
+            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused"
+        ),
         step.to_owned(),
-        String::new(),
+        format!("{node} {verb}"),
     );
     let request = Origin::Worker { worker, sent: now };
     let mut observe = |key: Option<Key>, origin| {
@@ -86,7 +87,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         "fails" => {
             record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)));
         }
-        "asks" | "waits" => {}
+        "asks" | "ping" | "is-refused" | "waits" => {}
         kind => {
             let fault: Fault = format!("{name}:1:{kind}").parse().unwrap();
             record.apply(fault, node, number.unwrap_or(0));
@@ -95,8 +96,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
 }
 
 /// `setup` has options, `unobserved` for a lock without a key, and `fixed` for one that never renews.
-#[track_caller]
-fn assert_finds(setup: &str, steps: &str, expected: &str) {
+fn violations(setup: &str, steps: &str) -> Vec<Violation> {
     let flags = setup.split(' ').filter(|it| it.starts_with("--"));
     let Arguments { options } = Arguments::parse_from(
         ["test", "--workload=long"]
@@ -107,6 +107,12 @@ fn assert_finds(setup: &str, steps: &str, expected: &str) {
     let traits = Traits {
         lock_key: (!setup.contains("unobserved")).then(|| "job".into()),
         has_fixed_lease: setup.contains("fixed"),
+        renews: !setup.contains("fixed"),
+        lingers: setup.contains("lingering"),
+        ends_with_connection: setup.contains("connection-bound"),
+        usual_exchanges: ["1 sets", "1 locks", "1 asks", "1 ping"]
+            .map(str::to_owned)
+            .into(),
         writers: [0].into(),
         ..Traits::default()
     };
@@ -122,8 +128,33 @@ fn assert_finds(setup: &str, steps: &str, expected: &str) {
         schedule: &schedule,
         record: &record,
     };
-    let found = judge.violations().unwrap();
-    let found: Vec<_> = found
+    judge.violations().unwrap()
+}
+
+/// Compares the defects or the excuse of each violation of a property. `?` stands for neither.
+#[track_caller]
+fn assert_names(setup: &str, steps: &str, property: &str, expected: &str) {
+    let name = |it: &Evidence| match it.reason {
+        Reason::Defect(defect) => name_of(&defect),
+        Reason::Excuse(excuse) => name_of(&excuse),
+    };
+    let found = violations(setup, steps)
+        .into_iter()
+        .filter(|it| it.property.name() == property);
+    let names = found.map(|it| match it.evidence.is_empty() {
+        true => "?".to_owned(),
+        false => Vec::from_iter(it.evidence.iter().map(name)).join("+"),
+    });
+    assert_eq!(
+        Vec::from_iter(names).join(" "),
+        expected,
+        "{setup}: {steps}"
+    );
+}
+
+#[track_caller]
+fn assert_finds(setup: &str, steps: &str, expected: &str) {
+    let found: Vec<_> = violations(setup, steps)
         .iter()
         .map(|it| format!("{}:{}", it.property.name(), it.cause.name()))
         .collect();
@@ -300,4 +331,124 @@ fn a_waiter_that_gives_up_does_not_hide_a_stuck_lock() {
     let steps = |drop| format!("0 A asks; 0 A holds; 0 B asks; {drop} A drops; 6000 B fails");
     assert_finds("unobserved", &steps(600), "stuck-lock:library");
     assert_finds("unobserved", &steps(3000), "");
+}
+
+#[test]
+fn a_lapse_is_named_by_what_kept_the_holder_from_renewing() {
+    for (before, after, names) in [
+        ("A partition 5000", "waits", "hung-renewal"),
+        ("A delay-reply 5000", "waits", "hung-renewal"),
+        ("A reset", "waits", "failed-renewal"),
+        ("A error-reply", "waits", "failed-renewal"),
+        ("A refuse 5000", "waits", "failed-renewal"),
+        ("B partition 5000", "waits", "missed-renewal"),
+        (
+            "A partition 5000",
+            "is-refused",
+            "refused-renewal+hung-renewal",
+        ),
+        ("A pause 5000", "is-refused", "refused-renewal"),
+        ("A pause 5000", "waits", "stalled"),
+        ("A pause 5000", "asks", "?"),
+    ] {
+        let steps = format!(
+            "{A_HOLDS}; 700 {before}; {B_TAKES_OVER}; 2700 B drops; 5700 A {after}; 6500 A drops"
+        );
+        for setup in ["", "unobserved"] {
+            assert_names(setup, &steps, "belief-overlap", names);
+        }
+    }
+}
+
+#[test]
+fn a_late_answer_is_named_by_its_request() {
+    let late = "A delay-reply 5000; 2601 A expires";
+    let grant = format!("600 A sets 2000; 600 {late}; 5600 A holds");
+    assert_names("fixed", &grant, "hold-after-expiry", "late-grant");
+    let renewal = format!("{A_HOLDS}; 600 A sets 2000; 600 {late}; 5600 A writes A");
+    assert_names("fixed", &renewal, "unlocked-write", "late-renewal");
+}
+
+#[test]
+fn a_deleted_key_hides_no_defect_of_its_holder() {
+    for (end, names) in [
+        ("700 A is-refused; 700 A drops", "lost-grant"),
+        (
+            "700 A is-refused; 5000 A drops",
+            "refused-renewal+lost-grant",
+        ),
+        ("700 A ping; 5000 A drops", "unwatched-key+lost-grant"),
+    ] {
+        let steps =
+            format!("{A_HOLDS}; 9 A delete-key; 9 A is-forgotten; 9 B sets 2000; 9 B holds; {end}");
+        assert_names("", &steps, "belief-overlap", names);
+    }
+}
+
+#[test]
+fn a_shutdown_does_not_excuse_a_release_during_the_work() {
+    let steps = format!("{A_HOLDS}; 9 A shutdown; 9 A deletes; 9 B sets 2000; 9 B holds");
+    assert_names("", &steps, "belief-overlap", "early-release");
+}
+
+#[test]
+fn a_release_must_change_something() {
+    for (release, name) in [
+        ("A is-refused", "failed-release"),
+        ("A shutdown; 600 A is-refused", "failed-release"),
+        ("A error-reply; 600 A is-refused", "unretried-release"),
+        ("A waits", "no-release"),
+        ("A ping", "no-release"),
+        ("A lose-request", ""),
+        ("A is-refused; 700 A deletes", ""),
+        // Two ways to keep a minimum holding time.
+        ("A sets 900", ""),
+        ("A waits; 1500 A deletes", ""),
+    ] {
+        let steps = format!("{A_HOLDS}; 600 A drops; 600 {release}; {B_TAKES_OVER}");
+        assert_names("", &steps, "unreleased-lock", name);
+    }
+}
+
+#[test]
+fn a_grant_that_is_kept_alive_for_nobody_is_a_leak_without_a_waiter() {
+    for (steps, name) in [
+        ("1 A holds; 600 A drops; 11000 A sets 2000", "leaked-grant"),
+        ("1 A cancel; 11000 A sets 2000", "unclaimed-grant"),
+        ("1 A cancel; 2002 A expires", ""),
+        ("1 A holds; 11000 A sets 2000", ""),
+        // The release leaves a marker.
+        ("1 A holds; 600 A drops; 600 A sets", ""),
+    ] {
+        let steps = format!("0 B cancel; 1 A sets 2000; {steps}; 12000 A waits");
+        assert_names("lingering", &steps, "leaked-lock", name);
+    }
+}
+
+#[test]
+fn long_work_may_be_abandoned_only_if_it_was_never_done_or_after_a_fault() {
+    for (first, second, name) in [
+        ("writes A", "waits", "abandoned-work"),
+        ("waits", "waits", ""),
+        ("writes A", "shutdown", ""),
+    ] {
+        let steps = format!(
+            "0 A locks; 0 A holds; 5000 A {first}; 5000 A drops; 5000 A deletes; \
+             5800 A locks; 5800 A holds; 7600 A {second}; 7600 A drops"
+        );
+        assert_names("--rounds=2", &steps, "work-done", name);
+    }
+}
+
+#[test]
+fn without_a_key_a_broken_connection_is_not_blamed_on_the_library() {
+    let steps = "0 A asks; 0 A holds; 9 A reset; 9 B asks; 9 B holds; 300 A drops";
+    assert_finds("unobserved", steps, "belief-overlap:unknown");
+    assert_names("unobserved", steps, "belief-overlap", "?");
+    assert_names(
+        "unobserved connection-bound",
+        steps,
+        "belief-overlap",
+        "disconnected",
+    );
 }

@@ -129,7 +129,7 @@ impl Run<'_, '_> {
         }
         let watched = self
             .ledger
-            .key_of_successor(worker, &self.record)
+            .key_to_watch(worker, &self.record)
             .filter(|_| node != STORE);
         if let Some(key) = watched {
             server.service.watch(key)?;
@@ -171,6 +171,7 @@ impl Run<'_, '_> {
                         node,
                         prefix: self.record.digest(),
                         conditions,
+                        is_of_holder: self.record.is_holding(worker),
                     },
                     &pattern,
                 );

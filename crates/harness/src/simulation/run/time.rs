@@ -43,13 +43,14 @@ impl Run<'_, '_> {
     pub(super) fn advance(&mut self) -> Result<bool> {
         let is_in_flight = |it: &Connection| !it.requests.is_empty() && !self.faults.blocks(it);
         let now = self.record.now;
-        // Once all have had their turn, only a late write can matter.
+        // Once all have had their turn, only a late write or a grant that is left can matter.
         let is_served = |it: &usize| {
             !self.record.is_holding(*it) && self.record.holds_of(*it).count() >= self.setup.rounds
         };
         if self.setup.lingers
             && self.workers.iter().all(is_served)
             && self.faults.next_end().is_none()
+            && self.record.grants.iter().all(|it| it.end.is_some())
         {
             self.horizon = self.horizon.min(now + self.lane.options.lease);
         }

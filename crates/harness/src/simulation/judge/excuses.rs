@@ -2,8 +2,10 @@
 
 use fencepost_audit::Op;
 
-use super::Judge;
-use crate::property::{Cause, Property};
+use super::holder::breaks_connection;
+use super::{Judge, evidence};
+use crate::defect::{Evidence, Excuse, Reason};
+use crate::property::Property;
 use crate::schedule::{Kind, Millis, worker_name};
 use crate::simulation::ledger::shortest_lease;
 use crate::simulation::node::STORE;
@@ -17,39 +19,36 @@ fn delays_data(applied: &Applied) -> bool {
         )
 }
 
+pub(super) fn excused(excuse: Excuse, hold: &Hold, at: Moment) -> Evidence {
+    evidence(Reason::Excuse(excuse), hold.worker, at)
+}
+
 impl Judge<'_> {
-    /// The cause of a violation by these holds.
-    pub(super) fn cause(&self, is_excused: bool, holds: &[&Hold], at: Moment) -> Cause {
-        let faults = || {
-            self.record
-                .applied
-                .iter()
-                .filter(|it| it.from <= at)
-                .map(|it| it.fault.kind)
-        };
-        if is_excused {
-            Cause::Lease
-        } else if faults().any(Kind::breaks_server) {
-            Cause::Server
-        } else if !self.sees_grants()
-            && faults().any(|it| it != Kind::Yield)
-            && holds.iter().any(|it| self.expiry(it, at).is_some())
-        {
-            Cause::Unknown
+    /// Why the holder could not know that it had lost the lock, if it had by then.
+    pub(super) fn excuse(&self, hold: &Hold, by: Moment) -> Option<Evidence> {
+        let excuse = if self.was_stalled(hold, by) && self.stops_soon_after_stall(hold) {
+            Excuse::Stalled
+        } else if self.outlasts_fixed_lease(hold, by) {
+            Excuse::FixedLease
+        } else if self.stopped_after_disconnection(hold, by) {
+            Excuse::Disconnected
         } else {
-            Cause::Library
-        }
+            return None;
+        };
+        Some(excused(excuse, hold, by))
     }
 
-    /// Whether the holder had lost the lock by then, and could not know.
-    pub(super) fn is_excused(&self, hold: &Hold, by: Moment) -> bool {
-        self.was_stalled(hold, by) && self.stops_soon_after_stall(hold)
-            || self.outlasts_fixed_lease(hold, by)
-            || self.stopped_after_disconnection(hold, by)
+    pub(super) fn has_short_lease(&self, by: Moment) -> bool {
+        let mut violations = self.record.key_violations.iter();
+        violations.any(|it| it.0 == Property::ShortLease && it.3 <= by)
     }
 
     /// The worker's faults from the end of its previous hold until then.
-    fn faults_in_round(&self, hold: &Hold, by: Moment) -> impl Iterator<Item = &Applied> {
+    pub(super) fn faults_in_round(
+        &self,
+        hold: &Hold,
+        by: Moment,
+    ) -> impl Iterator<Item = &Applied> {
         let ends = self.record.holds_of(hold.worker).filter_map(|it| it.until);
         let start = ends.filter(|it| *it < hold.from).max().unwrap_or_default();
         self.faults_of(hold.worker)
@@ -65,10 +64,9 @@ impl Judge<'_> {
     /// When a lease of the full length ran out, if it had by then. Without grants, the earliest time at which it can have.
     pub(super) fn expiry(&self, hold: &Hold, by: Moment) -> Option<Millis> {
         if self.sees_grants() {
-            let mut violations = self.record.key_violations.iter();
-            let is_short = violations.any(|it| it.0 == Property::ShortLease && it.2 <= by);
             let (at, end) = self.record.end_of_grant(hold)?;
-            return (end == End::Expired && at <= by && !is_short).then_some(at.time);
+            return (end == End::Expired && at <= by && !self.has_short_lease(by))
+                .then_some(at.time);
         }
         // Acquiring can take several requests, with a fault between them.
         let faults = self
@@ -101,7 +99,7 @@ impl Judge<'_> {
     }
 
     /// The end of its last stall, or else its start.
-    fn resumption(&self, hold: &Hold) -> Millis {
+    pub(super) fn resumption(&self, hold: &Hold) -> Millis {
         self.stalls(hold, self.end(hold))
             .map(|it| it.until)
             .fold(hold.from.time, Millis::max)
@@ -120,7 +118,7 @@ impl Judge<'_> {
     }
 
     /// When the server ended its session without warning, if it had by then.
-    fn disconnection(&self, hold: &Hold, by: Moment) -> Option<Moment> {
+    pub(super) fn disconnection(&self, hold: &Hold, by: Moment) -> Option<Moment> {
         let mut all = self.record.workers[hold.worker]
             .disconnections
             .iter()
@@ -131,6 +129,12 @@ impl Judge<'_> {
                     .end_of_grant(hold)
                     .filter(|it| it.1 == End::Disconnected)?
                     .0
+            }
+            false if self.traits.ends_with_connection => {
+                let faults = self
+                    .faults_in_round(hold, by)
+                    .filter(|it| breaks_connection(it));
+                faults.map(|it| it.from).find(|it| *it >= hold.from)?
             }
             false => all.find(|it| *it >= hold.from)?,
         };
@@ -144,8 +148,8 @@ impl Judge<'_> {
         })
     }
 
-    /// Whether a write of this hold is excused. A holder that has waited for one, and has stopped, cannot recall it.
-    pub(super) fn is_write_excused(&self, hold: &Hold, by: Moment) -> bool {
+    /// The excuse for a write of this hold. A holder that has waited for one, and has stopped, cannot recall it.
+    pub(super) fn write_excuse(&self, hold: &Hold, by: Moment) -> Option<Evidence> {
         let end = self.end(hold);
         let is_in_flight =
             |it: &Applied| delays_data(it) && it.from.time < end.time && end.time <= it.until;
@@ -153,11 +157,12 @@ impl Judge<'_> {
         let could_know = self.traits.has_fixed_lease
             && self.has_renewed(hold, by)
             && !self.was_stalled(hold, by);
-        self.is_excused(hold, by) && !could_know
-            || end <= by && self.stalls(hold, by).any(is_in_flight)
+        let in_flight = (end <= by && self.stalls(hold, by).any(is_in_flight))
+            .then(|| excused(Excuse::WriteInFlight, hold, by));
+        self.excuse(hold, by).filter(|_| !could_know).or(in_flight)
     }
 
-    fn has_renewed(&self, hold: &Hold, by: Moment) -> bool {
+    pub(super) fn has_renewed(&self, hold: &Hold, by: Moment) -> bool {
         let mut events = self.record.events.iter().zip(&self.record.event_moments);
         events.any(|(it, at)| {
             it.op == Op::Renew
@@ -165,9 +170,5 @@ impl Judge<'_> {
                 && hold.from.time < at.time
                 && *at <= by.min(self.end(hold))
         })
-    }
-
-    pub(super) fn end(&self, hold: &Hold) -> Moment {
-        hold.until.unwrap_or(self.record.moment())
     }
 }

@@ -1,0 +1,240 @@
+//! The named defects, and the evidence that a run gives for them.
+//!
+//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, and list it in
+//! `docs/reference/test.md`. A released name keeps its meaning.
+
+use std::fmt;
+
+use clap::ValueEnum;
+
+use crate::schedule::{Millis, name_of, worker_name};
+
+/// What a worker or a server did wrong. Reports list them in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(crate) enum Defect {
+    AssumedGrant,
+    ErrorAsGrant,
+    EarlyTakeover,
+    ShortLease,
+    LateGrant,
+    LateRenewal,
+    RefusedRenewal,
+    FailedRenewal,
+    HungRenewal,
+    MissedRenewal,
+    UncheckedRenewal,
+    UnwatchedSession,
+    UnwatchedKey,
+    WallClock,
+    UncheckedRelease,
+    EarlyRelease,
+    FailedRelease,
+    LeakedGrant,
+    UnclaimedGrant,
+    NoExpiry,
+    StalledWaiter,
+    AbandonedWork,
+    LostGrant,
+    UnretriedRelease,
+    NoRelease,
+}
+
+impl Defect {
+    /// What a worker does, without the subject, and the usual repair.
+    fn sentences(self) -> (&'static str, &'static str) {
+        match self {
+            Defect::AssumedGrant => (
+                "acts as holder without a grant from the server",
+                "Acquire with one atomic request, and hold only if its answer is a grant.",
+            ),
+            Defect::ErrorAsGrant => (
+                "acts as holder after its acquisition has failed",
+                "Treat an error as a refusal: try again, or pass the error to the caller.",
+            ),
+            Defect::EarlyTakeover => (
+                "takes the lock from a holder whose lease has not ended",
+                "Acquire with one conditional write, and take over only after a whole lease without a renewal.",
+            ),
+            Defect::ShortLease => (
+                "gets a shorter lease than it was told to use",
+                "Check the unit of the lease, and round it up.",
+            ),
+            Defect::LateGrant => (
+                "accepts a grant whose lease has already ended",
+                "Count the lease from when the request was sent, and reject a grant that arrives after its end.",
+            ),
+            Defect::LateRenewal => (
+                "accepts a renewal whose lease has already ended",
+                "Count the lease from when the renewal was sent, and reject an answer that arrives after its end.",
+            ),
+            Defect::RefusedRenewal => (
+                "goes on after the server has answered that its lock is gone",
+                "Check the answer to each renewal, and tell the holder to stop at the first refusal.",
+            ),
+            Defect::FailedRenewal => (
+                "goes on past its lease after a renewal has failed",
+                "After an error, retry only while the lease lasts, and tell the holder to stop before it ends.",
+            ),
+            Defect::HungRenewal => (
+                "goes on past its lease while a renewal has no answer",
+                "Stop the holder with a timer of its own, less than a lease after the last successful renewal was sent.",
+            ),
+            Defect::MissedRenewal => (
+                "goes on past a lease that it has not renewed in time",
+                "Renew well before the lease ends, and stop the holder if no renewal has extended it.",
+            ),
+            Defect::UncheckedRenewal => (
+                "renews a lock that it no longer owns",
+                "Compare a unique owner value and extend the lease in one atomic request, which never creates the key.",
+            ),
+            Defect::UnwatchedSession => (
+                "goes on after its lock has ended with its connection",
+                "Check the lock's own connection several times in each lease, and stop the holder when it breaks.",
+            ),
+            Defect::UnwatchedKey => (
+                "does not notice within a lease that its key is gone",
+                "Watch the key itself, or check its owner with each renewal. A live session does not prove that it exists.",
+            ),
+            Defect::WallClock => (
+                "relies on a wall clock, which can be wrong or jump",
+                "Measure leases with a monotonic clock, and never compare the times of two machines.",
+            ),
+            Defect::UncheckedRelease => (
+                "releases a grant without checking that it is its own",
+                "Compare the owner and release in one atomic request, with a new owner value for each acquisition.",
+            ),
+            Defect::EarlyRelease => (
+                "releases the lock before its work has ended",
+                "Stop the work, wait for its writes, and only then release.",
+            ),
+            Defect::FailedRelease => (
+                "sends a release that changes nothing on the server",
+                "Release with the grant's current owner, version and connection, and check the answer.",
+            ),
+            Defect::LeakedGrant => (
+                "keeps its grant alive after it has stopped holding",
+                "Stop renewing before the release. If the lock belongs to a session, retry the release or close the session.",
+            ),
+            Defect::UnclaimedGrant => (
+                "keeps alive a grant that its caller never got",
+                "When an acquisition fails or is cancelled, release what it may have taken, and do not renew it.",
+            ),
+            Defect::NoExpiry => (
+                "leaves behind a grant that does not end with its lease",
+                "Set an expiry of one lease in each request that takes or renews the lock, and let no waiter extend it.",
+            ),
+            Defect::StalledWaiter => (
+                "does not take a lock that has become free",
+                "Check the lock again after subscribing or reconnecting, and at least once in each lease.",
+            ),
+            Defect::AbandonedWork => (
+                "abandons its work without a fault",
+                "Start the deadline and the renewals anew for each grant, from the request that got it.",
+            ),
+            Defect::LostGrant => (
+                "relies on state that the server has lost",
+                "Keep the lock on a majority of durable servers, or let the store refuse a stale write.",
+            ),
+            Defect::UnretriedRelease => (
+                "does not retry a release after a transient error",
+                "Retry the release, so that the next holder need not wait for the lease to end.",
+            ),
+            Defect::NoRelease => (
+                "sends no release",
+                "Release the lock, unless the next holder is meant to wait for the lease to end.",
+            ),
+        }
+    }
+
+    pub(crate) fn summary(self) -> String {
+        format!("a worker {}", self.sentences().0)
+    }
+
+    pub(crate) fn repair(self) -> &'static str {
+        self.sentences().1
+    }
+
+    /// Whether a correct lock may have it. It only delays the next holder by a lease.
+    pub(crate) fn is_note(self) -> bool {
+        matches!(self, Defect::UnretriedRelease | Defect::NoRelease)
+    }
+
+    /// Whether a worker that relies on a wrong clock would seem to have it.
+    pub(crate) fn can_follow_from_clock(self) -> bool {
+        use Defect::{
+            AbandonedWork, AssumedGrant, EarlyTakeover, MissedRenewal, NoExpiry, ShortLease,
+            StalledWaiter,
+        };
+        matches!(
+            self,
+            AssumedGrant
+                | EarlyTakeover
+                | ShortLease
+                | MissedRenewal
+                | NoExpiry
+                | StalledWaiter
+                | AbandonedWork
+        )
+    }
+}
+
+impl fmt::Display for Defect {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(&name_of(self))
+    }
+}
+
+/// Why a holder could not know that it had lost the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
+pub(crate) enum Excuse {
+    Stalled,
+    FixedLease,
+    Disconnected,
+    WriteInFlight,
+}
+
+impl Excuse {
+    fn predicate(self) -> &'static str {
+        match self {
+            Excuse::Stalled => "is stalled across the end of its lease",
+            Excuse::FixedLease => "never renews, and its work outlasts its lease",
+            Excuse::Disconnected => "loses its session without warning, and stops within a lease",
+            Excuse::WriteInFlight => "has stopped, but cannot recall its write",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Reason {
+    Defect(Defect),
+    Excuse(Excuse),
+}
+
+/// A reason for a violation, and the place in the run that shows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Evidence {
+    pub(crate) reason: Reason,
+    pub(crate) worker: usize,
+    pub(crate) time: Millis,
+    /// The number of steps up to it.
+    pub(crate) steps: usize,
+}
+
+impl Evidence {
+    pub(crate) fn defect(&self) -> Option<Defect> {
+        match self.reason {
+            Reason::Defect(defect) => Some(defect),
+            Reason::Excuse(_) => None,
+        }
+    }
+}
+
+impl fmt::Display for Evidence {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let predicate = match self.reason {
+            Reason::Defect(defect) => defect.sentences().0,
+            Reason::Excuse(excuse) => excuse.predicate(),
+        };
+        write!(out, "{} {predicate}", worker_name(self.worker))
+    }
+}

@@ -1,0 +1,136 @@
+//! The first lines of the report for people.
+
+use super::rules::Standing;
+use super::wording::{joined, paragraph, wrapped};
+use super::{Report, Status, Verdict};
+use crate::defect::Defect;
+use crate::property::{Cause, Property};
+
+/// A further sentence for the first line, unless there are no defects.
+fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
+    match joined(defects, ", ").as_str() {
+        "" => String::new(),
+        names => format!(" {label}: {names}."),
+    }
+}
+
+impl Report {
+    /// The first line has all names, so it is never wrapped.
+    pub(super) fn conclusion(&self) -> String {
+        let rules = self.rules();
+        let stopped = if self.findings.was_stopped {
+            " The search was stopped early."
+        } else {
+            ""
+        };
+        let uncontested = match self.findings.gave_up.len() {
+            count if count > 0 && count == self.schedules() && self.status() == Status::Passed => {
+                " This is no evidence, because the rival gave up."
+            }
+            _ => "",
+        };
+        format!(
+            "{}{}{}{uncontested}{stopped}\n{}",
+            self.outcome(),
+            labelled("Accepted", rules.defects_with(Standing::Accepted)),
+            labelled("Notes", rules.defects_with(Standing::Note)),
+            if self.options.expect.is_some() {
+                self.differences()
+            } else {
+                self.advice()
+            }
+        )
+    }
+
+    fn outcome(&self) -> String {
+        let (rules, findings) = (self.rules(), &self.findings);
+        let mut classes = findings.examples.keys();
+        let loses_data = classes.any(|it| it.property.is_effect() && it.cause == Cause::Lease);
+        match (self.status(), &self.options.expect) {
+            (Status::Passed, None) if findings.examples.is_empty() => {
+                "Passed: nothing was found.".to_owned()
+            }
+            (Status::Passed, None) if loses_data => {
+                let reason = match findings.traits.has_tokens {
+                    true => "despite the tokens; test a fence without that option",
+                    false => "without a fence",
+                };
+                format!("Passed, with --accept lease. The data is not safe {reason}.")
+            }
+            (Status::Passed, None) if rules.defects_with(Standing::Accepted).is_empty() => {
+                "Passed: nothing was found but notes.".to_owned()
+            }
+            (Status::Passed, None) => "Passed, with --accept.".to_owned(),
+            (Status::Passed, Some(file)) => format!(
+                "Passed: the findings are those of {}.{}",
+                file.display(),
+                labelled("Expected", rules.defects_with(Standing::Expected))
+            ),
+            (Status::Unknown, _) => {
+                let reason = Property::all()
+                    .find_map(|it| self.doubt(it))
+                    .filter(|_| !findings.was_stopped);
+                format!(
+                    "Unknown: {}.",
+                    reason.as_deref().unwrap_or("the test could not decide")
+                )
+            }
+            (Status::Failed, None) => format!("Failed: {}.", rules.failing_names().join(", ")),
+            (Status::Failed, Some(file)) => {
+                format!(
+                    "Failed: the findings differ from {}.{}",
+                    file.display(),
+                    self.changed_defects()
+                )
+            }
+        }
+    }
+
+    pub(super) fn changed_defects(&self) -> String {
+        labelled("New", self.rules().new_defects()) + &labelled("Gone", self.gone_defects())
+    }
+
+    /// What is new and what is gone, by property.
+    fn differences(&self) -> String {
+        let new = Property::all().filter_map(|it| {
+            Some(format!(
+                "  New:  {} with {}",
+                it.name(),
+                self.unexpected(it)?
+            ))
+        });
+        let gone = self.expectations.properties.keys().filter_map(|&it| {
+            let what = match self.verdict(it) {
+                Verdict::NotAsked(reason) => format!("is not asked, because {reason}"),
+                _ => format!(
+                    "with {}",
+                    self.missing(it).filter(|_| self.doubt(it).is_none())?
+                ),
+            };
+            Some(format!("  Gone: {} {what}", it.name()))
+        });
+        new.chain(gone).map(|it| wrapped(&it, 8)).collect()
+    }
+
+    fn advice(&self) -> String {
+        let rules = self.rules();
+        let mut failures = rules.examples(|it| rules.decides(it));
+        let count = failures.len();
+        failures.retain(|it| it.violation.cause == Cause::Lease);
+        let mut names: Vec<_> = failures
+            .iter()
+            .map(|it| it.violation.property.name())
+            .collect();
+        names.dedup();
+        match failures.len() {
+            0 => String::new(),
+            all if all == count => paragraph(
+                "Every lease suffers this. Add a fence at the data, or use --accept lease to judge only the library.",
+            ),
+            _ => paragraph(&format!(
+                "Every lease suffers {}. Use --accept lease to judge only the library.",
+                names.join(" and ")
+            )),
+        }
+    }
+}

@@ -1,0 +1,73 @@
+//! Groups the findings by defect.
+
+use std::collections::BTreeSet;
+
+use super::Report;
+use super::rules::Standing;
+use crate::defect::Defect;
+use crate::findings::Example;
+
+/// All that was found of one defect.
+pub(super) struct Found<'a> {
+    pub(super) defect: Defect,
+    pub(super) standing: Standing,
+    /// The properties that it violates.
+    pub(super) properties: Vec<&'static str>,
+    /// The kinds of fault that show it, the simplest first.
+    pub(super) kinds: Vec<String>,
+    /// Its violations in the schedule that shows it best. Never empty.
+    pub(super) shown: Vec<&'a Example>,
+}
+
+impl Report {
+    pub(super) fn defects(&self) -> Vec<Found<'_>> {
+        let rules = self.rules();
+        let found = |defect| {
+            let mut examples = rules.examples(|it| it.defects.contains(&defect));
+            let mut properties: Vec<_> = examples
+                .iter()
+                .map(|it| it.violation.property.name())
+                .collect();
+            properties.dedup();
+            // The best example fails, and has no other defect.
+            examples.sort_by_cached_key(|it| {
+                (
+                    !rules.fails(it),
+                    it.violation.evidence.len(),
+                    it.schedule.complexity(),
+                    it.steps.len(),
+                )
+            });
+            let mut seen = BTreeSet::new();
+            let kinds = examples.iter().map(|it| it.schedule.kinds());
+            let kinds = kinds.filter(|it| seen.insert(it.clone())).collect();
+            let schedule = &examples[0].schedule;
+            examples.retain(|it| it.schedule == *schedule);
+            Found {
+                defect,
+                standing: rules.standing(defect),
+                properties,
+                kinds,
+                shown: examples,
+            }
+        };
+        rules.defects().into_iter().map(found).collect()
+    }
+
+    /// The defects that the expectations file lists, and that a complete search has not found.
+    pub(super) fn gone_defects(&self) -> BTreeSet<Defect> {
+        let findings = &self.findings;
+        let is_complete = !findings.was_stopped && findings.cut_short.is_empty();
+        let listed = self.expectations.defects.as_ref().filter(|_| is_complete);
+        let mut gone = listed
+            .map(|it| &it.0 - &self.rules().defects())
+            .unwrap_or_default();
+        gone.retain(|defect| {
+            !findings
+                .unconfirmed
+                .keys()
+                .any(|it| it.defects.contains(defect))
+        });
+        gone
+    }
+}

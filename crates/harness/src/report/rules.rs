@@ -1,0 +1,173 @@
+//! Decides which findings fail the test, given what is accepted and expected.
+
+use std::collections::BTreeSet;
+
+use fencepost_audit::Property as Audited;
+
+use crate::defect::Defect;
+use crate::expectations::{Expectations, Expected};
+use crate::findings::{Class, Example, Findings};
+use crate::options::Options;
+use crate::property::{Cause, Property};
+
+/// What a defect that was found means for the test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Standing {
+    Failed,
+    Accepted,
+    Expected,
+    Note,
+}
+
+impl Standing {
+    pub(super) fn name(self) -> &'static str {
+        match self {
+            Standing::Failed => "failed",
+            Standing::Accepted => "accepted",
+            Standing::Expected => "expected",
+            Standing::Note => "note",
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct Rules<'a> {
+    pub(crate) options: &'a Options,
+    pub(crate) expectations: &'a Expectations,
+    pub(crate) findings: &'a Findings,
+}
+
+impl<'a> Rules<'a> {
+    /// The wanted examples by property and cause, the simplest first.
+    pub(super) fn examples(self, is_wanted: impl Fn(&Class) -> bool) -> Vec<&'a Example> {
+        let classes = self.findings.examples.iter().filter(|it| is_wanted(it.0));
+        let mut examples: Vec<_> = classes.flat_map(|it| it.1.values()).collect();
+        examples.sort_by_key(|it| {
+            (
+                it.violation.property,
+                it.violation.cause,
+                it.schedule.complexity(),
+            )
+        });
+        examples
+    }
+
+    /// Whether it fails a test that does not expect it.
+    pub(super) fn decides(self, class: &Class) -> bool {
+        let (options, traits, property) = (self.options, &self.findings.traits, class.property);
+        let is_old = options.expects_format_1();
+        match (property, class.cause) {
+            (_, Cause::Lease) => property.is_effect() && !options.accepts_lease(),
+            _ if !class.defects.is_empty() && self.unaccepted(class).next().is_none() => false,
+            // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
+            (Property::Audited(Audited::HoldAfterExpiry), _) => {
+                !traits.has_tokens || traits.writers.is_empty()
+            }
+            // Such a file lists only what failed a test in its time.
+            (Property::Audited(Audited::UnlockedWrite), _) if is_old => false,
+            (_, Cause::Server) if is_old && options.nodes == 1 => property.is_effect(),
+            _ => property.first_format() <= options.expectations_format,
+        }
+    }
+
+    fn unaccepted(self, class: &Class) -> impl Iterator<Item = Defect> {
+        let defects = class.defects.iter().copied();
+        defects.filter(move |it| !it.is_note() && !self.options.accepts(*it))
+    }
+
+    pub(super) fn defects(self) -> BTreeSet<Defect> {
+        self.findings
+            .examples
+            .keys()
+            .flat_map(|it| it.defects.clone())
+            .collect()
+    }
+
+    /// The defects that fail a test that does not expect them.
+    pub(super) fn deciding_defects(self) -> BTreeSet<Defect> {
+        let classes = self.findings.examples.keys().filter(|it| self.decides(it));
+        classes.flat_map(|it| self.unaccepted(it)).collect()
+    }
+
+    /// Those that the expectations file lacks, if it lists defects.
+    pub(super) fn new_defects(self) -> BTreeSet<Defect> {
+        let listed = self.expectations.defects.as_ref();
+        listed
+            .map(|it| &self.deciding_defects() - &it.0)
+            .unwrap_or_default()
+    }
+
+    pub(super) fn fails(self, example: &Example) -> bool {
+        let class = example.violation.class();
+        let listed = self.expectations.defects.as_ref();
+        let is_listed =
+            listed.map(|it| self.unaccepted(&class).all(|defect| it.0.contains(&defect)));
+        match self
+            .expectations
+            .properties
+            .get(&class.property)
+            .map(|it| &it.0)
+        {
+            _ if is_listed == Some(false) && self.decides(&class) => true,
+            Some(Expected::NotFound) => true,
+            Some(Expected::Violated) => false,
+            Some(Expected::ViolatedBy(kinds)) => !kinds.contains(&example.schedule.kinds()),
+            None => self.decides(&class) && (is_listed.is_none() || class.defects.is_empty()),
+        }
+    }
+
+    /// The defects because of which an example fails: the new ones, or else those that are not accepted, or else all.
+    fn failing_defects(self, example: &Example) -> BTreeSet<Defect> {
+        let class = example.violation.class();
+        let unaccepted: BTreeSet<_> = self.unaccepted(&class).collect();
+        let choices = [&unaccepted & &self.new_defects(), unaccepted, class.defects];
+        let first = choices.into_iter().find(|it| !it.is_empty());
+        first.filter(|_| self.fails(example)).unwrap_or_default()
+    }
+
+    pub(super) fn standing(self, defect: Defect) -> Standing {
+        let examples = self.examples(|it| it.defects.contains(&defect));
+        if examples
+            .iter()
+            .any(|it| self.failing_defects(it).contains(&defect))
+        {
+            Standing::Failed
+        } else if self.options.accepts(defect) {
+            Standing::Accepted
+        } else if self.deciding_defects().contains(&defect) {
+            Standing::Expected
+        } else {
+            Standing::Note
+        }
+    }
+
+    pub(super) fn defects_with(self, standing: Standing) -> Vec<Defect> {
+        self.defects()
+            .into_iter()
+            .filter(|it| self.standing(*it) == standing)
+            .collect()
+    }
+
+    /// The failing examples that fit no defect.
+    pub(super) fn unnamed_failures(self) -> Vec<&'a Example> {
+        let mut examples = self.examples(|it| it.defects.is_empty());
+        examples.retain(|it| self.fails(it));
+        examples
+    }
+
+    /// The defects that fail the test, and then the properties whose failures fit no defect.
+    pub(crate) fn failing_names(self) -> Vec<String> {
+        let mut names = Vec::from_iter(
+            self.defects_with(Standing::Failed)
+                .iter()
+                .map(Defect::to_string),
+        );
+        names.extend(
+            self.unnamed_failures()
+                .iter()
+                .map(|it| it.violation.property.name().to_owned()),
+        );
+        names.dedup();
+        names
+    }
+}

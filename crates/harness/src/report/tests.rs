@@ -1,0 +1,188 @@
+//! Reports of written findings.
+
+use clap::{Parser, ValueEnum};
+
+use super::*;
+use crate::defect::{Defect, Evidence, Reason};
+use crate::findings::Violation;
+use crate::property::Cause;
+use crate::schedule::named;
+
+#[derive(Parser)]
+struct Arguments {
+    #[command(flatten)]
+    options: Options,
+}
+
+/// An overlap: the kind of its fault, and its defects.
+fn example(text: &str) -> Example {
+    let mut words = text.split(' ');
+    let evidence = |name| Evidence {
+        reason: Reason::Defect(named(name, "").unwrap()),
+        worker: 0,
+        time: 0,
+        steps: 0,
+    };
+    Example {
+        schedule: format!("long,short/A:1:{}", words.next().unwrap())
+            .parse()
+            .unwrap(),
+        violation: Violation {
+            property: fencepost_audit::Property::BeliefOverlap.into(),
+            cause: Cause::Library,
+            evidence: words.map(evidence).collect(),
+            message: String::new(),
+            steps: 0,
+        },
+        steps: Vec::new(),
+    }
+}
+
+fn report(options: &str, examples: &[&str]) -> Report {
+    let mut findings = Findings {
+        schedules: [1, 9, 0],
+        ..Findings::default()
+    };
+    for example in examples.iter().copied().map(example) {
+        let known = findings
+            .examples
+            .entry(example.violation.class())
+            .or_default();
+        known.insert(example.schedule.kinds(), example);
+    }
+    let Arguments { options } =
+        Arguments::parse_from(format!("test {options} -- worker").split_whitespace());
+    Report {
+        options,
+        findings,
+        expectations: Expectations::default(),
+    }
+}
+
+fn expecting(file: &str, examples: &[&str]) -> Report {
+    let mut report = report("--expect e.toml", examples);
+    (report.options.expectations_format, report.expectations) =
+        crate::expectations::parse(file).unwrap();
+    report
+}
+
+#[test]
+fn a_finding_is_accepted_only_with_all_of_its_defects() {
+    let both = "delay hung-renewal refused-renewal";
+    for (accept, examples, line) in [
+        (
+            "lease",
+            &[both][..],
+            "Failed: refused-renewal, hung-renewal.",
+        ),
+        (
+            "hung-renewal",
+            &[both],
+            "Failed: refused-renewal. Accepted: hung-renewal.",
+        ),
+        (
+            "hung-renewal,refused-renewal",
+            &[both],
+            "Passed, with --accept. Accepted: refused-renewal, hung-renewal.",
+        ),
+        (
+            "hung-renewal",
+            &["delay hung-renewal", "delay"],
+            "Failed: belief-overlap. Accepted: hung-renewal.",
+        ),
+    ] {
+        assert_eq!(
+            report(&format!("--accept {accept}"), examples)
+                .conclusion()
+                .trim(),
+            line
+        );
+    }
+}
+
+#[test]
+fn a_finding_with_fewer_faults_hides_no_other_defect() {
+    let explains = |a, b| {
+        example(a)
+            .violation
+            .class()
+            .explains(&example(b).violation.class())
+    };
+    assert!(explains(
+        "pause late-grant hung-renewal",
+        "pause late-grant"
+    ));
+    assert!(!explains(
+        "pause late-grant",
+        "pause late-grant hung-renewal"
+    ));
+    assert!(!explains("pause late-grant", "pause"));
+}
+
+#[test]
+fn expectations_show_what_is_new_and_what_is_gone() {
+    let known = ["delay hung-renewal"];
+    let saved = report("", &known).expectations().unwrap();
+    assert_eq!(expecting(&saved, &known).status(), Status::Passed);
+    assert_eq!(
+        expecting(&saved, &["reset failed-renewal"]).conclusion(),
+        "Failed: the findings differ from e.toml. New: failed-renewal. Gone: hung-renewal.\n  \
+         New:  belief-overlap with reset (failed-renewal)\n  Gone: belief-overlap with delay\n"
+    );
+    let same_symptom = ["delay hung-renewal", "delay refused-renewal"];
+    assert_eq!(expecting(&saved, &same_symptom).status(), Status::Failed);
+    let released = "format = 2\nbelief-overlap = ['delay']";
+    assert_eq!(expecting(released, &same_symptom).status(), Status::Passed);
+}
+
+#[test]
+fn a_listed_defect_needs_no_line_for_its_properties() {
+    let file = "format = 3\ndefects = ['hung-renewal']";
+    assert_eq!(
+        expecting(file, &["slow hung-renewal"]).status(),
+        Status::Passed
+    );
+    assert_eq!(
+        expecting(file, &["slow hung-renewal", "slow"]).status(),
+        Status::Failed
+    );
+    let mut nothing = expecting(file, &[]);
+    assert_eq!(nothing.status(), Status::Failed);
+    nothing.findings.was_stopped = true;
+    assert_eq!(nothing.status(), Status::Unknown);
+}
+
+#[test]
+fn faults_that_need_the_worker_are_reported_as_untested() {
+    let text = report("", &[]).text();
+    assert!(
+        text.starts_with("Passed") && text.contains("cancel, shutdown."),
+        "{text}"
+    );
+    assert_eq!(report("--kinds cancel", &[]).status(), Status::Unknown);
+}
+
+#[test]
+fn a_schedule_in_which_the_rival_gave_up_is_not_counted() {
+    let mut report = report("", &[]);
+    report
+        .findings
+        .gave_up
+        .push((1, example("restart").schedule));
+    assert!(report.text().contains("Not found in 9 schedules"));
+    assert!(
+        report
+            .warnings()
+            .concat()
+            .contains("no evidence for a pass (1 of 10)")
+    );
+}
+
+#[test]
+fn the_manual_lists_every_defect() {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/test.md");
+    let manual = std::fs::read_to_string(path).unwrap();
+    for defect in Defect::value_variants() {
+        assert!(manual.contains(&format!("`{defect}`")), "{defect}");
+    }
+}

@@ -1,0 +1,151 @@
+//! What becomes of a grant that nobody uses: a release that does not work, and a leak.
+
+use super::{Judge, Violation, defect};
+use crate::defect::{Defect, Evidence};
+use crate::findings::Action;
+use crate::property::Property;
+use crate::schedule::{Kind, worker_name};
+use crate::simulation::record::{End, Grant, Hold, Moment};
+
+/// Requests that a client may send at the end of a hold, and that release nothing.
+const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
+
+impl Judge<'_> {
+    pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {
+        let evidence = self.release_defect(hold)?;
+        let (at, outcome) = match self.record.end_of_grant(hold) {
+            Some((at, _)) => (at, "until its lease ends"),
+            None => (self.record.moment(), "to the end of the run"),
+        };
+        let name = worker_name(hold.worker);
+        let message = format!("{name} has finished, but the lock stays taken {outcome}");
+        Some(Violation::of_library(
+            Property::UnreleasedLock,
+            [evidence],
+            message,
+            at,
+        ))
+    }
+
+    /// Any change on the server counts as a release, since one may leave a marker or keep a minimum holding time.
+    fn release_defect(&self, hold: &Hold) -> Option<Evidence> {
+        let (record, worker) = (self.record, hold.worker);
+        let dropped = hold.until.filter(|_| self.should_release(hold))?;
+        let expiry = record.grants[hold.grant?].end;
+        let end = match expiry {
+            Some((at, End::Expired)) if dropped.time < at.time => at,
+            None if self.long_since(dropped).is_some() => record.moment(),
+            _ => return None,
+        };
+        let mut changes = record.changes.iter().filter(|it| it.worker == worker);
+        if changes.any(|it| dropped.time <= it.at.time && hold.from < it.at && it.at <= end) {
+            return None;
+        }
+        let request = self
+            .contacts(worker, dropped, end)
+            .rfind(|it| self.may_be_release(hold, *it));
+        let faults: Vec<_> = self
+            .faults_of(worker)
+            .filter(|it| it.from <= end && it.fault.kind != Kind::Shutdown)
+            .collect();
+        let (name, at) = match (&faults[..], request) {
+            ([], Some(request)) => (Defect::FailedRelease, request),
+            ([only], Some(request))
+                if only.fault.kind == Kind::ErrorReply
+                    && self.contacts(worker, only.from, end).next() == Some(request) =>
+            {
+                (Defect::UnretriedRelease, request)
+            }
+            ([], None) => (Defect::NoRelease, dropped),
+            _ => return None,
+        };
+        // A grant that never ends is more than a note.
+        (!name.is_note() || expiry.is_some()).then(|| defect(name, worker, at))
+    }
+
+    /// A holder may skip the release of a lease that is about to end. Before its last round, its next acquisition would
+    /// look like a release.
+    fn should_release(&self, hold: &Hold) -> bool {
+        let (record, end) = (self.record, self.end(hold));
+        let is_last = record.holds_of(hold.worker).all(|it| it.from <= hold.from)
+            && !record.has_round_left(hold.worker, self.options.rounds());
+        let is_shut_down = record.fault_count(hold.worker, Kind::Shutdown) > 0;
+        let length = end.time - hold.from.time;
+        let is_fresh = length < self.options.lease / 2
+            || self.traits.renews && (is_shut_down || length >= self.work_of(hold.worker));
+        is_fresh && is_last && record.workers[hold.worker].exit.is_none_or(|it| it.0 > end)
+    }
+
+    /// Whether a contact after a hold is a request, and no periodic one.
+    fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
+        let (pattern, dropped) = (self.pattern(contact), self.end(hold));
+        let command = pattern.split(' ').nth(1).unwrap_or_default().to_lowercase();
+        let mut others = self.contacts(hold.worker, Moment::default(), dropped);
+        self.step(contact).action != Action::Notice
+            && !HOUSEKEEPING.contains(&command.as_str())
+            && (contact.time == dropped.time
+                || contact.time <= dropped.time + self.options.lease / 4
+                    && others.all(|it| self.pattern(it) != pattern))
+    }
+
+    /// The grant that is left at the end, if it has long had neither a holder nor a fault, with that number of leases.
+    pub(super) fn unused_grant(&self) -> Option<(&Grant, u64)> {
+        let grant = self.record.grants.iter().find(|it| it.end.is_none())?;
+        let drops = self.record.holds_of(grant.worker).map(|it| self.end(it));
+        let faults = self
+            .faults_of(grant.worker)
+            .filter(|it| it.fault.kind != Kind::Isolate);
+        let ends = drops.chain(faults.map(|it| self.moment_at(it.until)));
+        Some((grant, self.long_since(ends.fold(grant.from, Moment::max))?))
+    }
+
+    /// Whether its worker still has its session, or has written its key in the last lease and a half.
+    fn is_kept_alive(&self, grant: &Grant) -> bool {
+        let (record, conduct) = (self.record, &self.record.workers[grant.worker]);
+        let is_renewed = record.changes.iter().any(|it| {
+            it.worker == grant.worker
+                && it.is_of_lock
+                && it.at.time + self.options.lease * 3 / 2 > record.now
+        });
+        conduct.exit.is_none()
+            && !self.is_isolated(grant.worker)
+            && (conduct.has_session_key || is_renewed)
+    }
+
+    pub(super) fn leaked_lock(&self) -> Option<Violation> {
+        let (grant, leases) = self.unused_grant().filter(|it| self.is_kept_alive(it.0))?;
+        let name = worker_name(grant.worker);
+        let message = format!("{name} has kept the lock for {leases} leases without holding");
+        let evidence = self.defect_of_unused(grant);
+        Some(Violation::of_library(
+            Property::LeakedLock,
+            evidence,
+            message,
+            self.record.moment(),
+        ))
+    }
+
+    /// Why a grant is left at the end.
+    pub(super) fn defect_of_unused(&self, grant: &Grant) -> Option<Evidence> {
+        let (record, worker) = (self.record, grant.worker);
+        let hold = record
+            .holds_of(worker)
+            .rfind(|it| self.end(it) > grant.from);
+        let at = hold.map_or(grant.from, |it| self.end(it));
+        if let Some(evidence) = hold.and_then(|it| self.release_defect(it)) {
+            return Some(evidence);
+        }
+        let is_marked = record
+            .changes
+            .iter()
+            .any(|it| it.worker == worker && it.at > at);
+        let name = match (self.is_kept_alive(grant), hold) {
+            (true, Some(_)) => Defect::LeakedGrant,
+            (true, None) => Defect::UnclaimedGrant,
+            // The key may say that the lock is free.
+            (false, Some(_)) if is_marked => return None,
+            (false, _) => Defect::NoExpiry,
+        };
+        Some(defect(name, worker, at))
+    }
+}

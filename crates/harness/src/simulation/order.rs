@@ -1,0 +1,110 @@
+//! The order of the schedules, which makes a search useful even if it is stopped early.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use super::node::STORE;
+use super::record::FaultPoint;
+use super::trial::Trial;
+use crate::schedule::Kind;
+
+/// Schedules run in this order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Priority {
+    NoFault,
+    /// For each workload, one fault of each kind.
+    FirstOfKind,
+    /// The same faults, ending at an event.
+    FirstEndingEarly,
+    Yield,
+    Other,
+    /// A fault at a request that precedes the acquisition.
+    Setup,
+}
+
+/// Adds its priority to each fault that can extend one run.
+pub(super) fn prioritised(
+    faults: &[(FaultPoint, Kind)],
+    setup_requests: usize,
+) -> impl Iterator<Item = (FaultPoint, Kind, Priority)> {
+    let is_setup = move |it: &FaultPoint| (1..=setup_requests).contains(&(it.request as usize));
+    // The best place is a holder's first renewal, then its write, then the acquisition.
+    let rank = move |it: &FaultPoint| {
+        let (is_store, request) = (it.node == STORE, i64::from(it.request));
+        (
+            !it.is_of_holder,
+            is_setup(it),
+            it.worker,
+            is_store,
+            if is_store { -request } else { request },
+        )
+    };
+    faults.iter().map(move |&(point, kind)| {
+        let mut same_kind = faults.iter().filter(|it| it.1 == kind);
+        let priority = if same_kind.all(|it| rank(&point) <= rank(&it.0)) {
+            Priority::FirstOfKind
+        } else if is_setup(&point) {
+            Priority::Setup
+        } else {
+            Priority::Other
+        };
+        (point, kind, priority)
+    })
+}
+
+#[derive(Default)]
+pub(super) struct Queue(BTreeMap<Priority, VecDeque<Trial>>);
+
+impl Queue {
+    pub(super) fn len(&self) -> usize {
+        self.0.values().map(VecDeque::len).sum()
+    }
+
+    pub(super) fn extend(&mut self, trials: impl IntoIterator<Item = Trial>) {
+        for trial in trials {
+            self.0.entry(trial.priority).or_default().push_back(trial);
+        }
+    }
+
+    /// Puts it before the others of its priority.
+    pub(super) fn push_front(&mut self, trial: Trial) {
+        self.0.entry(trial.priority).or_default().push_front(trial);
+    }
+
+    /// Removes up to `most` trials of the first priority that has any.
+    pub(super) fn take(&mut self, most: usize) -> Vec<Trial> {
+        let first = self.0.values_mut().find(|it| !it.is_empty());
+        first.map_or_else(Vec::new, |it| it.drain(..most.min(it.len())).collect())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Priority::{FirstOfKind, Other, Setup};
+    use super::*;
+
+    #[test]
+    fn each_kind_strikes_a_holder_first_and_the_setup_last() {
+        let point = |request, node, is_of_holder| FaultPoint {
+            request,
+            node,
+            is_of_holder,
+            ..FaultPoint::start(0)
+        };
+        let [ping, take] = [1, 2].map(|it| point(it, 1, false));
+        let [read, write] = [3, 6].map(|it| point(it, STORE, true));
+        let [renew, renew_again] = [4, 5].map(|it| point(it, 1, true));
+        let priorities = |points: &[FaultPoint]| {
+            let faults: Vec<_> = points.iter().map(|it| (*it, Kind::Pause)).collect();
+            prioritised(&faults, 1).map(|it| it.2).collect::<Vec<_>>()
+        };
+        assert_eq!(priorities(&[ping, take]), [Setup, FirstOfKind]);
+        assert_eq!(
+            priorities(&[take, read, write]),
+            [Other, Other, FirstOfKind]
+        );
+        assert_eq!(
+            priorities(&[renew, renew_again, write]),
+            [FirstOfKind, Other, Other]
+        );
+    }
+}
