@@ -19,7 +19,10 @@ fn main() {
     let compiler = build.debug(false).pic(true).get_compiler();
     let status = compiler
         .to_command()
-        .args(["bypass", "clock", "random", "sockets"].map(|it| format!("preload/{it}.c")))
+        .args(
+            ["bypass", "clock", "frequency", "random", "sockets"]
+                .map(|it| format!("preload/{it}.c")),
+        )
         // `dlopen` needs a tail call, whatever CFLAGS says.
         .args(["-O2", "-foptimize-sibling-calls", "-shared", "-o"])
         .arg(directory.join("clock.so"))

@@ -3,6 +3,7 @@
 //! No fixed wait is involved, so a loaded machine makes a run slower and does not change it.
 
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
@@ -91,6 +92,17 @@ impl Tree {
         None
     }
 
+    /// The listing of a process's threads can skip one when another ends meanwhile. Its timer would then be freed, and it
+    /// would sleep for ever. The directory has two links, and one for each thread.
+    fn is_complete(&self) -> bool {
+        let directories =
+            (self.processes.iter()).filter_map(|it| fs::metadata(format!("/proc/{it}/task")).ok());
+        directories
+            .map(|it| it.nlink().saturating_sub(2))
+            .sum::<u64>()
+            <= self.threads.len() as u64
+    }
+
     /// Whether no thread has run since the tree was read. One that was seen asleep could have been woken by another,
     /// before that one fell asleep too.
     fn has_not_run(&self) -> bool {
@@ -159,7 +171,7 @@ pub(super) fn wait(
         }
         let mut tree = Tree::read(root, files);
         let running = tree.running_thread(files);
-        let is_quiescent = running.is_none() && tree.has_not_run();
+        let is_quiescent = running.is_none() && tree.is_complete() && tree.has_not_run();
         if !drain()? && is_quiescent {
             files.retain(&tree.threads);
             return Ok(Some(tree));
@@ -175,5 +187,22 @@ pub(super) fn wait(
                 break;
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::{Command, Stdio};
+
+    use super::*;
+
+    #[test]
+    fn a_tree_that_lacks_a_thread_is_incomplete() {
+        let mut child = Command::new("cat").stdin(Stdio::piped()).spawn().unwrap();
+        let mut tree = Tree::of(Pid::from_raw(child.id().cast_signed()));
+        assert!(tree.is_complete());
+        tree.threads.pop();
+        assert!(!tree.is_complete());
+        child.wait().unwrap();
     }
 }
