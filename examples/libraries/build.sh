@@ -31,10 +31,10 @@ build_java() {
     javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$scratch/classes" "$source"/java/*.java
     jar cf "$jars/workers.jar" -C "$scratch/classes" .
     # An archive of classes is valid only while the jars keep their times.
-    touch -d "@$(stat -c %Y "$source"/java/*.{java,xml} | sort -n | tail -1)" "$jars"/*.jar
+    touch -d "@$(stat -L -c %Y "$source"/java/*.{java,xml} | sort -n | tail -1)" "$jars"/*.jar
     # Each schedule starts two JVMs, and each step waits for all their threads and timers.
     cat >"$jars.options" <<END
--XX:TieredStopAtLevel=1 -Xrs -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisableAttachMechanism
+-XX:TieredStopAtLevel=1 -Xrs -XX:+UseSerialGC -XX:-UsePerfData -XX:+DisableAttachMechanism -Djavax.net.ssl.trustStore=NONE
 -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:-BytecodeVerificationRemote
 -cp "$(printf '%s:' "$jars"/*.jar | sed 's/:$//')"
 END

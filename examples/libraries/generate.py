@@ -1,9 +1,10 @@
-"""Tests each library of libraries.toml, and rewrites the tables of docs/results/libraries.md.
+"""Tests libraries of libraries.toml, and rewrites results.json and the table of docs/results/libraries.md.
 
-The libraries and the reports go to target/libraries. A report that exists is reused, unless its library is named.
+It tests the libraries that are named, or else those without a result. They are installed in target/libraries.
 """
 
 import argparse
+import functools
 import json
 import re
 import shutil
@@ -12,13 +13,15 @@ import sys
 import tempfile
 import tomllib
 import venv
-from dataclasses import dataclass, field
+from collections import Counter
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 SOURCE = Path(__file__).resolve().parent
 ROOT = SOURCE.parent.parent
 STAGE = ROOT / "target" / "libraries"
 PAGE = ROOT / "docs" / "results" / "libraries.md"
+RESULTS = SOURCE / "results.json"
 MARKER = "<!-- examples/libraries/generate.py writes the rest of this page. -->\n"
 REGISTRIES = {".py": "PyPI", ".mjs": "npm", ".go": "Go", ".java": "Maven"}
 
@@ -29,17 +32,13 @@ class Library:
 
     name: str
     worker: str
-    signal: str
+    note: str
     options: list[str] = field(default_factory=list)
-    causes: dict[str, str] = field(default_factory=dict)
+    defects: list[str] = field(default_factory=list)
 
     @property
     def registry(self) -> str:
         return REGISTRIES[Path(self.worker).suffix]
-
-    @property
-    def report(self) -> Path:
-        return STAGE / f"{self.worker}.json"
 
     def version(self) -> str:
         file, pattern = {
@@ -52,21 +51,27 @@ class Library:
 
 
 @dataclass
-class Finding:
-    """The schedules that violate one property, for one cause."""
+class Result:
+    """An entry of results.json. `defects` has a schedule that shows each."""
 
-    name: str
-    cause: str
-    faults: list[str]
-    schedule: str
+    version: str
+    server: str
+    schedules: int
+    diverged: int
+    stopped: bool
+    defects: dict[str, str]
 
 
-def install() -> None:
-    """Copies the workers beside their libraries, where Node looks for them."""
-    shutil.copytree(SOURCE, STAGE, dirs_exist_ok=True)
-    venv.create(STAGE / "venv", symlinks=True, with_pip=True)
-    subprocess.run(["venv/bin/pip", "install", "--quiet", "-r", "requirements.txt"], cwd=STAGE, check=True)
-    subprocess.run(["npm", "install", "--silent", "--no-audit", "--no-fund"], cwd=STAGE, check=True)
+@functools.cache
+def install(target: str) -> None:
+    """Installs the libraries of a registry, or builds a target of build.sh."""
+    if target == "PyPI":
+        venv.create(STAGE / "venv", symlinks=True, with_pip=not (STAGE / "venv/bin/pip").exists())
+        run_quietly(["venv/bin/pip", "install", "--quiet", "-r", "requirements.txt"])
+    elif target == "npm":
+        run_quietly(["npm", "install", "--silent", "--no-audit", "--no-fund"])
+    else:
+        run_quietly(["bash", "build.sh", ".", target])
 
 
 def archive_classes(fencepost: str, library: Library) -> list[str]:
@@ -88,73 +93,47 @@ def run_quietly(command: list[str]) -> None:
 
 def prepare(fencepost: str, library: Library) -> list[str]:
     """Builds the worker, and returns the arguments that start it."""
-    if library.registry == "PyPI":
+    target = Path(library.worker).parent.name or library.registry
+    install(target)
+    if target == "PyPI":
         return ["--fork", "--", "venv/bin/python", library.worker]
-    if library.registry == "npm":
+    if target == "npm":
         return ["--", "node", library.worker]
-    target = Path(library.worker).parent.name
-    run_quietly(["bash", "build.sh", ".", target])
     return ["--", *(archive_classes(fencepost, library) if target == "java" else [f"bin/{target}"])]
 
 
-def test(fencepost: str, library: Library) -> None:
-    """Saves the library's report. Exit code 1 only means that something was found."""
+def test(fencepost: str, library: Library, limits: list[str]) -> Result:
+    """Also saves the whole report beside the installed worker."""
     print(f"testing {library.name}", file=sys.stderr)
-    command = [fencepost, "test", "--format", "json", *library.options, *prepare(fencepost, library)]
-    result = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
-    if result.returncode not in (0, 1):
-        sys.exit(f"{library.name}: fencepost test exited with {result.returncode}")
-    library.report.write_text(result.stdout)
+    options = ["--format", "json", "--accept", "lease", *limits, *library.options]
+    command = [fencepost, "test", *options, *prepare(fencepost, library)]
+    process = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
+    if process.returncode not in (0, 1, 3):
+        sys.exit(f"{library.name}: fencepost test exited with {process.returncode}")
+    (STAGE / f"{library.worker}.json").write_text(process.stdout)
+    report = json.loads(process.stdout)
+    defects = {it["name"]: it["schedule"] for it in report["defects"]}
+    # A failure that fits no defect goes by the name of its property.
+    for result in report["properties"]:
+        for finding in result["findings"]:
+            if finding["decides"] and not finding["defects"]:
+                defects.setdefault(result["name"], finding["schedule"])
+    counts = report["schedules"]
+    return Result(library.version(), report["server"], counts["run"], counts["diverged"], counts["stopped"], defects)
 
 
-def findings(library: Library) -> list[Finding]:
-    """The library's findings, each with the first schedule that the report gives."""
-    found: dict[tuple[str, str], Finding] = {}
-    for result in json.loads(library.report.read_text())["properties"]:
-        for example in result["findings"]:
-            name, cause = result["name"], example["cause"]
-            finding = found.setdefault((name, cause), Finding(name, cause, [], example["schedule"]))
-            finding.faults.append(example["faults"])
-    return list(found.values())
-
-
-def table(headings: list[str], rows: list[list[str]]) -> str:
-    lines = [f"| {' | '.join(row)} |\n" for row in [headings, *rows]]
-    return lines[0] + "|---" * len(headings) + "|\n" + "".join(lines[1:])
-
-
-def overview_row(library: Library) -> list[str]:
-    report = json.loads(library.report.read_text())
-    own = dict.fromkeys(f"`{it.name}`" for it in findings(library) if it.cause != "lease")
-    return [
-        f"[{library.name}](../../examples/libraries/{library.worker})",
-        f"{library.registry} {library.version()}",
-        str(report["schedules"]["run"]),
-        ", ".join(own) or "None found",
-    ]
-
-
-def section(library: Library) -> str:
-    """The findings of one library. Each of its own must have a cause in libraries.toml, and each cause a finding."""
-    found = findings(library)
-    own = {it.name for it in found if it.cause != "lease"}
-    if own != set(library.causes):
-        sys.exit(f"{library.name}: the report has {sorted(own)}, but libraries.toml explains {sorted(library.causes)}")
-    rows = [
-        [f"`{it.name}`", f"`{it.schedule}`", ", ".join(it.faults), library.causes[it.name]]
-        for it in found
-        if it.cause != "lease"
-    ]
-    of_every_lease = ", ".join(f"`{it.name}`" for it in found if it.cause == "lease")
-    report = json.loads(library.report.read_text())
-    options = f" Options: `{' '.join(library.options)}`." if library.options else ""
-    warnings = "".join(f"\n{it}\n" for it in report["warnings"])
-    return (
-        f"\n## {library.name} {library.version()}\n\n{library.signal}\n\nServer: {report['server']}.{options}\n"
-        + ("\n" + table(["Finding", "Schedule", "Kinds of fault", "Cause"], rows) if rows else "")
-        + (f"\nFindings of every lease: {of_every_lease}.\n" if of_every_lease else "")
-        + warnings
-    )
+def table(libraries: list[Library], results: dict[str, Result]) -> str:
+    """A row for each library, and a column for each defect that any has, the most frequent first."""
+    counts = Counter(defect for it in libraries for defect in results[it.name].defects)
+    defects = [name for name, _ in counts.most_common()]
+    rows = [["Library", "Schedules", *defects, "Notes"], ["---", "--:", *[":-:"] * len(defects), "---"]]
+    for library in libraries:
+        result = results[library.name]
+        link = f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}"
+        is_partial = result.stopped or {"--kinds", "--workload"} & set(library.options)
+        marks = ["✗" if it in result.defects else "" for it in defects]
+        rows.append([link, f"{result.schedules}{'†' if is_partial else ''}", *marks, library.note])
+    return "".join(f"|{'|'.join(row)}|\n" for row in rows)
 
 
 def main() -> None:
@@ -162,20 +141,33 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", metavar="LIBRARY", help="test this library again")
     parser.add_argument("--fencepost", default="fencepost", help="the command to run")
+    parser.add_argument("--timeout", help="stop each search after this time")
+    parser.add_argument("--threads", help="schedules to run at once")
     arguments = parser.parse_args()
     if unknown := set(arguments.names) - {it.name for it in libraries}:
         parser.error(f"not in libraries.toml: {', '.join(sorted(unknown))}")
     fencepost = shutil.which(arguments.fencepost)
     if fencepost is None:
         parser.error(f"{arguments.fencepost} not found; give its path with --fencepost")
+    limits = [f"--{it}={value}" for it in ("timeout", "threads") if (value := getattr(arguments, it))]
 
-    install()
+    # Node looks for libraries beside a worker.
+    shutil.copytree(SOURCE, STAGE, dirs_exist_ok=True)
+    results = {name: Result(**it) for name, it in json.loads(RESULTS.read_text()).items()}
+    names = arguments.names or [it.name for it in libraries if it.name not in results]
     for library in libraries:
-        if library.name in arguments.names or not library.report.exists():
-            test(str(Path(fencepost).resolve()), library)
-    overview = table(["Library", "Version", "Schedules", "Findings of its own"], [overview_row(it) for it in libraries])
-    introduction = PAGE.read_text().partition(MARKER)[0]
-    PAGE.write_text(f"{introduction}{MARKER}\n{overview}{''.join(section(it) for it in libraries)}")
+        if library.name in names:
+            results[library.name] = test(str(Path(fencepost).resolve()), library, limits)
+            RESULTS.write_text(json.dumps({it: asdict(results[it]) for it in sorted(results)}, indent=2) + "\n")
+    tested = [it for it in libraries if it.name in results]
+    disagreements = [
+        f"{it.name}: the test finds {list(results[it.name].defects)}, but libraries.toml explains {it.defects}"
+        for it in tested
+        if set(it.defects) != set(results[it.name].defects)
+    ]
+    if disagreements:
+        sys.exit("\n".join(disagreements))
+    PAGE.write_text(f"{PAGE.read_text().partition(MARKER)[0]}{MARKER}\n{table(tested, results)}")
 
 
 if __name__ == "__main__":

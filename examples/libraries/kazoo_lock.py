@@ -1,6 +1,6 @@
 """The class `Lock` of kazoo. The lock is in doubt as soon as the connection is."""
 
-from job import HOST, Job
+from fencepost_job import HOST, Job
 from kazoo.client import KazooClient
 
 
@@ -14,6 +14,7 @@ client = KazooClient(f"{HOST}:{job.ports[0]}", timeout=job.lease_seconds)
 client.add_listener(on_change)
 client.start()
 lock = client.Lock("/job")
+job.on_cancel = lock.cancel
 
 
 def use_lock() -> None:

@@ -1,10 +1,12 @@
 """The class `Redlock` of pottery."""
 
 import pottery
-from job import Job
+import redis
+from fencepost_job import HOST, Job
 
 job = Job()
-lock = pottery.Redlock(key="job", masters=job.servers(), auto_release_time=job.lease_seconds)
+clients = [redis.Redis(HOST, port) for port in job.ports]
+lock = pottery.Redlock(key="job", masters=clients, auto_release_time=job.lease_seconds)
 
 
 def use_lock() -> None:

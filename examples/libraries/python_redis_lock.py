@@ -1,10 +1,12 @@
 """python-redis-lock, with automatic renewal. It takes whole seconds."""
 
+import redis
 import redis_lock
-from job import Job
+from fencepost_job import HOST, Job
 
 job = Job()
-lock = redis_lock.Lock(job.servers()[0], "job", expire=job.lease_seconds, auto_renewal=True)
+client = redis.Redis(HOST, job.ports[0])
+lock = redis_lock.Lock(client, "job", expire=job.lease_seconds, auto_renewal=True)
 
 
 def use_lock() -> None:

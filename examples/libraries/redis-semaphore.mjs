@@ -1,18 +1,18 @@
 // The class `Mutex` of redis-semaphore, which renews the lock and reports its loss.
 
 import { Mutex } from "redis-semaphore";
-import { leaseMs, run, serve, servers } from "./job.mjs";
+import { Redis } from "ioredis";
+import { HOST, Job } from "./fencepost_job.mjs";
 
-let loss = new AbortController();
-const mutex = new Mutex(servers[0], "job", {
-  lockTimeout: leaseMs,
+const job = new Job();
+const mutex = new Mutex(new Redis(job.ports[0], HOST), "job", {
+  lockTimeout: job.leaseMs,
   acquireTimeout: Infinity,
   retryInterval: 200,
-  onLockLost: () => loss.abort(),
+  onLockLost: job.drop,
 });
-await serve(async () => {
-  loss = new AbortController();
-  await mutex.acquire();
-  await run(loss.signal, () => mutex.isAcquired);
+await job.serve(async (cancelled) => {
+  await mutex.acquire(cancelled);
+  await job.run({ isHeld: () => mutex.isAcquired });
   await mutex.release();
 });

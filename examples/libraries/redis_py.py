@@ -1,9 +1,11 @@
 """The class `Lock` of redis-py."""
 
-from job import Job
+import redis
+from fencepost_job import HOST, Job
 
 job = Job()
-lock = job.servers()[0].lock("job", timeout=job.lease_seconds, raise_on_release_error=False)
+client = redis.Redis(HOST, job.ports[0])
+lock = client.lock("job", timeout=job.lease_seconds, raise_on_release_error=False)
 
 
 def use_lock() -> None:

@@ -2,11 +2,14 @@
 
 // @ts-expect-error The package has no types.
 import Redlock from "redlock";
-import { expiresIn, leaseMs, run, serve, servers } from "./job.mjs";
+import { Redis } from "ioredis";
+import { HOST, Job } from "./fencepost_job.mjs";
 
-const redlock = new Redlock(servers, { retryCount: -1 });
-await serve(async () => {
-  const lock = await redlock.lock("job", leaseMs);
-  await run(expiresIn(lock.expiration - Date.now()), () => Date.now() < lock.expiration);
+const job = new Job();
+const clients = job.ports.map((port) => new Redis(port, HOST));
+const redlock = new Redlock(clients, { retryCount: -1 });
+await job.serve(async () => {
+  const lock = await redlock.lock("job", job.leaseMs);
+  await job.run({ until: performance.now() + lock.expiration - Date.now() });
   await lock.unlock();
 });

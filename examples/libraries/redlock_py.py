@@ -1,25 +1,20 @@
 """redlock-py, which tells how long the lock is valid."""
 
-import threading
 import time
 
+import redis
 import redlock
-from job import Job
+from fencepost_job import HOST, Job
 
 job = Job()
-manager = redlock.Redlock(job.servers())
+clients = [redis.Redis(HOST, port) for port in job.ports]
+manager = redlock.Redlock(clients)
 
 
 def use_lock() -> None:
-    while not (lock := manager.lock("job", int(job.lease_seconds * 1000))):
-        pass
-    deadline = time.monotonic() + lock.validity / 1000
-    timer = threading.Timer(lock.validity / 1000, job.drop)
-    timer.daemon = True
-    timer.start()
-    job.run(lambda: time.monotonic() < deadline)
-    timer.cancel()
-    manager.unlock(lock)
+    if lock := manager.lock("job", job.lease_ms):
+        job.run(until=time.monotonic() + lock.validity / 1000)
+        manager.unlock(lock)
 
 
 job.serve(use_lock)

@@ -2,11 +2,13 @@
 
 import math
 
+import redis
 import sherlock
-from job import Job
+from fencepost_job import HOST, Job
 
 job = Job()
-lock = sherlock.RedisLock("job", client=job.servers()[0], expire=int(job.lease_seconds), timeout=math.inf)
+client = redis.Redis(HOST, job.ports[0])
+lock = sherlock.RedisLock("job", client=client, expire=int(job.lease_seconds), timeout=math.inf)
 
 
 def use_lock() -> None:

@@ -2,12 +2,15 @@
 
 import { LockFactory } from "@verrou/core";
 import { RedisStore } from "@verrou/core/drivers/redis";
-import { expiresIn, leaseMs, run, serve, servers } from "./job.mjs";
+import { Redis } from "ioredis";
+import { HOST, Job } from "./fencepost_job.mjs";
 
-const lock = new LockFactory(new RedisStore({ connection: servers[0] })).createLock("job", leaseMs);
-await serve(async () => {
+const job = new Job();
+const store = new RedisStore({ connection: new Redis(job.ports[0], HOST) });
+const lock = new LockFactory(store).createLock("job", job.leaseMs);
+await job.serve(async () => {
   if (await lock.acquire()) {
-    await run(expiresIn(lock.getRemainingTime() ?? 0), () => !lock.isExpired());
+    await job.run({ until: performance.now() + (lock.getRemainingTime() ?? 0) });
     await lock.release();
   }
 });

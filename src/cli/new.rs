@@ -1,7 +1,7 @@
 //! `fencepost new`: creates a model file or a worker from a template. Never overwrites a file.
 
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use fencepost_harness::Runtime;
@@ -17,7 +17,7 @@ use super::{CliError, CliResult};
 #[command(after_help = "Examples:
   fencepost new my-lock                   writes my-lock.toml
   fencepost check my-lock.toml
-  fencepost new worker --worker python    writes worker.py")]
+  fencepost new worker --worker python    writes worker.py and fencepost_job.py")]
 pub(super) struct New {
     /// Model name: lower-case letters, digits and single hyphens
     #[arg(value_name = "NAME", value_parser = name)]
@@ -59,16 +59,31 @@ impl New {
                 format!("Check it:  fencepost check {shown}\n"),
             ),
         };
-        let mut file = std::fs::File::create_new(&path).map_err(|error| {
-            let reason = match error.kind() {
-                std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
-                _ => error.to_string(),
-            };
-            CliError::InvalidInput(format!("error: {shown} cannot be written: {reason}"))
-        })?;
-        file.write_all(text.as_bytes()).map_err(|error| {
-            CliError::InvalidInput(format!("error: {shown} cannot be written: {error}"))
-        })?;
-        emit(&format!("Created {shown}\n\n{next_steps}")).map(|()| 0)
+        create(&path, &text)?;
+        let support = match self.worker.map(Runtime::support_file) {
+            None => String::new(),
+            Some((name, _)) if Path::new(name).exists() => {
+                format!("Kept {name}, which already exists\n")
+            }
+            Some((name, text)) => {
+                create(Path::new(name), text)?;
+                format!("Created {name}, which implements the worker contract\n")
+            }
+        };
+        emit(&format!("Created {shown}\n{support}\n{next_steps}")).map(|()| 0)
     }
+}
+
+fn create(path: &Path, text: &str) -> Result<(), CliError> {
+    let result = std::fs::File::create_new(path).and_then(|mut it| it.write_all(text.as_bytes()));
+    result.map_err(|error| {
+        let reason = match error.kind() {
+            std::io::ErrorKind::AlreadyExists => "it already exists".to_string(),
+            _ => error.to_string(),
+        };
+        CliError::InvalidInput(format!(
+            "error: {} cannot be written: {reason}",
+            path.display()
+        ))
+    })
 }

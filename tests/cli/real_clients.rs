@@ -13,7 +13,19 @@ fn new_writes_a_worker_and_says_how_to_test_it() {
                 && stdout(&output).ends_with(&format!("{file}\n"))
         );
         let worker = std::fs::read_to_string(directory.path().join(file)).unwrap();
-        assert!(worker.contains("FENCEPOST_DATA_PORT"));
+        assert!(worker.contains("fencepost_job"));
+
+        let support = directory.path().join(format!("fencepost_{file}"));
+        assert!(
+            std::fs::read_to_string(&support)
+                .unwrap()
+                .contains("DATA_PORT")
+        );
+        std::fs::write(&support, "edited").unwrap();
+        let mut second = command(&["new", "second", "--worker", language]);
+        let output = second.current_dir(&directory).output().unwrap();
+        assert!(stdout(&output).contains("Kept fencepost_job"));
+        assert_eq!(std::fs::read_to_string(&support).unwrap(), "edited");
     }
 }
 

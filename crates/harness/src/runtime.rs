@@ -26,6 +26,8 @@ pub struct Runtime {
     description: &'static str,
     extension: &'static str,
     template: &'static str,
+    /// The name and source of the file that the template imports.
+    support: (&'static str, &'static str),
     /// Labels and commands, in which `{file}` stands for the worker's source, and `{stem}` for that without its extension.
     next_steps: &'static [(&'static str, &'static str)],
     settings: &'static [Setting],
@@ -36,6 +38,10 @@ pub(crate) const PYTHON: Runtime = Runtime {
     description: "A Python script",
     extension: "py",
     template: include_str!("../templates/worker.py"),
+    support: (
+        "fencepost_job.py",
+        include_str!("../templates/fencepost_job.py"),
+    ),
     next_steps: &[
         ("Install its client:", "pip install redis"),
         ("Test it:", "fencepost test --fork -- python3 {file}"),
@@ -51,6 +57,10 @@ pub(crate) const NODE: Runtime = Runtime {
     description: "A Node module",
     extension: "mjs",
     template: include_str!("../templates/worker.mjs"),
+    support: (
+        "fencepost_job.mjs",
+        include_str!("../templates/fencepost_job.mjs"),
+    ),
     next_steps: &[
         ("Install its client:", "npm install ioredis"),
         ("Test it:", "fencepost test -- node {file}"),
@@ -72,8 +82,12 @@ const GO: Runtime = Runtime {
     description: "A Go program",
     extension: "go",
     template: include_str!("../templates/worker.go"),
+    support: (
+        "fencepost_job.go",
+        include_str!("../templates/fencepost_job.go"),
+    ),
     next_steps: &[
-        ("Build it:", "go build {file}"),
+        ("Build it:", "go build {file} fencepost_job.go"),
         ("Test it:", "fencepost test -- ./{stem}"),
     ],
     settings: &[
@@ -89,11 +103,20 @@ const JAVA: Runtime = Runtime {
     description: "A Java program",
     extension: "java",
     template: include_str!("../templates/worker.java"),
+    support: (
+        "FencepostJob.java",
+        include_str!("../templates/FencepostJob.java"),
+    ),
     next_steps: &[
-        ("Build it:", "javac -d {stem} {file}"),
+        (
+            "Build it:",
+            "javac -XDstringConcat=inline -d {stem} {file} FencepostJob.java",
+        ),
         (
             "Test it:",
-            "fencepost test -- java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -cp {stem} Worker",
+            "fencepost test -- java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xrs \
+             -XX:+DisableAttachMechanism -XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 \
+             -Djavax.net.ssl.trustStore=NONE -cp {stem} Worker",
         ),
     ],
     settings: &[],
@@ -104,6 +127,10 @@ const RUST: Runtime = Runtime {
     description: "A Rust program",
     extension: "rs",
     template: include_str!("../templates/worker.rs"),
+    support: (
+        "fencepost_job.rs",
+        include_str!("../templates/fencepost_job.rs"),
+    ),
     next_steps: &[
         ("Build it:", "rustc --edition 2021 {file}"),
         ("Test it:", "fencepost test -- ./{stem}"),
@@ -139,6 +166,11 @@ impl Runtime {
     /// The source of a worker.
     pub fn template(self) -> &'static str {
         self.template
+    }
+
+    /// The name and source of the file that implements the worker contract. It belongs beside the worker.
+    pub fn support_file(self) -> (&'static str, &'static str) {
+        self.support
     }
 
     /// The commands that prepare and test the worker in `file`.

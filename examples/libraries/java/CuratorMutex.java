@@ -6,12 +6,12 @@ import org.apache.curator.retry.RetryForever;
 
 /** Curator's InterProcessMutex. The worker stops at SUSPENDED or LOST, unless it has the argument ignore-loss. */
 final class CuratorMutex {
-    static CuratorFramework connect() throws InterruptedException {
+    static CuratorFramework connect(FencepostJob job) throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.builder()
-                .connectString(Job.SERVER)
-                .sessionTimeoutMs(Job.LEASE_MS)
-                .connectionTimeoutMs(Job.LEASE_MS)
-                .retryPolicy(new RetryForever(Job.LEASE_MS / 4))
+                .connectString(job.server)
+                .sessionTimeoutMs(job.leaseMs)
+                .connectionTimeoutMs(job.leaseMs)
+                .retryPolicy(new RetryForever(job.leaseMs / 4))
                 // Its request would race with the worker's first.
                 .ensembleTracker(false)
                 .build();
@@ -21,18 +21,19 @@ final class CuratorMutex {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        CuratorFramework client = connect();
+        FencepostJob job = new FencepostJob();
+        CuratorFramework client = connect(job);
         boolean ignoresLoss = List.of(arguments).contains("ignore-loss");
         client.getConnectionStateListenable().addListener((source, state) -> {
             if (!ignoresLoss && !state.isConnected()) {
-                Job.drop();
+                job.drop();
             }
         });
         InterProcessMutex lock = new InterProcessMutex(client, "/job");
-        Job.serve(() -> {
+        job.serve(() -> {
             lock.acquire();
             try {
-                Job.run(() -> ignoresLoss || client.getZookeeperClient().isConnected());
+                job.run(() -> ignoresLoss || client.getZookeeperClient().isConnected());
             } finally {
                 lock.release();
             }

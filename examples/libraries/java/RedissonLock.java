@@ -6,15 +6,16 @@ import org.redisson.config.Config;
 /** Redisson's RLock, which its watchdog renews. */
 final class RedissonLock {
     public static void main(String[] arguments) throws InterruptedException {
-        Config config = new Config().setLockWatchdogTimeout(Job.LEASE_MS);
+        FencepostJob job = new FencepostJob();
+        Config config = new Config().setLockWatchdogTimeout(job.leaseMs);
         // Fewer threads, connections and classes make each run faster.
         config.setThreads(1).setNettyThreads(1).setCodec(StringCodec.INSTANCE);
-        config.useSingleServer().setAddress("redis://" + Job.SERVER).setConnectionMinimumIdleSize(1);
+        config.useSingleServer().setAddress("redis://" + job.server).setConnectionMinimumIdleSize(1);
         RLock lock = Redisson.create(config).getLock("job");
-        Job.serve(() -> {
-            lock.lock();
+        job.serve(() -> {
+            lock.lockInterruptibly();
             try {
-                Job.run(lock::isHeldByCurrentThread);
+                job.run(lock::isHeldByCurrentThread);
             } finally {
                 lock.unlock();
             }

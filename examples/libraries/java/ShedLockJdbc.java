@@ -17,8 +17,9 @@ final class ShedLockJdbc {
             + "(name text primary key, lock_until timestamp, locked_at timestamp, locked_by text)";
 
     public static void main(String[] arguments) throws InterruptedException, SQLException {
+        FencepostJob job = new FencepostJob();
         PGSimpleDataSource database = new PGSimpleDataSource();
-        database.setUrl("jdbc:postgresql://" + Job.SERVER
+        database.setUrl("jdbc:postgresql://" + job.server
                 + "/postgres?user=postgres&sslmode=disable&gssEncMode=disable&assumeMinServerVersion=10");
         try (Connection connection = database.getConnection()) {
             connection.createStatement().execute(TABLE);
@@ -26,34 +27,21 @@ final class ShedLockJdbc {
         // The default owner is the name of the host, which the workers share.
         var settings = JdbcTemplateLockProvider.Configuration.builder()
                 .withJdbcTemplate(new JdbcTemplate(database))
-                .withLockedByValue(Job.NAME);
+                .withLockedByValue(job.name);
         if (List.of(arguments).contains("db-time")) {
             settings.usingDbTime();
         }
         LockProvider provider = new JdbcTemplateLockProvider(settings.build());
-        Job.serve(() -> {
-            SimpleLock lock = acquire(provider);
-            try {
-                Job.run(() -> true);
-            } finally {
-                lock.unlock();
+        Duration lease = Duration.ofMillis(job.leaseMs);
+        job.serve(() -> {
+            Optional<SimpleLock> lock = provider.lock(new LockConfiguration(Instant.now(), "job", lease, Duration.ZERO));
+            if (lock.isPresent()) {
+                try {
+                    job.run();
+                } finally {
+                    lock.get().unlock();
+                }
             }
         });
-    }
-
-    /** Tries again and again, as a scheduler does. */
-    private static SimpleLock acquire(LockProvider provider) throws InterruptedException {
-        Duration lease = Duration.ofMillis(Job.LEASE_MS);
-        while (true) {
-            try {
-                Optional<SimpleLock> lock = provider.lock(new LockConfiguration(Instant.now(), "job", lease, Duration.ZERO));
-                if (lock.isPresent()) {
-                    return lock.get();
-                }
-            } catch (RuntimeException error) {
-                error.printStackTrace();
-            }
-            Thread.sleep(Job.LEASE_MS / 4);
-        }
     }
 }

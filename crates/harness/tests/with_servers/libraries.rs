@@ -71,7 +71,9 @@ fn the_templates_run_as_written() {
     let template = |name: &str| format!("{}/templates/{name}", env!("CARGO_MANIFEST_DIR"));
     // Node looks for packages beside the script.
     let module = library_directory("node/worker.mjs");
-    std::fs::copy(template("worker.mjs"), &module).unwrap();
+    for name in ["worker.mjs", "fencepost_job.mjs"] {
+        std::fs::copy(template(name), library_directory(&format!("node/{name}"))).unwrap();
+    }
     let path = format!("PYTHONPATH={}", library_directory("redis-8.2.1"));
     for command in [
         &["node", &module][..],
@@ -84,5 +86,12 @@ fn the_templates_run_as_written() {
             "{}",
             report.text()
         );
+        for fault in ["A:1:cancel", "A:2:shutdown"] {
+            let text = run(&format!("--schedule short,short/{fault}"), command)
+                .unwrap()
+                .text();
+            let last_write = text.lines().rfind(|it| it.contains("data is "));
+            assert!(last_write.unwrap().contains("data is B:"), "{text}");
+        }
     }
 }

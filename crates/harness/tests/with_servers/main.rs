@@ -12,6 +12,7 @@ mod with_servers {
     mod contract;
     mod features;
     mod libraries;
+    mod lifecycle;
     mod ownership;
     mod released;
     mod search;

@@ -4,43 +4,46 @@ package main
 
 import (
 	"context"
+	"log"
 	"os"
+	"slices"
 
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
-
-	"workers/job"
 )
 
 func main() {
-	configuration := job.Must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG")))
+	job := NewJob()
+	configuration := must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG")))
 	lock := &resourcelock.LeaseLock{
 		LeaseMeta:  meta.ObjectMeta{Namespace: "default", Name: "job"},
 		Client:     coordination.NewForConfigOrDie(configuration),
 		LockConfig: resourcelock.ResourceLockConfig{Identity: job.Name},
 	}
-	job.Serve(func() error {
-		candidacy, resign := context.WithCancel(context.Background())
+	job.Serve(func(wanted context.Context) error {
+		candidacy, resign := context.WithCancel(wanted)
 		defer resign()
-		result := make(chan error, 1)
 		lead := func(held context.Context) {
-			if job.Has("ignore-loss") {
-				held = context.Background()
+			defer resign()
+			if slices.Contains(os.Args, "ignore-loss") {
+				held = wanted
 			}
-			result <- job.Run(held, job.Redis{})
-			resign()
+			if err := job.Run(held); err != nil {
+				log.Print(err)
+			}
 		}
 		leaderelection.RunOrDie(candidacy, leaderelection.LeaderElectionConfig{
 			Lock:            lock,
 			LeaseDuration:   job.Lease,
 			RenewDeadline:   job.Lease * 10 / 15,
 			RetryPeriod:     job.Lease * 2 / 15,
-			ReleaseOnCancel: job.Has("release"),
+			ReleaseOnCancel: slices.Contains(os.Args, "release"),
 			Callbacks:       leaderelection.LeaderCallbacks{OnStartedLeading: lead, OnStoppedLeading: func() {}},
 		})
-		return <-result
+		<-candidacy.Done()
+		return nil
 	})
 }

@@ -4,62 +4,47 @@ package main
 
 import (
 	"context"
-	"log"
-	"time"
+	"os"
+	"slices"
 
 	etcd "go.etcd.io/etcd/client/v3"
 	"go.etcd.io/etcd/client/v3/concurrency"
-
-	"workers/job"
 )
 
-type store struct {
-	client *etcd.Client
-	guards []etcd.Cmp
-}
-
-func (s store) Read(ctx context.Context) (string, error) {
-	found, err := s.client.Get(ctx, "data")
-	if err != nil || len(found.Kvs) == 0 {
-		return "", err
-	}
-	return string(found.Kvs[0].Value), nil
-}
-
-func (s store) Write(ctx context.Context, value string) error {
-	_, err := s.client.Txn(ctx).If(s.guards...).Then(etcd.OpPut("data", value)).Commit()
-	return err
-}
-
-func acquire(client *etcd.Client) (*concurrency.Session, *concurrency.Mutex) {
-	for {
-		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(job.Lease.Seconds())))
-		if err == nil {
-			mutex := concurrency.NewMutex(session, "/job")
-			if err = mutex.Lock(context.Background()); err == nil {
-				return session, mutex
-			}
-			// A failed Lock can leave its key behind.
-			session.Close()
-		}
-		log.Print(err)
-		time.Sleep(job.Lease / 8)
-	}
-}
-
 func main() {
-	locks := job.Must(etcd.New(etcd.Config{Endpoints: job.Servers}))
-	data := store{client: job.Must(etcd.New(etcd.Config{Endpoints: []string{job.StoreAddress}}))}
-	job.Serve(func() error {
-		session, mutex := acquire(locks)
+	job := NewJob()
+	locks := must(etcd.New(etcd.Config{Endpoints: job.Servers}))
+	store := must(etcd.New(etcd.Config{Endpoints: []string{job.StoreAddress}}))
+	var guards []etcd.Cmp
+	job.Read = func(held context.Context) (string, error) {
+		found, err := store.Get(held, "data")
+		if err != nil || len(found.Kvs) == 0 {
+			return "", err
+		}
+		return string(found.Kvs[0].Value), nil
+	}
+	job.Write = func(held context.Context, value string) error {
+		_, err := store.Txn(held).If(guards...).Then(etcd.OpPut("data", value)).Commit()
+		return err
+	}
+	job.Serve(func(wanted context.Context) error {
+		session, err := concurrency.NewSession(locks, concurrency.WithTTL(int(job.Lease.Seconds())))
+		if err != nil {
+			return err
+		}
+		// A failed Lock can leave its key behind.
 		defer session.Close()
+		mutex := concurrency.NewMutex(session, "/job")
+		if err := mutex.Lock(wanted); err != nil {
+			return err
+		}
 		defer mutex.Unlock(context.Background())
-		if job.Has("is-owner") {
-			data.guards = []etcd.Cmp{mutex.IsOwner()}
+		if slices.Contains(os.Args, "is-owner") {
+			guards = []etcd.Cmp{mutex.IsOwner()}
 		}
-		if job.Has("ignore-loss") {
-			return job.Run(context.Background(), data)
+		if slices.Contains(os.Args, "ignore-loss") {
+			return job.Run(wanted)
 		}
-		return job.Run(session.Ctx(), data)
+		return job.Run(session.Ctx())
 	})
 }

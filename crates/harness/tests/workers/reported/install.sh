@@ -1,0 +1,24 @@
+#!/usr/bin/env bash
+# Installs the releases that these workers test in the directory $1, after examples/libraries/build.sh has built `java` there.
+set -euo pipefail
+libraries=$(realpath "$1")
+cd "$(dirname "$0")"
+
+pip install -q --target "$libraries/etcd3-0.12.0" etcd3==0.12.0 grpcio==1.86.1 protobuf==3.20.3 tenacity==6.1.0
+pip install -q --target "$libraries/aiozk-0.32.0" aiozk==0.32.0
+npm install --silent --no-audit --no-fund --prefix "$libraries/redlock" \
+    ioredis@5.11.1 redlock@5.0.0-beta.2 @sesamecare-oss/redlock@1.4.0
+cp ./*.mjs "$libraries/redlock"
+
+for target in Fabric8Release:io.fabric8:kubernetes-client:{6.4.0,6.5.0} RedissonInterrupt:org.redisson:redisson:{3.16.2,3.16.3}; do
+    IFS=: read -r worker group name release <<<"$target"
+    jars=$libraries/bin/java@$name-$release
+    MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -q -B -DoutputDirectory="$jars" -Dlibrary.group="$group" \
+        -Dlibrary.name="$name" -Dlibrary.release="$release" org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies
+    javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-classfile,-path -Werror -XDstringConcat=inline -cp "$jars/*" -d "$jars" \
+        "$worker.java" FencepostJob.java
+    {
+        grep -v '^-cp' "$libraries/bin/java.options"
+        echo "-cp \"$(printf '%s:' "$jars"/*.jar)$jars\""
+    } >"$jars.options"
+done

@@ -1,0 +1,1 @@
+../../../crates/harness/templates/FencepostJob.java
