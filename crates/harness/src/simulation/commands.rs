@@ -19,7 +19,9 @@ pub(super) struct Commands {
 
 impl Commands {
     pub(super) fn create(path: PathBuf) -> io::Result<Commands> {
-        mkfifo(&path, Mode::S_IRUSR | Mode::S_IWUSR)?;
+        if !path.exists() {
+            mkfifo(&path, Mode::S_IRUSR | Mode::S_IWUSR)?;
+        }
         let pipe = File::options()
             .read(true)
             .write(true)
