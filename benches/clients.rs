@@ -2,6 +2,7 @@
 //!
 //! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints these.
 //! `servers` and `repeat-servers` need all servers, and the workers that `examples/libraries/generate.py` has built.
+//! `files` and `repeat-files` need the servers of the shipped server files, `pymysql` and `pymongo`.
 
 #![allow(
     clippy::print_stdout,
@@ -40,12 +41,39 @@ const SERVERS: [(&str, &str, &str); 5] = [
         "--server zookeeper -- java @bin/java.options -XX:SharedArchiveFile=bin/CuratorMutex.jsa CuratorMutex",
     ),
 ];
+const FILES_AND_REPLICAS: [(&str, &str, &str); 5] = [
+    (
+        "Python on Redis with a replica",
+        WORKERS,
+        "--replicas 1 --fork -- python3 replicas/on_redis.py",
+    ),
+    (
+        "Python on MariaDB",
+        WORKERS,
+        "--server mariadb --fork -- python3 server_files/on_mariadb.py",
+    ),
+    (
+        "Python on MongoDB",
+        WORKERS,
+        "--server mongodb --fork -- python3 server_files/on_mongodb.py",
+    ),
+    (
+        "Python on Consul",
+        WORKERS,
+        "--server consul --lease 10s --fork -- python3 server_files/on_consul.py",
+    ),
+    (
+        "Python on DynamoDB",
+        WORKERS,
+        "--server dynamodb --fork -- python3 server_files/on_dynamodb.py",
+    ),
+];
 const REPETITIONS: usize = 20;
 
 #[derive(clap::Parser)]
 struct Options {
     /// The tables to print
-    #[arg(value_parser = ["template", "speed", "repeat", "servers", "repeat-servers"], default_values = ["template", "speed", "repeat"])]
+    #[arg(value_parser = ["template", "speed", "repeat", "servers", "repeat-servers", "files", "repeat-files"], default_values = ["template", "speed", "repeat"])]
     tables: Vec<String>,
     #[command(flatten)]
     fencepost: Fencepost,
@@ -56,8 +84,10 @@ fn main() -> Fallible<()> {
     tables.iter().try_for_each(|table| match table.as_str() {
         "template" => template(&fencepost),
         "speed" => speed(&fencepost),
-        "servers" => servers(&fencepost),
-        "repeat-servers" => repeat_servers(&fencepost),
+        "servers" => servers(&fencepost, &SERVERS),
+        "files" => servers(&fencepost, &FILES_AND_REPLICAS),
+        "repeat-servers" => repeat_servers(&fencepost, &SERVERS[..3]),
+        "repeat-files" => repeat_servers(&fencepost, &FILES_AND_REPLICAS),
         _ => repeat(&fencepost),
     })
 }
@@ -121,11 +151,11 @@ fn test_in(fencepost: &Fencepost, directory: &str, arguments: &str) -> Fallible<
     Run::of(&mut [command])
 }
 
-fn servers(fencepost: &Fencepost) -> Fallible<()> {
+fn servers(fencepost: &Fencepost, tests: &[(&str, &str, &str)]) -> Fallible<()> {
     println!(
         "\n| Test | Schedules | Diverged | Seconds | Processor seconds |\n|---|--:|--:|--:|--:|"
     );
-    for (name, directory, arguments) in SERVERS {
+    for (name, directory, arguments) in tests {
         let used = processor_seconds()?;
         let run = test_in(fencepost, directory, arguments)?;
         let (schedules, used) = (run.json()?["schedules"].take(), processor_seconds()? - used);
@@ -137,19 +167,24 @@ fn servers(fencepost: &Fencepost) -> Fallible<()> {
     Ok(())
 }
 
-/// Ten runs on each traced server should have the same findings.
-fn repeat_servers(fencepost: &Fencepost) -> Fallible<()> {
+/// Ten runs on each server should have the same findings.
+fn repeat_servers(fencepost: &Fencepost, tests: &[(&str, &str, &str)]) -> Fallible<()> {
     println!(
         "\n| Test | Sets of findings | Digests | Schedules | Diverged |\n|---|--:|--:|--:|--:|"
     );
-    for (name, directory, arguments) in &SERVERS[..3] {
+    for (name, directory, arguments) in tests {
+        let kinds = if arguments.contains("--replicas") {
+            "lag-failover,lag-demote"
+        } else {
+            "pause,lose-reply"
+        };
         let (mut findings, mut digests, mut run, mut diverged) =
             (BTreeSet::new(), BTreeSet::new(), 0, 0);
         for _ in 0..10 {
             let report = test_in(
                 fencepost,
                 directory,
-                &format!("--kinds pause,lose-reply {arguments}"),
+                &format!("--kinds {kinds} {arguments}"),
             )?
             .json()?;
             let properties = report["properties"].as_array().into_iter().flatten();

@@ -4,13 +4,13 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost_harness::Runtime;
+use fencepost_harness::{Runtime, SERVER_TEMPLATE};
 use fencepost_loader::template;
 
 use super::output::emit;
 use super::{CliError, CliResult};
 
-/// Create a model file, or a worker for `test`, from a template
+/// Create a model file, or a worker or a server file for `test`, from a template
 ///
 /// The template is a small, commented model of a lock and a store. It passes `check` as generated.
 #[derive(Args)]
@@ -25,6 +25,9 @@ pub(super) struct New {
     /// Write a worker for `fencepost test` in this language, instead of a model
     #[arg(long, value_name = "LANGUAGE")]
     worker: Option<Runtime>,
+    /// Write a server file for `fencepost test --server`, instead of a model
+    #[arg(long, conflicts_with = "worker")]
+    server: bool,
 }
 
 fn name(text: &str) -> Result<String, String> {
@@ -53,6 +56,12 @@ impl New {
             Some(worker) => (
                 worker.template().to_owned(),
                 worker.next_steps(&shown.to_string()),
+            ),
+            None if self.server => (
+                SERVER_TEMPLATE.to_owned(),
+                format!(
+                    "Edit its commands, and then test a worker:  fencepost test --server {shown} -- python3 worker.py\n"
+                ),
             ),
             None => (
                 template::text(&self.name),

@@ -328,6 +328,16 @@ int select(int count, fd_set *restrict reads, fd_set *restrict writes, fd_set *r
     return result;
 }
 
+/* Waiting for the disk. A server is killed, but its machine is not, so its writes survive without that. */
+
+int fsync(int file) {
+    return page() != NULL && page()->is_server ? 0 : (int)KERNEL(SYS_fsync, file);
+}
+
+int fdatasync(int file) {
+    return page() != NULL && page()->is_server ? 0 : (int)KERNEL(SYS_fdatasync, file);
+}
+
 /* Waiting for other threads */
 
 static const struct timespec long_ago;

@@ -25,7 +25,8 @@ static bool is_among(const int64_t *ports, int64_t port) {
     return false;
 }
 
-/* A worker may connect only to the harness: one that used a default port would run each schedule on somebody's data. */
+/* A worker may connect only to the harness: one that used a default port would run each schedule on somebody's data.
+ * A server may connect only to loopback. */
 int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     const struct sockaddr *address = argument.__sockaddr__;
     int type = 0;
@@ -43,7 +44,9 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     bool is_loopback = is_v4 ? v4->sin_addr.s_addr == htonl(INADDR_LOOPBACK)
                              : IN6_IS_ADDR_V4MAPPED(&v6->sin6_addr) && v6->sin6_addr.s6_addr32[3] == htonl(INADDR_LOOPBACK);
     bool is_given = is_among(page()->ports, port);
-    if (!page()->is_server && (!is_loopback || !is_given || is_among(page()->closed_ports, port))) {
+    bool is_allowed = page()->is_server ? is_loopback || (!is_v4 && IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr))
+                                        : is_loopback && is_given && !is_among(page()->closed_ports, port);
+    if (!is_allowed) {
         if (!is_given) {
             page()->refused_port = port;
         }
@@ -53,6 +56,14 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     /* Nagle's algorithm would hold back a second write until a timer of the kernel sends an acknowledgement. */
     setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
     return (int)KERNEL(SYS_connect, socket, (long)address, length, CHECKED);
+}
+
+/* Accepted connections inherit the option. */
+int listen(int socket, int backlog) {
+    if (page() != NULL) {
+        setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    }
+    return (int)KERNEL(SYS_listen, socket, backlog);
 }
 
 /* Lets the harness recognise a call that blocks in the kernel with a socket's timeout. */

@@ -35,6 +35,8 @@ pub(crate) enum Defect {
     StalledWaiter,
     AbandonedWork,
     LostGrant,
+    UnreplicatedGrant,
+    NoReconnect,
     UnretriedRelease,
     NoRelease,
 }
@@ -134,6 +136,14 @@ impl Defect {
             Defect::LostGrant => (
                 "relies on state that the server has lost",
                 "Keep the lock on a majority of durable servers, or let the store refuse a stale write.",
+            ),
+            Defect::UnreplicatedGrant => (
+                "relies on a grant that the promoted replica does not have",
+                "Keep the lock in replicated data, and hold only after every replica has confirmed the write on its connection.",
+            ),
+            Defect::NoReconnect => (
+                "never connects to the new primary after a failover",
+                "Open a new connection when the old one breaks, or when the server answers that it is read-only.",
             ),
             Defect::UnretriedRelease => (
                 "does not retry a release after a transient error",

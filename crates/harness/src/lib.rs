@@ -19,6 +19,8 @@ mod runtime;
 mod schedule;
 #[cfg(unix)]
 pub mod server;
+mod server_file;
+mod server_kind;
 #[cfg(virtual_time)]
 mod simulation;
 mod template;
@@ -32,6 +34,7 @@ pub use options::Options;
 pub use report::rows::Row;
 pub use report::{Case, Report, Status};
 pub use runtime::Runtime;
+pub use server_file::SERVER_TEMPLATE;
 pub use template::Template;
 
 /// How far a test is.

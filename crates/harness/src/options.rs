@@ -11,24 +11,13 @@ use clap::{Args, ValueEnum, value_parser};
 use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, name_of};
+pub(crate) use crate::server_kind::ServerKind;
+use crate::server_kind::ServerParser;
 
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
 const DEFAULT_YIELDS: u8 = 2;
 const DEFAULT_HORIZON: u64 = 6;
-
-/// The kind of server that grants the lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub(crate) enum ServerKind {
-    Redis,
-    Zookeeper,
-    #[value(alias = "postgresql")]
-    Postgres,
-    Etcd,
-    S3,
-    #[value(alias = "k8s")]
-    Kubernetes,
-}
 
 /// The kind of server that has the data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -58,13 +47,6 @@ impl StoreKind {
             StoreKind::Etcd => "the key `data`, without a prefix,",
             StoreKind::S3 => "the object `data` in the bucket `fencepost`",
         }
-    }
-}
-
-impl ServerKind {
-    /// Whether a session lasts until TCP notices that its client has gone.
-    pub(crate) fn relies_on_keepalives(self) -> bool {
-        self == ServerKind::Postgres
     }
 }
 
@@ -100,8 +82,8 @@ impl ValueEnum for Accepted {
 #[derive(Args, Clone, Debug)]
 #[command(about = None, long_about = None)]
 pub struct Options {
-    /// The lock server to start
-    #[arg(long, value_enum, default_value = "redis", help_heading = "Servers")]
+    /// The lock server to start: one of these names, or the path of a server file, whose commands are run
+    #[arg(long, value_parser = ServerParser, default_value = "redis", help_heading = "Servers")]
     pub(crate) server: ServerKind,
 
     /// The data store to start; except for Redis, one of the same kind as --server is that server
@@ -111,6 +93,10 @@ pub struct Options {
     /// Number of independent Redis servers; a lock needs a majority
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = value_parser!(u8).range(1..=9), help_heading = "Servers")]
     pub(crate) nodes: u8,
+
+    /// Number of replicas of Redis or PostgreSQL behind the lock's port; adds the faults of a failover
+    #[arg(long, value_name = "N", default_value_t = 0, value_parser = value_parser!(u8).range(0..=4), help_heading = "Servers")]
+    pub(crate) replicas: u8,
 
     /// The key, node or advisory lock that shows who has the lock [default: found by trying each]
     #[arg(long, value_name = "KEY", help_heading = "Servers")]
@@ -219,11 +205,11 @@ impl Options {
         if self.nodes > 1 && self.server != ServerKind::Redis {
             return Err(Error::new("only Redis can have several --nodes"));
         }
-        let empties = self
-            .schedule
-            .as_ref()
-            .is_some_and(|it| it.has(|kind| kind == Kind::RestartEmpty));
-        if self.shares_store() && (empties || self.tries(Kind::RestartEmpty)) {
+        self.validate_replicas()?;
+        if let Some(file) = self.server.file() {
+            file.validate(self)?;
+        }
+        if self.shares_store() && self.names_kind(Kind::RestartEmpty) {
             return Err(Error::new(
                 "restart-empty would also delete the data on the lock's server; choose another --store",
             ));
@@ -265,6 +251,35 @@ impl Options {
             ),
             _ => Ok(()),
         }
+    }
+
+    fn validate_replicas(&self) -> Result<()> {
+        let impossible =
+            Kind::faults().find(|it| self.names_kind(*it) && !self.has_servers_for(*it));
+        Err(Error::new(match impossible.as_ref().map(name_of) {
+            Some(kind) if self.replicas == 0 => {
+                format!("`{kind}` promotes a replica; add --replicas 1")
+            }
+            None if self.replicas == 0 => return Ok(()),
+            _ if !matches!(self.server, ServerKind::Redis | ServerKind::Postgres) => {
+                "only Redis and PostgreSQL can have --replicas".into()
+            }
+            _ if self.nodes > 1 => "--replicas needs one primary; leave out --nodes".into(),
+            _ if self.shares_store() => {
+                "a failover would also lose the data on the lock's server; choose another --store"
+                    .into()
+            }
+            Some(kind) => format!(
+                "`{kind}` needs Redis, because PostgreSQL restarts to become a replica; use failover or lag-failover"
+            ),
+            None => return Ok(()),
+        }))
+    }
+
+    /// False for a failover that these servers cannot have.
+    pub(crate) fn has_servers_for(&self, kind: Kind) -> bool {
+        !kind.promotes_replica()
+            || self.replicas > 0 && (self.server == ServerKind::Redis || !kind.keeps_connections())
     }
 
     /// Whether the lock's server is also the data store.
@@ -328,12 +343,16 @@ impl Options {
         self.expectations_format == 1
     }
 
+    /// Whether `--kinds` or `--schedule` asks for it.
     pub(crate) fn names_kind(&self, kind: Kind) -> bool {
-        self.kinds.contains(&kind)
+        self.kinds.contains(&kind) || self.schedule.iter().any(|it| it.has(|it| it == kind))
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
-        let is_default = !kind.breaks_server() && kind.first_format() <= self.expectations_format;
+        let is_default = !kind.breaks_server()
+            && self.has_servers_for(kind)
+            && kind.first_format() <= self.expectations_format
+            && self.server.file().is_none_or(|it| it.supports(kind));
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 
@@ -366,9 +385,10 @@ impl Options {
     pub(crate) fn repeat_command(&self, schedule: &Schedule) -> String {
         let settings = [
             (self.server != ServerKind::Redis)
-                .then(|| format!("--server {}", name_of(&self.server))),
+                .then(|| format!("--server {}", self.server.argument())),
             (self.store != StoreKind::Redis).then(|| format!("--store {}", name_of(&self.store))),
             (self.nodes != 1).then(|| format!("--nodes {}", self.nodes)),
+            (self.replicas != 0).then(|| format!("--replicas {}", self.replicas)),
             (self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
             (self.permits != 1).then(|| format!("--permits {}", self.permits)),

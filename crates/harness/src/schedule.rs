@@ -134,6 +134,14 @@ pub(crate) enum Kind {
     Shutdown,
     /// The lock's key is deleted from outside; only on request
     DeleteKey,
+    /// With --replicas: a replica is promoted, and all connections to the lock server break
+    Failover,
+    /// The same, but they stay with the old primary, now a replica; only Redis
+    Demote,
+    /// A replica receives nothing until the next `hold` or for 1.5 leases, and then `failover` promotes it
+    LagFailover,
+    /// The same with `demote`
+    LagDemote,
     /// No fault: the other workers go first, until they wait
     #[value(hide = true)]
     Yield,
@@ -154,6 +162,20 @@ impl Kind {
             _ if self <= Kind::ServerClockJumpBack => 2,
             _ => 3,
         }
+    }
+
+    pub(crate) fn promotes_replica(self) -> bool {
+        self.is_lag() || matches!(self, Kind::Failover | Kind::Demote)
+    }
+
+    /// Whether it holds replication back before the promotion.
+    pub(crate) fn is_lag(self) -> bool {
+        matches!(self, Kind::LagFailover | Kind::LagDemote)
+    }
+
+    /// Whether the old primary keeps its connections after the promotion.
+    pub(crate) fn keeps_connections(self) -> bool {
+        matches!(self, Kind::Demote | Kind::LagDemote)
     }
 
     /// Whether it is a command to the worker, which must opt in to it.
@@ -186,6 +208,7 @@ impl Kind {
     /// Whether it affects all workers, and not only the one whose request it happens at.
     pub(crate) fn strikes_server(self) -> bool {
         self.breaks_server()
+            || self.promotes_replica()
             || matches!(
                 self,
                 Kind::Restart | Kind::ServerClockAhead | Kind::ServerClockBehind
@@ -198,7 +221,7 @@ impl Kind {
         matches!(
             self,
             LoseRequest | LoseReply | Refuse | Restart | RestartEmpty | ErrorReply
-        )
+        ) || self.promotes_replica()
     }
 
     /// Whether it holds from the start of the run, which is request 0.
@@ -254,6 +277,8 @@ impl Kind {
     pub(crate) fn duration(self, lease: Millis) -> Option<Millis> {
         match self {
             Kind::Slow => Some(lease * 6 / 10),
+            // Longer than a lease, so that a lost renewal shows at the promotion.
+            Kind::LagFailover | Kind::LagDemote => Some(lease * 3 / 2),
             Kind::Isolate => Some(Millis::MAX),
             kind => kind.can_end_at_event().then_some(lease * 5 / 2),
         }

@@ -114,7 +114,9 @@ impl Report {
             "A run ends {} leases after its last fault or progress.",
             options.horizon
         );
-        let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults().partition(|it| options.tries(*it));
+        let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults()
+            .filter(|it| options.has_servers_for(*it))
+            .partition(|it| options.tries(*it));
         let kinds = match (options.faults, untried.len()) {
             (0, _) | (_, 0) => String::new(),
             (_, untried) if tried.len() < untried => {

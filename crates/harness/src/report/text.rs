@@ -169,7 +169,7 @@ impl Report {
             self.options.quoted_command(),
             server
                 .cloned()
-                .unwrap_or_else(|| name_of(&self.options.server)),
+                .unwrap_or_else(|| self.options.server.argument()),
             humantime::format_duration(Duration::from_millis(self.options.lease))
         )
     }

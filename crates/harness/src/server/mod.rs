@@ -23,6 +23,8 @@ use crate::error::{Error, Result};
 
 const START_TIMEOUT: Duration = Duration::from_secs(120);
 const REPLY_TIMEOUT: Duration = Duration::from_secs(60);
+const SHOWN_LINES: usize = 20;
+const SHOWN_WIDTH: usize = 400;
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A server process in its own temporary directory. Dropping it stops the process and removes the directory.
@@ -78,6 +80,13 @@ impl Server {
         }
     }
 
+    /// Changes the server's files, with its rights.
+    pub(crate) fn run_script(&self, script: &str) -> Result<()> {
+        let mut shell = Command::new("/bin/sh");
+        shell.args(["-ec", script]).process_group(0);
+        self.prepare(shell)
+    }
+
     /// Starts the server and waits for `ready` in its log. Probing the port instead could reach another process.
     pub fn start(&mut self, command: Command, ready: &str) -> Result<()> {
         self.start_with(command, ready, |_| Ok(()))
@@ -126,7 +135,7 @@ impl Server {
     pub fn logged_version(&self, marker: &str) -> String {
         let log = self.log();
         let rest = log.split_once(marker).map(|(_, rest)| rest);
-        let version = rest.and_then(|rest| rest.split([' ', ',', '-', '\n']).next());
+        let version = rest.and_then(|rest| rest.split([' ', ',', '-', '\n', '"', '\'']).next());
         version.unwrap_or("(unknown version)").to_owned()
     }
 
@@ -178,6 +187,25 @@ impl Drop for Server {
     fn drop(&mut self) {
         self.stop();
     }
+}
+
+/// The last lines of what `source` has printed, to end an error message.
+pub(crate) fn tail(source: &str, output: &str) -> String {
+    let lines: Vec<_> = output.lines().rev().take(SHOWN_LINES).collect();
+    if lines.is_empty() {
+        return format!("\n  There is no output of {source}.");
+    }
+    let lines = lines
+        .iter()
+        .rev()
+        .map(|line| match line.char_indices().nth(SHOWN_WIDTH) {
+            Some((end, _)) => format!("\n  | {}…", &line[..end]),
+            None => format!("\n  | {line}"),
+        });
+    format!(
+        "\n  The last output of {source}:{}",
+        lines.collect::<String>()
+    )
 }
 
 pub(crate) fn private_directory() -> Result<TempDir> {

@@ -16,6 +16,7 @@ pub const READY: &str = "ready to accept connections";
 pub const SUPERUSER: &str = "admin";
 
 /// A cluster in the directory of a [`Server`].
+#[derive(Clone)]
 pub struct Cluster {
     initdb: PathBuf,
     password: String,
@@ -61,8 +62,10 @@ impl Cluster {
 
     /// Lets `role` log in without a password, from the next start on.
     pub(crate) fn trust(&self, server: &Server, role: &str) -> Result<()> {
-        let rules =
-            format!("host all {role} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 password\n");
+        let rules = format!(
+            "host all {role} 127.0.0.1/32 trust\nhost all all 127.0.0.1/32 password\n\
+             host replication all 127.0.0.1/32 password\n"
+        );
         server.write_file("data/pg_hba.conf", rules).map(drop)
     }
 }

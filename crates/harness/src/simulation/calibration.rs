@@ -66,9 +66,13 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
     let probes = Vec::from_iter(lock_key.is_none().then_some(()));
     let sessions = pool.map(probes, |lane, ()| probe_session(lane))?;
     let (ends_with_connection, outlives_isolation) = sessions.first().copied().unwrap_or_default();
+    let stated = options.server.file().and_then(|it| it.ends_with_connection);
     let traits = Traits {
-        ends_with_connection,
-        outlives_isolation,
+        ends_with_connection: stated.unwrap_or(ends_with_connection),
+        // A session whose end the probe has not seen may well wait for TCP.
+        outlives_isolation: stated.map_or(outlives_isolation, |it| {
+            it && (outlives_isolation || !ends_with_connection)
+        }),
         renews: solos.iter().any(|it| it.renews),
         usual_exchanges: solos
             .iter()
@@ -147,6 +151,9 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         });
         return Err(lane.workers[worker].error(&(breach + &hint.unwrap_or_default())));
     }
+    super::reset_check::check(lane, &short, |lane| {
+        run_without_faults(lane, Work::Short, setup)
+    })?;
     let hold = short.holds[0].clone();
     let remaining = lane.majority_keys();
     let shows_owner = |key: &[u8]| {

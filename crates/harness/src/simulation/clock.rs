@@ -24,6 +24,7 @@ use std::sync::{Arc, Mutex};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
+pub(super) use self::choice::server_path;
 pub(super) use self::mechanism::Mechanism;
 pub(super) use self::process::Process;
 use crate::error::{Error, Result};

@@ -82,6 +82,10 @@ pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
         Kind::Cancel => format!("is told to cancel its acquisition after sending #{number}"),
         Kind::Shutdown => format!("is told to shut down after sending #{number}"),
         Kind::DeleteKey => format!("its key is deleted from outside at #{number}"),
+        Kind::Failover | Kind::Demote => format!("{server} fails over at #{number}"),
+        Kind::LagFailover | Kind::LagDemote => {
+            format!("a replica receives nothing from #{number} on")
+        }
         Kind::Yield => return format!("is overtaken at #{number}"),
     };
     format!("FAULT: {text}")
@@ -110,6 +114,19 @@ impl Faults {
 
     pub(super) fn next_end(&self) -> Option<Millis> {
         self.0.iter().map(|it| it.ends).min()
+    }
+
+    /// Ends a lag of the replica whose time is over, or during which a worker has begun to hold.
+    pub(super) fn end_lag(&mut self, record: &mut Record) -> Option<Kind> {
+        let index = self.0.iter().position(|it| it.fault.kind.is_lag())?;
+        let Active { fault, ends, .. } = self.0[index];
+        let applied = record.applied.iter_mut().find(|it| it.fault == fault)?;
+        let is_over =
+            ends <= record.now || record.holds.last().is_some_and(|it| it.from > applied.from);
+        is_over.then(|| {
+            applied.until = record.now;
+            self.0.remove(index).fault.kind
+        })
     }
 
     /// Ends the faults whose time is over, and returns whether there were any.

@@ -7,6 +7,7 @@ use std::sync::atomic::AtomicBool;
 
 use tempfile::TempDir;
 
+use super::node::Node;
 use super::nodes::Nodes;
 use super::service::tick;
 use super::worker::{self, Worker};
@@ -24,9 +25,10 @@ pub(super) struct Lane<'a> {
     /// For each worker, the proxy's port for each node. The port tells whose a connection is.
     pub(super) listeners: Vec<Vec<TcpListener>>,
     pub(super) nodes: Nodes,
-    /// The time of the servers' clocks at the start of the run, and the time since.
+    /// The time of the servers' clocks at the start of the run.
     start: Millis,
-    now: Millis,
+    /// Whether a run ends at its first `hold`, and the next starts before that lease is over.
+    pub(super) is_checking_reset: bool,
     _directory: TempDir,
 }
 
@@ -35,10 +37,6 @@ impl<'a> Lane<'a> {
         let directory = private_directory()?;
         worker::install(directory.path())?;
         let nodes = Nodes::start(options, stop)?;
-        let start = nodes
-            .iter()
-            .map(|it| it.profile.start.duration())
-            .fold(0, Millis::max);
         let (mut workers, mut listeners) = (Vec::new(), Vec::new());
         for index in 0..options.most_workers() {
             let (mut own, mut ports) = (Vec::new(), Vec::new());
@@ -50,11 +48,9 @@ impl<'a> Lane<'a> {
             }
             let mut worker = Worker::new(options, stop, index, directory.path(), ports.clone())?;
             for (node, port) in ports.into_iter().enumerate() {
-                worker.client_settings.extend(
-                    nodes[node]
-                        .service
-                        .client_settings(port, directory.path())?,
-                );
+                worker
+                    .client_settings
+                    .extend(nodes[node].client_settings(port, directory.path())?);
             }
             workers.push(worker);
             listeners.push(own);
@@ -64,14 +60,13 @@ impl<'a> Lane<'a> {
             workers,
             listeners,
             nodes,
-            start,
-            now: 0,
+            start: 0,
+            is_checking_reset: false,
             _directory: directory,
         })
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {
-        self.now = now;
         self.workers.iter().try_for_each(|it| it.clock.set(now))?;
         self.nodes.iter_mut().try_for_each(|it| it.set_time(now))
     }
@@ -112,12 +107,19 @@ impl<'a> Lane<'a> {
         for listener in self.listeners.iter().flatten() {
             while listener.accept().is_ok() {}
         }
+        self.nodes.iter_mut().try_for_each(Node::clean)?;
         // The clock of a server with timers must not go back, not even from an offset. Each run starts at the same
         // phase of its ticks, and at a whole second, so that a worker's floating-point times round alike.
-        if self.nodes.iter().any(|it| it.profile.has_timers) {
+        if self.options.replicas > 0 || self.nodes.iter().any(|it| it.profile.has_timers) {
             let lease = self.options.lease;
-            self.start = (self.start + self.now + 2 * lease).next_multiple_of(SECOND);
-            while !self.start.is_multiple_of(tick(lease)) {
+            let now = self
+                .nodes
+                .iter()
+                .map(Node::latest_time)
+                .fold(0, Millis::max);
+            let gap = if self.is_checking_reset { 0 } else { 2 * lease };
+            self.start = (now + gap).next_multiple_of(SECOND);
+            while gap > 0 && !self.start.is_multiple_of(tick(lease)) {
                 self.start += SECOND;
             }
         }

@@ -34,6 +34,8 @@ pub(super) enum Origin {
     Disconnection,
     /// A loss of data, or a jump of the clock.
     ServerFault,
+    /// The promotion of a replica.
+    Failover,
 }
 
 impl Origin {
@@ -115,6 +117,8 @@ pub(super) struct Ledger {
     /// For each lock server.
     claims: Vec<Option<Claim>>,
     last_keys: Vec<Keys>,
+    /// The entries of the lock's key, if a failover has brought it back after its release. It is then nobody's grant.
+    restored: Option<Entries>,
     /// When each worker's current grant ends.
     grants: [Option<Millis>; MOST_WORKERS],
     /// Each value that the data has had, from the empty one on.
@@ -129,6 +133,7 @@ impl Ledger {
             sessions: HashMap::new(),
             claims: (0..nodes).map(|_| None).collect(),
             last_keys: vec![Keys::new(); nodes],
+            restored: None,
             grants: [None; MOST_WORKERS],
             versions: vec![Vec::new()],
         }
@@ -276,7 +281,16 @@ impl Ledger {
         self.observe_any_keys(node, keys, origin, record);
         let key = self.lock_key.as_ref().and_then(|it| keys.get(it));
         let old = self.claims[node].take();
-        self.claims[node] = key.and_then(|key| {
+        let entries = key.map(|it| &it.entries);
+        if origin == Origin::Failover
+            && old
+                .as_ref()
+                .is_none_or(|old| entries.is_some_and(|it| it.is_disjoint(&old.written)))
+        {
+            self.restored = entries.cloned();
+        }
+        self.restored.take_if(|it| Some(&*it) != entries);
+        self.claims[node] = key.filter(|_| self.restored.is_none()).and_then(|key| {
             Claim::after(
                 old.as_ref(),
                 key,
@@ -292,7 +306,7 @@ impl Ledger {
                 Origin::Worker { worker, .. } if worker == old.owner => End::Released,
                 Origin::Time => End::Expired,
                 Origin::Disconnection => End::Disconnected,
-                Origin::ServerFault => End::Lost,
+                Origin::ServerFault | Origin::Failover => End::Lost,
                 // The end of a lease may be written in the value, for the next worker to enforce.
                 Origin::Worker { .. } if old.since + self.lease <= record.now => End::Expired,
                 Origin::Worker { .. } if key.is_some() && old.key.session.is_none() => {
@@ -451,6 +465,9 @@ impl Ledger {
                 .holds
                 .iter()
                 .any(|it| it.grant == Some(grant) && it.until.is_some());
+        // A worker that waits for a replica's confirmation does not rely on its grant yet.
+        let has_left = has_left
+            || end == End::Lost && !record.failovers.is_empty() && !record.is_holding(worker);
         let is_taken_early =
             end.is_early() && (end != End::Replaced || expiry != NEVER || claim.key.is_versioned);
         if end == End::Released {

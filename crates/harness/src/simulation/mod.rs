@@ -21,6 +21,7 @@ mod pool;
 mod proxy;
 mod quiescence;
 mod record;
+mod reset_check;
 mod run;
 mod search;
 mod service;

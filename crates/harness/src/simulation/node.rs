@@ -1,23 +1,32 @@
 //! A server on the virtual clock: the data store, or one node of the lock service.
 
+mod commands;
+mod replication;
+
 use std::os::unix::process::CommandExt;
-use std::process::Command;
+use std::path::Path;
+use std::process::{Command, ExitStatus};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use nix::unistd::Pid;
 
+use self::commands::FileState;
+use self::replication::Replica;
 use super::clock::{self, Clock, Mechanism, Process, Timer};
-use super::quiescence;
-use super::service::{Keys, Profile, Service, Start};
+use super::quiescence::{self, Tree};
+use super::service::{self, Environment, Keys, Profile, Service, Start};
 use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
-use crate::server::{Server, free_ports};
+use crate::server::{Server, free_ports, tail};
+use crate::server_file::ServerFile;
 
 /// The index of the data store among the nodes. The lock servers follow it.
 pub(super) const STORE: usize = 0;
+/// The first lock server, which alone can have replicas.
+pub(super) const PRIMARY: usize = STORE + 1;
 /// Another process can take a free port before the server does.
 const START_ATTEMPTS: usize = 3;
 const PORT_IN_USE: &str = "already in use";
@@ -27,23 +36,63 @@ const START_RESOLUTION: Millis = 50;
 pub(super) struct Node {
     pub(super) profile: Profile,
     pub(super) service: Box<dyn Service>,
-    /// The process of a traced server, which must end before its directory is removed.
-    traced: Option<Process>,
+    /// The process of a server that is traced or has a file. It must end before its directory is removed.
+    process: Option<Process>,
     server: Server,
     thread_files: ThreadFiles,
-    pub(super) clock: Clock,
+    clock: Clock,
     stop: Arc<AtomicBool>,
     /// The time of its clock at the start of the run. All other times here count from then.
     start: Millis,
     now: Millis,
+    lease: Millis,
+    /// The error that faults have given its wall clock.
+    wall_offset: i64,
+    /// How far restarts and failovers have put its monotonic clock ahead of the run's.
+    lead: i64,
+    file_state: FileState,
+    replicas: Vec<Replica>,
     pub(super) port: u16,
     /// As of the last [`Node::settle`].
     pub(super) keys: Keys,
     next_timer: Option<Timer>,
 }
 
+/// Repeats a start that has lost one of its ports.
+fn with_free_ports(mut start: impl FnMut() -> Result<()>) -> Result<()> {
+    for _ in 1..START_ATTEMPTS {
+        match start() {
+            Err(Error::Failed(log)) if log.contains(PORT_IN_USE) => {}
+            result => return result,
+        }
+    }
+    start()
+}
+
+impl Drop for Node {
+    fn drop(&mut self) {
+        self.kill();
+    }
+}
+
 impl Node {
     pub(super) fn start(kind: ServerKind, lease: Millis, stop: &Arc<AtomicBool>) -> Result<Node> {
+        let mut node = Node::new(kind, lease, stop, |it| {
+            (Profile::of(kind).create)(it, lease)
+        })?;
+        match node.file() {
+            Some(file) => node.start_empty(file)?,
+            None => node.launch()?,
+        }
+        Ok(node)
+    }
+
+    fn new(
+        kind: ServerKind,
+        lease: Millis,
+        stop: &Arc<AtomicBool>,
+        create: impl FnOnce(&Server) -> Result<Box<dyn Service>>,
+    ) -> Result<Node> {
         let profile = Profile::of(kind);
         let start = profile.start.duration();
         let signal = profile.stop_signal;
@@ -51,33 +100,30 @@ impl Node {
         let page = server.write_file("server.clock", [0; clock::SIZE])?;
         let clock = Clock::open(page, server.write_file("clock.so", clock::LIBRARY)?, signal)?;
         clock.mark_as_server()?;
-        let mut node = Node {
-            service: (profile.create)(&server, lease)?,
+        Ok(Node {
+            service: create(&server)?,
             profile,
             server,
             clock,
             stop: Arc::clone(stop),
             thread_files: ThreadFiles::default(),
-            traced: None,
+            process: None,
             start,
             now: 0,
+            lease,
+            wall_offset: 0,
+            lead: 0,
+            file_state: FileState::default(),
+            replicas: Vec::new(),
             port: 0,
             keys: Keys::new(),
             next_timer: None,
-        };
-        node.launch()?;
-        Ok(node)
+        })
     }
 
     fn launch(&mut self) -> Result<()> {
-        let mut result = self.launch_on_free_port();
-        for _ in 1..START_ATTEMPTS {
-            if matches!(&result, Err(Error::Failed(log)) if log.contains(PORT_IN_USE)) {
-                result = self.launch_on_free_port();
-            }
-        }
-        result?;
-        if self.traced.is_none() && !self.clock.is_attached(self.process()?) {
+        with_free_ports(|| self.launch_on_free_port())?;
+        if self.process.is_none() && !self.clock.is_attached(self.process_id()?) {
             return Err(Error::new(
                 "a server did not load the virtual clock; it must be linked with glibc, \
                  and TMPDIR must not be mounted with `noexec`",
@@ -89,7 +135,7 @@ impl Node {
 
     fn launch_on_free_port(&mut self) -> Result<()> {
         self.server.stop();
-        self.traced = None;
+        self.process = None;
         self.clock.clear_timers()?;
         [self.port] = free_ports()?;
         let mut command = self.service.command(&self.server, self.port)?;
@@ -123,7 +169,7 @@ impl Node {
             .configure(command.env("GOMAXPROCS", "1").env("GOGC", "400"))?;
         let program = command.get_program().display().to_string();
         let process = Process::spawn(command, &self.clock, mechanism);
-        self.traced =
+        self.process =
             Some(process.map_err(|error| Error::new(format!("cannot run {program}: {error}")))?);
         self.wait()?;
         while elapsed < duration {
@@ -142,27 +188,71 @@ impl Node {
         }
     }
 
-    fn process(&self) -> Result<Pid> {
+    fn process_id(&self) -> Result<Pid> {
         let id = self.server.id().map(|it| Pid::from_raw(it.cast_signed()));
-        let id = id.or(self.traced.as_ref().map(Process::id));
+        let id = id.or(self.process.as_ref().map(Process::id));
         id.ok_or_else(|| Error::new("a server has stopped"))
     }
 
     pub(super) fn version(&self) -> String {
-        let version = (self.profile.version)(&self.server);
-        format!("{} {version}", self.profile.name)
+        let version = match self.file().and_then(|it| it.version_after.as_ref()) {
+            Some(marker) => self.server.logged_version(marker),
+            None => (self.profile.version)(&self.server),
+        };
+        let replicas = match self.replicas.len() {
+            0 => String::new(),
+            1 => "with 1 replica".to_owned(),
+            count => format!("with {count} replicas"),
+        };
+        format!("{} {version} {replicas}", self.profile.name)
+            .trim_end()
+            .to_owned()
+    }
+
+    pub(super) fn file(&self) -> Option<&'static ServerFile> {
+        match self.profile.start {
+            Start::File(file) => Some(file),
+            _ => None,
+        }
+    }
+
+    pub(super) fn client_settings(&self, port: u16, directory: &Path) -> Result<Environment> {
+        match self.file() {
+            Some(file) => Ok(service::file::client_settings(file, port)),
+            None => self.service.client_settings(port, directory),
+        }
+    }
+
+    /// An error with the server's last output.
+    pub(super) fn error(&self, what: &str) -> Error {
+        let message = what.to_owned() + &tail(self.profile.name, &self.server.log());
+        self.file()
+            .map_or_else(|| Error::new(&message), |it| it.error(&message))
+    }
+
+    /// The time of its own clock.
+    pub(super) fn time(&self) -> Millis {
+        self.start + self.now
+    }
+
+    pub(super) fn set_wall_offset(&mut self, offset: i64) -> Result<()> {
+        self.wall_offset = offset;
+        self.clock.set_wall_offset(offset - self.lead)
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {
         self.now = now;
+        self.replicas().try_for_each(|it| it.set_time(now))?;
         self.clock.set(self.start + now)
     }
 
     /// Prepares a run that starts at this time of the clock.
     pub(super) fn reset(&mut self, start: Millis) -> Result<()> {
-        self.start = start;
+        self.set_lag(false);
+        self.replicas().try_for_each(|it| it.reset(start))?;
+        (self.start, self.lead) = (start, 0);
         self.set_time(0)?;
-        self.clock.set_wall_offset(0)?;
+        self.set_wall_offset(0)?;
         self.wait()?;
         self.expire_due_timers()?;
         self.service.reset()?;
@@ -171,15 +261,19 @@ impl Node {
 
     /// Kills the server and starts it again, in no virtual time.
     pub(super) fn restart(&mut self, keeps_data: bool) -> Result<()> {
+        if let Some(file) = self.file() {
+            return self.restart_from_file(file, keeps_data);
+        }
         if keeps_data {
             self.service.save()?;
         }
+        let replicas = std::mem::take(&mut self.replicas);
         self.launch()?;
-        if keeps_data {
-            Ok(())
-        } else {
-            self.service.reset()
+        if !keeps_data {
+            self.service.reset()?;
         }
+        self.replicas = replicas;
+        self.synchronise_replicas()
     }
 
     pub(super) fn next_expiry(&self) -> Option<Millis> {
@@ -191,11 +285,17 @@ impl Node {
     }
 
     pub(super) fn next_timer(&self) -> Option<Millis> {
-        self.next_timer.map(|it| {
-            it.deadline
+        // A server that waits until the time is later than its deadline would spin at the deadline itself.
+        let (delay, resolution) = match self.file() {
+            Some(file) => (1, file.timer_resolution),
+            None => (0, self.service.timer_resolution()),
+        };
+        let deadline = self.next_timer?.deadline + delay;
+        Some(
+            deadline
                 .saturating_sub(self.start)
-                .next_multiple_of(self.service.timer_resolution())
-        })
+                .next_multiple_of(resolution),
+        )
     }
 
     /// Returns whether a timer was due.
@@ -220,11 +320,13 @@ impl Node {
 
     /// Reads the keys of a server that is at rest.
     pub(super) fn read_keys(&mut self) -> Result<()> {
+        self.replicate()?;
         self.keys = self.service.keys(self.now)?;
         if self.service.has_changed_timers() {
             self.wait()?;
         }
-        Ok(())
+        // Reading can delete the keys that have expired.
+        self.replicate()
     }
 
     fn wait(&mut self) -> Result<()> {
@@ -232,24 +334,70 @@ impl Node {
             return Ok(());
         }
         let name = self.profile.name;
-        let tree = quiescence::wait(self.process()?, &mut self.thread_files, &self.stop, || {
-            self.traced
-                .as_ref()
-                .map_or(Ok(false), Process::allow_preemption)
-        })?;
-        let tree = tree.ok_or_else(|| Error::new(format!("{name} never comes to rest")))?;
+        match (self.wait_or_exit()?, self.file()) {
+            (None, _) => Ok(()),
+            (Some(status), Some(file)) => Err(self.error(&format!(
+                "the server has stopped: {}",
+                commands::failure(file, "start", status)
+            ))),
+            (Some(_), None) => Err(self.error(&format!("{name} has stopped"))),
+        }
+    }
+
+    fn wait_or_exit(&mut self) -> Result<Option<ExitStatus>> {
+        let tree = quiescence::wait(
+            self.process_id()?,
+            &mut self.thread_files,
+            &self.stop,
+            || {
+                self.process
+                    .as_ref()
+                    .map_or(Ok(false), Process::allow_preemption)
+            },
+        )?;
+        let tree = tree.ok_or_else(|| self.error("the server never waits. Virtual time stands still while it runs, so a busy wait never ends"))?;
         let timers = self.clock.timers(&tree.threads)?;
-        let Some(process) = &mut self.traced else {
+        let Some(process) = &mut self.process else {
             self.next_timer = timers.into_iter().min();
-            return Ok(());
+            return Ok(None);
         };
         self.next_timer = process.next_timer(&tree, &timers);
-        match process.try_wait()? {
-            None => Ok(()),
-            Some(_) => Err(Error::new(format!(
-                "{name} has stopped. Its log:\n{}",
-                self.server.log()
+        let status = process.try_wait()?;
+        if status.is_none() && self.file().is_some() {
+            self.refuse_real_time(&tree, &timers)?;
+        }
+        Ok(status)
+    }
+
+    fn refuse_real_time(&self, tree: &Tree, timers: &[Timer]) -> Result<()> {
+        let wait = (tree.calls.iter())
+            .filter(|(thread, _)| !timers.iter().any(|it| it.is_wait_of(*thread)))
+            .find_map(|(thread, call)| self.clock.real_wait(*thread, call));
+        let advice = match (&self.process, wait) {
+            (Some(Process::Preloaded(_)), Some(_)) => "Set `trace = true`",
+            _ => "The virtual clock cannot replace that; turn off the feature that uses it",
+        };
+        match wait.or(self.clock.real_timer()?) {
+            Some(name) => Err(self.error(&format!(
+                "the server waits in real time, with {name}. {advice}"
             ))),
+            None => Ok(()),
+        }
+    }
+
+    /// Kills a shell's children first, and waits for them, so that their files and ports are free afterwards.
+    fn kill(&mut self) {
+        if let Some(mut process @ Process::Preloaded(_)) = self.process.take()
+            && let Ok(None) = process.try_wait()
+        {
+            process.kill_descendants();
+            // This fails only if it is stopped, or if its callback fails.
+            let _ = quiescence::wait(
+                process.id(),
+                &mut self.thread_files,
+                &AtomicBool::new(false),
+                || Ok(false),
+            );
         }
     }
 }

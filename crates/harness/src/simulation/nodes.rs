@@ -4,7 +4,7 @@ use std::ops::{Index, IndexMut, Range};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::node::{Node, STORE};
+use super::node::{Node, PRIMARY, STORE};
 use crate::error::Result;
 use crate::options::Options;
 
@@ -27,6 +27,7 @@ impl Nodes {
             first,
         };
         nodes[STORE].service.become_store()?;
+        nodes[PRIMARY].add_replicas(options.server, options.replicas)?;
         Ok(nodes)
     }
 

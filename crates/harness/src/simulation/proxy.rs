@@ -9,6 +9,7 @@ use super::codec::text::list;
 use super::codec::{Codec, Message, Reply};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
+use crate::server_file::{Protocol, ServerFile};
 
 /// What a worker has sent on one connection in one step: a message, or a pipeline of them.
 pub(super) struct Request {
@@ -54,13 +55,13 @@ impl Request {
 }
 
 /// A socket that never blocks.
-struct Peer {
-    stream: TcpStream,
-    has_closed: bool,
+pub(super) struct Peer {
+    pub(super) stream: TcpStream,
+    pub(super) has_closed: bool,
 }
 
 impl Peer {
-    fn new(stream: TcpStream) -> Result<Peer> {
+    pub(super) fn new(stream: TcpStream) -> Result<Peer> {
         stream.set_nodelay(true)?;
         stream.set_nonblocking(true)?;
         Ok(Peer {
@@ -69,7 +70,7 @@ impl Peer {
         })
     }
 
-    fn receive(&mut self) -> Vec<u8> {
+    pub(super) fn receive(&mut self) -> Vec<u8> {
         let mut bytes = Vec::new();
         if !self.has_closed {
             let result = self.stream.read_to_end(&mut bytes);
@@ -108,7 +109,11 @@ pub(super) struct Connection {
     client: Peer,
     /// Opened for the first request.
     server: Option<Peer>,
+    pub(super) server_port: u16,
     incomplete: Vec<u8>,
+    file: Option<&'static ServerFile>,
+    /// Whether the worker has sent nothing else so far. Only a server file sets this.
+    is_unused: bool,
     pub(super) requests: VecDeque<Request>,
     pub(super) reply: Vec<u8>,
     /// Whether the server has said nothing since the last request, as during a blocking command.
@@ -132,7 +137,10 @@ impl Connection {
             codec,
             client: Peer::new(stream)?,
             server: None,
+            server_port: 0,
             incomplete: Vec::new(),
+            file: None,
+            is_unused: false,
             requests: VecDeque::new(),
             reply: Vec::new(),
             is_unanswered: false,
@@ -140,15 +148,45 @@ impl Connection {
         })
     }
 
+    /// Applies a server file. A server with an unknown protocol may speak first, so an empty request connects to it.
+    pub(super) fn with_file(
+        mut self,
+        file: Option<&'static ServerFile>,
+        now: Millis,
+    ) -> Connection {
+        let Some(file) = file else { return self };
+        (self.file, self.is_unused) = (Some(file), true);
+        if file.protocol == Protocol::Opaque {
+            self.requests.push_back(Request {
+                order: self.id,
+                sent: now,
+                hold: None,
+                number: None,
+                bytes: Vec::new(),
+                is_rejected: false,
+                messages: Vec::new(),
+            });
+        }
+        self
+    }
+
+    fn is_ignored(&self, bytes: &[u8]) -> bool {
+        self.file.is_some_and(|it| it.ignores(bytes))
+    }
+
     /// Queues what the worker has sent as one request.
     pub(super) fn receive_request(&mut self, order: usize, sent: Millis, hold: Option<usize>) {
         self.incomplete.extend(self.client.receive());
-        let Some((messages, length)) = self.codec.requests(&self.incomplete) else {
+        let Some((mut messages, length)) = self.codec.requests(&self.incomplete) else {
             self.codec = Box::new(Opaque);
             return self.receive_request(order, sent, hold);
         };
         self.reply.extend(self.codec.interim_reply());
         if length > 0 {
+            match self.is_ignored(&self.incomplete[..length]) {
+                true => messages.iter_mut().for_each(|it| it.is_setup = true),
+                false => self.is_unused = false,
+            }
             let bytes = self.incomplete.drain(..length).collect();
             self.requests.push_back(Request {
                 order,
@@ -170,8 +208,9 @@ impl Connection {
             return None;
         }
         self.reply.extend(&bytes);
+        let is_heartbeat = self.is_unused || !self.is_unanswered && self.is_ignored(&bytes);
         self.is_unanswered = false;
-        Some(self.codec.replies(&bytes))
+        Some(self.codec.replies(&bytes)).filter(|_| !is_heartbeat)
     }
 
     /// Returns whether the connection to the server is new.
@@ -179,6 +218,7 @@ impl Connection {
         if self.server.is_some() {
             return Ok(false);
         }
+        self.server_port = port;
         self.server = Some(Peer::new(TcpStream::connect((Ipv4Addr::LOCALHOST, port))?)?);
         Ok(true)
     }
@@ -186,6 +226,11 @@ impl Connection {
     pub(super) fn forward_request(&mut self, bytes: &[u8]) -> Result<()> {
         self.is_unanswered = true;
         self.server.as_mut().map_or(Ok(()), |it| it.send(bytes))
+    }
+
+    /// Breaks it, so that the worker gets nothing more from the server.
+    pub(super) fn sever(&mut self) {
+        (self.server, self.is_broken) = (None, true);
     }
 
     pub(super) fn forward_reply(&mut self) -> Result<()> {

@@ -89,6 +89,14 @@ pub(super) struct Applied {
     pub(super) until: Millis,
 }
 
+/// The promotion of a replica.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Failover {
+    pub(super) at: Moment,
+    /// The last worker with a write that the replica had not received.
+    pub(super) lost_writer: Option<usize>,
+}
+
 /// How a grant has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum End {
@@ -168,6 +176,8 @@ pub(super) struct Conduct {
     /// When it began to linger, if its timers show that.
     pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
+    /// Whether the connection to the lock server that it has used last leads to a former primary.
+    pub(super) is_on_old_primary: bool,
     /// The commands that it has opted in to.
     pub(super) commands: BTreeSet<Kind>,
     /// Whether it is in an acquisition that can be cancelled.
@@ -211,6 +221,7 @@ pub(super) struct Record {
     /// The requests that another worker could have overtaken.
     pub(super) races: Vec<FaultPoint>,
     pub(super) applied: Vec<Applied>,
+    pub(super) failovers: Vec<Failover>,
     /// The events that could have ended the last fault early.
     pub(super) triggers: BTreeSet<Trigger>,
     /// The kinds of server with traffic that the proxy forwarded without decoding it.

@@ -102,3 +102,18 @@ pub(crate) fn with_habits(options: &str, habits: &str) -> Result<Report> {
         .collect();
     run(options, &command)
 }
+
+/// Tests a worker that uses the support file, with `--accept lease`. `words` are its script and its arguments.
+pub(crate) fn supported(options: &str, words: &str) -> Report {
+    let libraries = ["redis-8.2.1", "psycopg2-binary-2.9.13", "drivers"]
+        .map(library_directory)
+        .join(":");
+    let path = format!("PYTHONPATH={libraries}");
+    let mut words = words.split(' ');
+    let script = worker(words.next().unwrap());
+    let command: Vec<_> = ["env", &path, "python3", "-B", &script]
+        .into_iter()
+        .chain(words)
+        .collect();
+    run(&format!("--fork --accept lease {options}"), &command).unwrap()
+}

@@ -15,8 +15,10 @@ mod with_servers {
     mod lifecycle;
     mod ownership;
     mod released;
+    mod replicas;
     mod search;
     mod seeded_faults;
+    mod server_files;
     mod services;
     mod stores;
 }

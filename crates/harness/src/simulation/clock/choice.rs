@@ -1,11 +1,13 @@
 //! Chooses how a command gets the virtual clock.
 
+use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
 
 use super::linking::Linking;
 use super::mechanism::Mechanism;
 use super::tracer;
 use crate::error::{Error, Result};
+use crate::server_file::ServerFile;
 
 const VARIABLE: &str = "FENCEPOST_TRACE";
 const SHELLS: [&str; 5] = ["sh", "bash", "dash", "ksh", "zsh"];
@@ -38,6 +40,24 @@ impl Mechanism {
         }
     }
 
+    /// For a command of a server file. Any word of it may name a program.
+    pub(crate) fn for_script(file: &ServerFile, script: &str) -> Result<Mechanism> {
+        let (script, path) = (script.replace(['"', '\'', '{', '}'], ""), server_path());
+        let directory = file.directory()?.display().to_string();
+        let mut words = script.split(|it: char| it.is_whitespace() || ";&|()`".contains(it));
+        if !file.trace
+            && !words.any(|it| bypasses_library(&it.replace("$FILE_DIR", &directory), &path))
+        {
+            return Ok(Mechanism::Library);
+        }
+        match tracer::obstacle() {
+            None => Ok(Mechanism::Tracer),
+            Some(obstacle) => {
+                Err(file.error(&format!("its programs must be traced, but {obstacle}")))
+            }
+        }
+    }
+
     /// What to do about a program that gets past this mechanism.
     pub(crate) fn advice(self) -> String {
         if self == Mechanism::Tracer {
@@ -54,18 +74,25 @@ impl Mechanism {
 /// Any word of a command may name the program, as after `env`. A shell may start anything.
 fn may_need_tracer(word: &str) -> bool {
     let is_shell = word.ends_with(".sh") || SHELLS.iter().any(|it| Path::new(word).ends_with(it));
-    is_shell
-        || find(word)
-            .and_then(|it| Linking::of(&it))
-            .is_some_and(|it| it != Linking::Glibc)
+    is_shell || bypasses_library(word, &std::env::var_os("PATH").unwrap_or_default())
 }
 
-fn find(program: &str) -> Option<PathBuf> {
-    let directories = match program.contains('/') {
-        true => ".".into(),
-        false => std::env::var_os("PATH")?,
+fn bypasses_library(program: &str, path: &OsStr) -> bool {
+    let directories = if program.contains('/') {
+        ".".as_ref()
+    } else {
+        path
     };
-    std::env::split_paths(&directories)
+    std::env::split_paths(directories)
         .map(|it| it.join(program))
         .find(|it| it.is_file())
+        .and_then(|it| Linking::of(&it))
+        .is_some_and(|it| it != Linking::Glibc)
+}
+
+/// `PATH` for commands that run in another directory. Debian puts servers in `/usr/sbin`, which most users' `PATH` lacks.
+pub(crate) fn server_path() -> OsString {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let directories = std::env::split_paths(&path).filter_map(|it| std::path::absolute(it).ok());
+    std::env::join_paths(directories.chain([PathBuf::from("/usr/sbin")])).unwrap_or(path)
 }

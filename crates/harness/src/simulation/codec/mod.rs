@@ -1,6 +1,7 @@
 //! The protocols of the servers, as far as the proxy needs them: to split requests, and to describe them and their replies.
 
 pub(super) mod etcd;
+pub(super) mod generic;
 pub(super) mod grpc;
 pub(super) mod http;
 pub(super) mod jute;

@@ -257,7 +257,17 @@ impl Judge<'_> {
     pub(super) fn taking(&self, grant: &Grant) -> Option<Evidence> {
         let (at, end) = grant.end?;
         if end == End::Lost {
-            return Some(defect(Defect::LostGrant, grant.worker, at));
+            let is_failover = self
+                .record
+                .failovers
+                .iter()
+                .any(|it| it.at.time == at.time && it.at <= at);
+            let name = if is_failover {
+                Defect::UnreplicatedGrant
+            } else {
+                Defect::LostGrant
+            };
+            return Some(defect(name, grant.worker, at));
         }
         let change = self.change_before(at)?;
         let taker = change.worker;

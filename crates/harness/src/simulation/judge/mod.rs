@@ -133,6 +133,21 @@ impl Judge<'_> {
             }
             return (Cause::Server, defects);
         }
+        // A lost token, or a lost lock without a key, shows only in the writes that the replica lacked.
+        if defects.is_empty() {
+            let failovers = self.record.failovers.iter().filter(|it| it.at <= at);
+            defects.extend(
+                failovers.filter_map(|it| {
+                    Some(defect(Defect::UnreplicatedGrant, it.lost_writer?, it.at))
+                }),
+            );
+        }
+        if defects
+            .iter()
+            .any(|it| it.defect() == Some(Defect::UnreplicatedGrant))
+        {
+            return (Cause::Server, defects);
+        }
         let may_have_lost_lock = |hold: &&Hold| {
             let mut faults = self.faults_in_round(hold, at);
             self.expiry(hold, at).is_some()

@@ -120,6 +120,15 @@ impl Judge<'_> {
 
     fn defect_of_stuck_lock(&self, waiter: Option<usize>) -> Option<Evidence> {
         let record = self.record;
+        if let Some(waiter) = waiter.filter(|it| record.workers[*it].is_on_old_primary)
+            && self.unused_grant().is_none()
+        {
+            return Some(defect(
+                Defect::NoReconnect,
+                waiter,
+                record.failovers.last()?.at,
+            ));
+        }
         if !self.sees_grants() {
             let hold = record.holds.last()?;
             let (exit, _) = record.workers[hold.worker].exit?;

@@ -134,6 +134,7 @@ impl Run<'_, '_> {
         if let Some(key) = watched {
             server.service.watch(key)?;
         }
+        let backlog = server.backlog().len();
         let delivery = match request.is_rejected {
             true => connection.codec.reject(&request.bytes),
             false => match server.service.correction(&request.bytes)? {
@@ -149,6 +150,7 @@ impl Run<'_, '_> {
         let reply = connection
             .receive_reply(&delivery.reply)
             .unwrap_or_default();
+        self.observe_replication(index, &request, backlog)?;
         if let Some(number) = request.number {
             let (action, arrow) = match reply.text.is_empty() {
                 true => (Action::Request, ""),

@@ -114,6 +114,11 @@ impl Run<'_, '_> {
                 self.lane.workers[worker].commands.send(kind)?;
                 self.observe_worker(worker)
             }
+            Kind::Failover | Kind::Demote => self.fail_over(kind),
+            Kind::LagFailover | Kind::LagDemote => {
+                self.lane.nodes[lock_node].set_lag(true);
+                Ok(())
+            }
             Kind::DeleteKey => self.delete_key(),
             Kind::Yield => {
                 self.yielded.retain(|it| *it != worker);
@@ -160,7 +165,7 @@ impl Run<'_, '_> {
         if !is_server {
             return self.lane.set_worker_offset(fault.worker, offset);
         }
-        self.lane.nodes[node].clock.set_wall_offset(offset)?;
+        self.lane.nodes[node].set_wall_offset(offset)?;
         self.observe_node(node, Origin::ServerFault)
     }
 

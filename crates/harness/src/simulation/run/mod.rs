@@ -5,6 +5,7 @@
 //! clock jump to the next deadline.
 
 mod deliver;
+mod failover;
 mod inject;
 mod observe;
 mod time;
@@ -83,6 +84,8 @@ struct Run<'a, 'b> {
     store_user: usize,
     situations: HashMap<String, usize>,
     faults: Faults,
+    /// The writes that the lagging replica has not received, each with its worker and its text.
+    unreplicated: Vec<(usize, String)>,
     ledger: Ledger,
     record: Record,
 }
@@ -105,6 +108,7 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         store_user: 0,
         situations: HashMap::new(),
         faults: Faults::default(),
+        unreplicated: Vec::new(),
         ledger: Ledger::new(
             setup.lock_key.map(Vec::from),
             lane.options.nodes.into(),
@@ -145,6 +149,9 @@ impl Run<'_, '_> {
     fn take_steps(&mut self) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
+            while let Some(kind) = self.faults.end_lag(&mut self.record) {
+                self.fail_over(kind)?;
+            }
             if self.faults.expire(&mut self.record) {
                 self.update_refusals()?;
             }

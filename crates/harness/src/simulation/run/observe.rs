@@ -40,13 +40,16 @@ impl Run<'_, '_> {
         for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
             while let Ok((stream, _)) = listener.accept() {
                 self.counter += 1;
-                self.connections.push(Connection::new(
-                    self.counter,
-                    worker,
-                    node,
-                    (self.lane.nodes[node].profile.codec)(),
-                    stream,
-                )?);
+                self.connections.push(
+                    Connection::new(
+                        self.counter,
+                        worker,
+                        node,
+                        (self.lane.nodes[node].profile.codec)(),
+                        stream,
+                    )?
+                    .with_file(self.lane.nodes[node].file(), self.record.now),
+                );
             }
         }
         // Threads may have connected in any order.

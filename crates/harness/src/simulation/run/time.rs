@@ -55,6 +55,7 @@ impl Run<'_, '_> {
             self.horizon = self.horizon.min(now + self.lane.options.lease);
         }
         if now >= self.horizon
+            || self.lane.is_checking_reset && !self.record.holds.is_empty()
             || !self.is_anyone_running() && !self.connections.iter().any(is_in_flight)
         {
             return Ok(false);

@@ -2,6 +2,7 @@
 
 mod etcd;
 mod etcd_mirror;
+pub(super) mod file;
 mod kubernetes;
 mod postgres;
 mod redis;
@@ -19,6 +20,7 @@ use crate::error::{Error, Result};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
 use crate::server::{Server, Signal};
+use crate::server_file::ServerFile;
 
 /// The hosts that bypass an HTTP proxy. Some clients, such as fabric8 6.4, refuse `*`.
 const LOOPBACK: &str = "127.0.0.1,localhost";
@@ -62,6 +64,10 @@ pub(super) trait Service {
     /// Deletes one of its [keys](Service::keys), as an operator would. Of a queue, that is the first entry.
     fn delete(&mut self, _name: &[u8], _key: &Key) -> Result<()> {
         Err(Error::new("delete-key is not supported on this server"))
+    }
+
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Err(Error::new("this server cannot have replicas"))
     }
 
     /// Makes the data survive the next restart.
@@ -117,6 +123,34 @@ pub(super) trait Service {
     }
 }
 
+/// What a server with `--replicas` needs in addition. Each server is the primary at some time.
+pub(super) trait Replication {
+    /// A server of the same cluster, which has not started.
+    fn new_replica(&self) -> Box<dyn Service>;
+
+    /// Prepares the primary for replicas that copy its data.
+    fn lead(&mut self) -> Result<()>;
+
+    /// Makes it a replica of the primary, which it reaches at `port`. If that leaves it stopped, the node starts it.
+    fn follow(&mut self, server: &mut Server, primary: &Server, port: u16) -> Result<()>;
+
+    /// Asks a replica to become the primary, and returns whether it has.
+    fn promote(&mut self) -> Result<bool>;
+
+    /// The number of replicas that have its data, and acknowledge new writes.
+    fn streaming_replicas(&mut self) -> Result<usize>;
+
+    /// Lets a server [without timers](Profile::has_timers) handle what it has received.
+    fn handle_input(&mut self) -> Result<()> {
+        Ok(())
+    }
+
+    /// Whether these bytes from a primary change the data of a replica.
+    fn has_write(&self, _stream: &[u8]) -> bool {
+        true
+    }
+}
+
 /// How a server gets ready, given that the clock stands still.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Start {
@@ -127,13 +161,15 @@ pub(super) enum Start {
     Sleeping,
     /// It is written in Go, and needs this much virtual time.
     Traced(Millis),
+    /// It gets as much virtual time as the commands of its file need.
+    File(&'static ServerFile),
 }
 
 impl Start {
     pub(super) fn duration(self) -> Millis {
         match self {
             Start::Traced(duration) => duration,
-            Start::Immediate | Start::SingleThreaded | Start::Sleeping => 0,
+            Start::Immediate | Start::SingleThreaded | Start::Sleeping | Start::File(_) => 0,
         }
     }
 }
@@ -162,6 +198,7 @@ impl Profile {
             ServerKind::Etcd => etcd::PROFILE,
             ServerKind::S3 => s3::PROFILE,
             ServerKind::Kubernetes => kubernetes::PROFILE,
+            ServerKind::File(file) => file::profile(file),
         }
     }
 }

@@ -8,7 +8,7 @@ use bytes::BytesMut;
 use postgres_protocol::message::backend::Message;
 use postgres_protocol::message::frontend;
 
-use super::{Key, Keys, Profile, Service, Start, connected};
+use super::{Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 use crate::server::postgres::{self, Cluster};
@@ -19,7 +19,8 @@ use crate::simulation::codec::postgres::{self as codec, columns, error_text};
 pub(super) const PROFILE: Profile = Profile {
     name: "PostgreSQL",
     version: |it| it.logged_version("starting PostgreSQL "),
-    ready: postgres::READY,
+    // A replica accepts "read-only connections".
+    ready: "ready to accept",
     stop_signal: postgres::STOP,
     has_timers: true,
     // After a crash, until its checkpointer has started.
@@ -31,6 +32,7 @@ pub(super) const PROFILE: Profile = Profile {
             cluster,
             stream: None,
             is_store: false,
+            has_role: false,
         }))
     },
     codec: || Box::<codec::Postgres>::default(),
@@ -60,12 +62,24 @@ const LOG: &str = "
 const NEW_WRITES: &str =
     "WITH new AS (DELETE FROM fencepost.writes RETURNING *) SELECT value, pid FROM new ORDER BY id";
 
+/// Commits are asynchronous unless a worker asks otherwise. No timeout ends a link, and little WAL is kept to be copied.
+const REPLICATION: [&str; 7] = [
+    "synchronous_commit = local",
+    "synchronous_standby_names = 'ANY 1 (*)'",
+    "wal_sender_timeout = 0",
+    "wal_receiver_timeout = 0",
+    "checkpoint_timeout = '1d'",
+    "wal_recycle = off",
+    "wal_init_zero = off",
+];
+
 type Rows = Vec<Vec<Vec<u8>>>;
 
 struct Postgres {
     cluster: Cluster,
     stream: Option<TcpStream>,
     is_store: bool,
+    has_role: bool,
 }
 
 impl Postgres {
@@ -73,6 +87,10 @@ impl Postgres {
         let mut request = BytesMut::new();
         frontend::query(sql, &mut request)?;
         self.send(&request)
+    }
+
+    fn is_replica(&mut self) -> Result<bool> {
+        Ok(self.query("SELECT pg_is_in_recovery()")? == [[b"t"]])
     }
 
     fn send(&mut self, request: &[u8]) -> Result<Rows> {
@@ -109,6 +127,51 @@ fn exchange(stream: &mut TcpStream, request: &[u8]) -> io::Result<Rows> {
     }
 }
 
+impl Replication for Postgres {
+    fn new_replica(&self) -> Box<dyn Service> {
+        Box::new(Postgres {
+            cluster: self.cluster.clone(),
+            stream: None,
+            is_store: false,
+            has_role: true,
+        })
+    }
+
+    fn lead(&mut self) -> Result<()> {
+        for setting in REPLICATION {
+            self.query(&format!("ALTER SYSTEM SET {setting}"))?;
+        }
+        self.query("SELECT pg_reload_conf()")?;
+        self.query("CHECKPOINT").map(drop)
+    }
+
+    /// All processes of the primary sleep, so a copy of its directory is consistent.
+    fn follow(&mut self, server: &mut Server, primary: &Server, port: u16) -> Result<()> {
+        server.stop();
+        let source = primary.directory().join("data").display().to_string();
+        let source = shlex::try_quote(&source).map_err(Error::new)?;
+        let setting = format!(
+            "primary_conninfo = 'host=127.0.0.1 port={port} user={} password={} sslmode=disable gssencmode=disable'\n",
+            postgres::SUPERUSER,
+            self.cluster.password()
+        );
+        server.write_file("primary.conf", setting)?;
+        server.run_script(&format!(
+            "rm -rf data; cp -a {source} data; cd data; rm postmaster.pid; : >standby.signal; cat ../primary.conf >>postgresql.conf"
+        ))
+    }
+
+    fn promote(&mut self) -> Result<bool> {
+        Ok(self
+            .query("SELECT pg_promote(false) WHERE pg_is_in_recovery()")?
+            .is_empty())
+    }
+
+    fn streaming_replicas(&mut self) -> Result<usize> {
+        Ok(self.query("SELECT pid FROM pg_stat_replication WHERE state = 'streaming' AND sync_state = 'quorum'")?.len())
+    }
+}
+
 impl Service for Postgres {
     fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
         let mut command = self.cluster.command(port);
@@ -125,7 +188,7 @@ impl Service for Postgres {
     }
 
     fn connect(&mut self, _: &Server, port: u16) -> Result<()> {
-        let is_first = self.stream.replace(connect(port)?).is_none();
+        self.stream = Some(connect(port)?);
         let mut request = BytesMut::new();
         frontend::startup_message(
             [("user", postgres::SUPERUSER), ("database", "postgres")],
@@ -134,13 +197,20 @@ impl Service for Postgres {
         self.send(&request.split())?;
         frontend::password_message(self.cluster.password().as_bytes(), &mut request)?;
         self.send(&request)?;
-        if is_first {
+        if !std::mem::replace(&mut self.has_role, true) {
             self.query(&format!("CREATE ROLE {ROLE} LOGIN"))?;
         }
         self.query(LOCKS).map(drop)
     }
 
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Ok(self)
+    }
+
     fn reset(&mut self) -> Result<()> {
+        if self.is_replica()? {
+            return Ok(());
+        }
         self.query(&format!(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
              DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use super::{Key, Keys, Profile, Service, Start, connected};
+use super::{Key, Keys, Profile, Replication, Service, Start, connected};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::{Server, redis};
@@ -18,7 +18,7 @@ pub(super) const PROFILE: Profile = Profile {
     stop_signal: redis::STOP,
     has_timers: false,
     start: Start::SingleThreaded,
-    create: |_, _| Ok(Box::new(Redis(None))),
+    create: |_, _| Ok(Box::<Redis>::default()),
     codec: || Box::new(Resp),
 };
 
@@ -66,11 +66,37 @@ const SNAPSHOT: &str = "
 const SHA1_DIGITS: usize = 40;
 const DATABASES: u8 = 16;
 
-struct Redis(Option<Client>);
+/// What `WAIT` makes a primary send.
+const GET_ACK: &[u8] = b"*3\r\n$8\r\nREPLCONF\r\n$6\r\nGETACK\r\n$1\r\n*\r\n";
+/// Without heartbeats and timeouts, a link does not depend on the time between runs.
+const REPLICATION: [[&str; 2]; 3] = [
+    ["repl-diskless-sync", "no"],
+    ["repl-ping-replica-period", "2000000000"],
+    ["repl-timeout", "2000000000"],
+];
+
+#[derive(Default)]
+struct Redis {
+    client: Option<Client>,
+    /// The port of its primary, if it is a replica.
+    primary: Option<u16>,
+}
 
 impl Redis {
     fn call(&mut self, words: &[&str]) -> Result<Vec<Vec<u8>>> {
-        connected(&mut self.0)?.call(words)
+        connected(&mut self.client)?.call(words)
+    }
+
+    fn configure_replication(&mut self) -> Result<()> {
+        REPLICATION
+            .iter()
+            .try_for_each(|[name, value]| self.call(&["CONFIG", "SET", name, value]).map(drop))
+    }
+
+    fn replicate_from(&mut self, port: u16) -> Result<()> {
+        self.configure_replication()?;
+        self.call(&["REPLICAOF", "127.0.0.1", &port.to_string()])
+            .map(drop)
     }
 
     /// Runs a command on a key, whose name may start with its database.
@@ -84,6 +110,48 @@ impl Redis {
     }
 }
 
+impl Replication for Redis {
+    fn new_replica(&self) -> Box<dyn Service> {
+        Box::<Redis>::default()
+    }
+
+    fn lead(&mut self) -> Result<()> {
+        self.configure_replication()
+    }
+
+    fn follow(&mut self, server: &mut Server, _: &Server, port: u16) -> Result<()> {
+        self.primary = Some(port);
+        server.id().map_or(Ok(()), |_| self.replicate_from(port))
+    }
+
+    fn promote(&mut self) -> Result<bool> {
+        self.primary = None;
+        self.call(&["REPLICAOF", "NO", "ONE"]).map(|_| true)
+    }
+
+    /// A replica is listed as online before it has loaded the data, but it acknowledges an offset only afterwards.
+    fn streaming_replicas(&mut self) -> Result<usize> {
+        let info = self.call(&["INFO", "replication"])?.concat();
+        let info = String::from_utf8_lossy(&info);
+        if info.contains("master_repl_offset:0") {
+            self.call(&["PUBLISH", "fencepost", ""])?;
+        }
+        Ok(info
+            .lines()
+            .filter(|it| it.contains("state=online") && !it.contains("offset=0,"))
+            .count())
+    }
+
+    /// The first PING can be answered before other input of the same turn, and the second before its effects are sent.
+    fn handle_input(&mut self) -> Result<()> {
+        (0..3).try_for_each(|_| self.call(&["PING"]).map(drop))
+    }
+
+    fn has_write(&self, stream: &[u8]) -> bool {
+        stream != GET_ACK
+    }
+}
+
 impl Service for Redis {
     fn command(&mut self, _: &Server, port: u16) -> Result<Command> {
         redis::command(port)
@@ -91,16 +159,22 @@ impl Service for Redis {
 
     fn connect(&mut self, server: &Server, port: u16) -> Result<()> {
         let _ = std::fs::remove_file(server.directory().join("dump.rdb")); // Only `save` leaves one.
-        self.0 = Some(Client::connect(port)?);
-        Ok(())
+        self.client = Some(Client::connect(port)?);
+        self.primary.map_or(Ok(()), |it| self.replicate_from(it))
     }
 
     fn reset(&mut self) -> Result<()> {
-        self.call(&["FLUSHALL"])?;
+        if self.primary.is_none() {
+            self.call(&["FLUSHALL"])?;
+        }
         self.call(&["SCRIPT", "FLUSH"])?;
         self.call(&["CONFIG", "SET", "notify-keyspace-events", ""])?;
         let _ = self.call(&["FUNCTION", "FLUSH"]); // Redis 6 has no functions.
         Ok(())
+    }
+
+    fn replication(&mut self) -> Result<&mut dyn Replication> {
+        Ok(self)
     }
 
     fn save(&mut self) -> Result<()> {

@@ -1,0 +1,93 @@
+//! The value of `--server`: a built-in server, a shipped server file, or the path of one.
+
+use std::ffi::OsStr;
+
+use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
+use clap::{Arg, Command, ValueEnum};
+
+use crate::schedule::name_of;
+use crate::server_file::{SHIPPED, ServerFile};
+
+/// The kind of server that grants the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub(crate) enum ServerKind {
+    Redis,
+    Zookeeper,
+    #[value(alias = "postgresql")]
+    Postgres,
+    Etcd,
+    S3,
+    #[value(alias = "k8s")]
+    Kubernetes,
+    /// A command reads one file and keeps it until it exits, like the profile of a built-in server.
+    #[value(skip)]
+    File(&'static ServerFile),
+}
+
+impl ServerKind {
+    fn parse(text: &str) -> Result<ServerKind, String> {
+        let file = match SHIPPED.iter().find(|it| it.0 == text) {
+            Some((name, content)) => ServerFile::parse(name, content)?,
+            None if text.contains(['.', '/']) => ServerFile::read(text)?,
+            None => {
+                return ServerKind::from_str(text, false).map_err(|_| {
+                    let names: Vec<_> = names().map(|it| it.get_name().to_owned()).collect();
+                    format!(
+                        "use one of {}, or a file such as `fencepost new NAME --server` writes",
+                        names.join(", ")
+                    )
+                });
+            }
+        };
+        Ok(ServerKind::File(Box::leak(Box::new(file))))
+    }
+
+    pub(crate) fn file(self) -> Option<&'static ServerFile> {
+        match self {
+            ServerKind::File(file) => Some(file),
+            _ => None,
+        }
+    }
+
+    /// The argument that selects it, quoted for a shell.
+    pub(crate) fn argument(self) -> String {
+        match self.file() {
+            Some(ServerFile { path, .. }) => {
+                shlex::try_quote(path).map_or_else(|_| path.clone(), String::from)
+            }
+            None => name_of(&self),
+        }
+    }
+
+    /// Whether a session lasts until TCP notices that its client has gone.
+    pub(crate) fn relies_on_keepalives(self) -> bool {
+        self == ServerKind::Postgres
+    }
+}
+
+fn names() -> impl Iterator<Item = PossibleValue> {
+    let built_in = ServerKind::value_variants().iter();
+    (built_in.filter_map(ValueEnum::to_possible_value)).chain(SHIPPED.map(|it| it.0.into()))
+}
+
+/// Accepts paths, and still lists the names in the help and in completions.
+#[derive(Clone)]
+pub(crate) struct ServerParser;
+
+impl TypedValueParser for ServerParser {
+    type Value = ServerKind;
+
+    fn parse_ref(
+        &self,
+        command: &Command,
+        arg: Option<&Arg>,
+        value: &OsStr,
+    ) -> Result<ServerKind, clap::Error> {
+        let parser = StringValueParser::new().try_map(|it| ServerKind::parse(&it));
+        parser.parse_ref(command, arg, value)
+    }
+
+    fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
+        Some(Box::new(names()))
+    }
+}

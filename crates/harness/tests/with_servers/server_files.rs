@@ -1,0 +1,202 @@
+//! Servers that a file describes: the shipped files, one for NATS, and files with mistakes.
+
+use fencepost_harness::{Report, Result, SERVER_TEMPLATE, Status};
+
+use crate::common::{json, run, supported, verdict, worker};
+
+fn test(server: &str, options: &str, defect: &str) -> Report {
+    let argument = match server {
+        "consul" => "consul --lease 10s".to_owned(),
+        "nats" => worker("server_files/nats.toml"),
+        _ => server.to_owned(),
+    };
+    supported(
+        &format!("--server {argument} {options}"),
+        &format!("server_files/on_{server}.py {defect}"),
+    )
+}
+
+/// Each defect has the schedule that shows it, and its property.
+fn assert_defects_fail(server: &str, defects: [(&str, &str, &str); 3]) {
+    for (defect, schedule, property) in defects {
+        let report = test(server, &format!("--schedule short,short{schedule}"), defect);
+        assert_eq!(
+            (report.status(), verdict(&report, property)),
+            (Status::Failed, "violated"),
+            "{}",
+            report.text()
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs the servers"]
+fn a_correct_lock_passes_on_each_server() {
+    for server in ["consul", "dynamodb", "mariadb", "mongodb", "nats"] {
+        let report = test(server, "--workload short", "correct");
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        assert_eq!(verdict(&report, "grant-overlap"), "not asked");
+    }
+}
+
+#[test]
+#[ignore = "needs mariadbd"]
+fn seeded_defects_fail_on_mariadb() {
+    assert_defects_fail(
+        "mariadb",
+        [
+            ("result-ignored", "", "belief-overlap"),
+            ("error-is-grant", "/B:2:lose-request", "belief-overlap"),
+            ("release-on-other-connection", "", "stuck-lock"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs mongod"]
+fn seeded_defects_fail_on_mongodb() {
+    assert_defects_fail(
+        "mongodb",
+        [
+            ("expiry-by-own-clock", "/B:0:clock-ahead", "belief-overlap"),
+            ("error-is-grant", "/B:1:lose-request", "hold-without-grant"),
+            ("never-expires", "/A:2:crash", "stuck-lock"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs consul"]
+fn seeded_defects_fail_on_consul() {
+    assert_defects_fail(
+        "consul",
+        [
+            ("result-ignored", "", "belief-overlap"),
+            ("error-is-grant", "/B:2:error-reply", "belief-overlap"),
+            ("never-expires", "/A:3:crash", "stuck-lock"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs dynalite"]
+fn seeded_defects_fail_on_dynamodb() {
+    assert_defects_fail(
+        "dynamodb",
+        [
+            ("get-then-put", "/A:2:yield", "belief-overlap"),
+            (
+                "no-deadline",
+                "/A:2:delay-reply-until-hold",
+                "belief-overlap",
+            ),
+            ("never-expires", "/A:3:crash", "stuck-lock"),
+        ],
+    );
+}
+
+const REDIS: &str = "start = 'pwd; redis-server --bind 127.0.0.1 --port $PORT --appendonly yes'\ntimer-resolution = '200ms'\n";
+
+fn with_file(text: &str, schedule: &str) -> Result<Report> {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("own.toml");
+    std::fs::write(&file, text).unwrap();
+    run(
+        &format!("--fork --server {} --schedule {schedule}", file.display()),
+        &["python3", &worker("seeded.py")],
+    )
+}
+
+#[test]
+#[ignore = "needs redis-server"]
+fn the_template_of_a_server_file_runs() {
+    let report = with_file(SERVER_TEMPLATE, "short,short").unwrap();
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert_eq!(json(&report)["server"], "own");
+}
+
+#[test]
+#[ignore = "needs redis-server"]
+fn a_restart_keeps_the_lock_unless_it_is_empty() {
+    let file = format!(
+        "{REDIS}protocol = 'redis'\nsaves-data = 'on-exit'\nreset = 'redis-cli -p $PORT FLUSHALL'"
+    );
+    for (kind, expected) in [("restart", "not found"), ("restart-empty", "violated")] {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("own.toml");
+        std::fs::write(&path, &file).unwrap();
+        let report = supported(
+            &format!(
+                "--server {} --schedule short,short/A:2:{kind}",
+                path.display()
+            ),
+            "replicas/on_redis.py",
+        );
+        assert_eq!(
+            verdict(&report, "belief-overlap"),
+            expected,
+            "{}",
+            report.text()
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs redis-server"]
+fn a_failing_server_file_is_explained_and_leaves_nothing() {
+    let redis = |line: &str| format!("{REDIS}{line}");
+    for (file, message) in [
+        (
+            "start = 'pwd; no-such-server'\ninstall = 'Get it'".to_owned(),
+            "not on PATH or cannot be run. Get it",
+        ),
+        ("start = 'pwd; echo $PROT'".to_owned(), "PROT"),
+        ("start = 'pwd; sleep 100 &'".to_owned(), "in the foreground"),
+        (
+            "start = 'pwd; sleep 100'".to_owned(),
+            "did not listen on 127.0.0.1",
+        ),
+        (
+            "start = 'pwd; sleep 100'\nready = 'up'".to_owned(),
+            "did not print `up`",
+        ),
+        (
+            "start = 'pwd; LD_PRELOAD= sleep 100'".to_owned(),
+            "waits in real time",
+        ),
+        (
+            REDIS.replace("yes'", "yes & sleep 9; exit 3'"),
+            "has stopped: `start` exited with code 3",
+        ),
+        (
+            redis("prepare = 'pwd; false'"),
+            "`prepare` exited with code 1",
+        ),
+        (
+            redis("reset = 'echo oh; false'"),
+            "output of `reset`:\n  | oh",
+        ),
+        (redis("setup = 'sleep 100'"), "`setup` did not end"),
+        (redis("reset = 'true'"), "`reset` leaves the lock held"),
+    ] {
+        let error = with_file(&file, "short,short")
+            .expect_err(message)
+            .to_string();
+        assert!(error.contains(message), "{message}: {error}");
+        let directory = error
+            .lines()
+            .find_map(|it| it.strip_prefix("  | ")?.strip_suffix("/data"))
+            .expect(&error);
+        assert!(!std::fs::exists(directory).unwrap());
+        for process in std::fs::read_dir("/proc").unwrap().flatten() {
+            assert!(
+                !process
+                    .path()
+                    .join("cwd")
+                    .read_link()
+                    .is_ok_and(|it| it.starts_with(directory)),
+                "{message}"
+            );
+        }
+    }
+}
