@@ -1,0 +1,1 @@
+../../../../crates/harness/templates/fencepost_job.go
