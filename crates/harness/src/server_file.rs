@@ -254,6 +254,13 @@ fn variables(value: &DeValue<'_>) -> Result<Vec<(String, Option<String>)>, Strin
             _ if KEYS.split(", ").any(|it| it == name) => Err(format!(
                 "contains the key `{name}`; move that above the table"
             )),
+            DeValue::String(text)
+                if text.replace("${PORT}", "").split('$').skip(1).any(|it| {
+                    it.split(|it: char| !it.is_alphanumeric()).next() != Some("PORT")
+                }) =>
+            {
+                Err("can use no variable but $PORT".to_owned())
+            }
             DeValue::String(text) => Ok((name, Some(text.to_string()))),
             DeValue::Boolean(false) => Ok((name, None)),
             _ => Err(format!(
@@ -318,6 +325,7 @@ mod tests {
             ("trace = 'yes'", "true or false"),
             ("ignored-requests = ['']", "list of strings"),
             ("[worker-env]\nreset = 'x'", "move that above"),
+            ("worker-env.A = '$PORT2'", "no variable but $PORT"),
             ("format = 2\na = 1", "newer Fencepost"),
         ] {
             let error = ServerFile::parse("a.toml", text).unwrap_err();

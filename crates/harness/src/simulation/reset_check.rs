@@ -11,9 +11,14 @@ pub(super) fn check(
     first: &Record,
     run_alone: impl Fn(&mut Lane<'_>) -> Result<Record>,
 ) -> Result<()> {
-    let Some(file) = lane.options.server.file() else {
+    if lane
+        .options
+        .server
+        .file()
+        .is_none_or(|it| it.reset.is_none())
+    {
         return Ok(());
-    };
+    }
     lane.is_checking_reset = true;
     let second = run_alone(lane).and_then(|_| run_alone(lane));
     lane.is_checking_reset = false;
@@ -23,17 +28,8 @@ pub(super) fn check(
         Some(time) => format!("had to wait for {time} ms"),
         None => "did not get it".to_owned(),
     };
-    let (step, advice) = match file.reset {
-        Some(_) => (
-            "`reset`",
-            "Make `reset` delete all data, or leave it out to get a new server for each schedule",
-        ),
-        None => (
-            "a new start",
-            "The server must keep all its data in its working directory",
-        ),
-    };
     Err(lane.nodes[PRIMARY].error(&format!(
-        "{step} leaves the lock held. A worker was killed while it held the lock, and after {step} a lone worker {outcome}. {advice}"
+        "`reset` leaves the lock held. A worker was killed while it held the lock, and after `reset` a lone worker \
+         {outcome}. Make `reset` delete all data, or leave it out to get a new server for each schedule"
     )))
 }

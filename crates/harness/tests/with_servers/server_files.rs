@@ -2,7 +2,7 @@
 
 use fencepost_harness::{Report, Result, SERVER_TEMPLATE, Status};
 
-use crate::common::{json, run, supported, verdict, worker};
+use crate::common::{findings, json, run, supported, verdict, worker};
 
 fn test(server: &str, options: &str, defect: &str) -> Report {
     let argument = match server {
@@ -36,6 +36,14 @@ fn a_correct_lock_passes_on_each_server() {
         let report = test(server, "--workload short", "correct");
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
         assert_eq!(verdict(&report, "grant-overlap"), "not asked");
+        // As in the catalogue's models of Consul and DynamoDB, a deadline does not survive a pause before the write.
+        assert!(
+            findings(&report, "lost-update")
+                .iter()
+                .any(|it| it["faults"] == "pause"),
+            "{}",
+            report.text()
+        );
     }
 }
 
