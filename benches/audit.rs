@@ -1,4 +1,4 @@
-//! Measures `fencepost audit` on generated histories, and prints a Markdown table.
+//! Measures `fencepost audit` on generated histories in JSON and in free text, and prints a Markdown table.
 //!
 //! `cargo bench --bench audit -- [EVENTS]...`; by default a million and ten million. The files take 160 MB per million
 //! events in the temporary directory.
@@ -36,13 +36,19 @@ struct Options {
 
 fn main() -> Fallible<()> {
     let options: Options = command::options();
-    println!("| Events | Time (s) | Peak MB | Time ratio | Memory ratio |\n|--:|--:|--:|--:|--:|");
+    println!(
+        "| Events | Time (s) | Peak MB | Time ratio | Memory ratio | Speed of free text / JSON |"
+    );
+    println!("|--:|--:|--:|--:|--:|--:|");
     let mut first = None;
     for events in options.events {
         let (seconds, megabytes) = measure(&options.fencepost, events)?;
         let (base_seconds, base_megabytes) = *first.get_or_insert((seconds, megabytes));
         let (time, memory) = (seconds / base_seconds, megabytes / base_megabytes);
-        println!("| {events} | {seconds:.2} | {megabytes:.0} | {time:.1} | {memory:.1} |");
+        let text = seconds / measure_text(&options.fencepost, events)?;
+        println!(
+            "| {events} | {seconds:.2} | {megabytes:.0} | {time:.1} | {memory:.1} | {text:.2} |"
+        );
     }
     Ok(())
 }
@@ -66,6 +72,48 @@ fn measure(fencepost: &Fencepost, events: u32) -> Fallible<(f64, f64)> {
         }
     }
     Ok((run.seconds, run.megabytes()))
+}
+
+/// The seconds for as many lines of client-go's log. Each is an event, and the first leader overlaps the second.
+fn measure_text(fencepost: &Fencepost, events: u32) -> Fallible<f64> {
+    const RENEWED: &str = "Successfully renewed";
+    let messages = [
+        "Successfully acquired",
+        RENEWED,
+        RENEWED,
+        RENEWED,
+        "Failed to renew",
+    ];
+    let (directory, turns) = (tempfile::tempdir()?, events / 5);
+    let mut command = fencepost.command(["audit", "--skew", "1ms", "--format", "json"]);
+    for client in 0..CLIENTS {
+        let path = directory.path().join(format!("pod-{client}.log"));
+        let mut file = BufWriter::new(std::fs::File::create(&path)?);
+        for turn in (client..turns).step_by(CLIENTS as usize) {
+            for (message, step) in messages.into_iter().zip(0..) {
+                let ms = turn * 20 + step * if turn == 0 { 7 } else { 3 };
+                let (day, hour) = (ms / 86_400_000 + 1, ms / 3_600_000 % 24);
+                let time = format!(
+                    "{hour:02}:{:02}:{:02}.{:03}000",
+                    ms / 60_000 % 60,
+                    ms / 1_000 % 60,
+                    ms % 1_000
+                );
+                writeln!(
+                    file,
+                    r#"I03{day:02} {time}       1 leaderelection.go:272] "{message} lease" lock="shop/orders""#
+                )?;
+            }
+        }
+        file.flush()?;
+        command.arg(path);
+    }
+    let run = Run::of(&mut [command])?;
+    let report = run.json()?;
+    if report["events"] != turns * 5 || report["exit_code"] != 1 {
+        return Err(format!("unexpected result: {report}").into());
+    }
+    Ok(run.seconds)
 }
 
 /// The log of one of the clients that take turns at one lock, each on its own host.

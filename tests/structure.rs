@@ -32,6 +32,7 @@ fn assert_never_mentions(path: &Path, is_forbidden: &dyn Fn(&Path, &str) -> bool
         "test-support",
         "crates/harness",
         "crates/replay",
+        "profile/builtin.rs",
         "property/fixtures.rs",
         "src/catalogue.rs",
     ];

@@ -1,6 +1,6 @@
 //! The HTML report of an audit.
 
-use fencepost_audit::{Op, Outcome};
+use fencepost_audit::{Op, Outcome, Property};
 use fencepost_trace::escape::printable;
 use fencepost_trace::svg::recorded::{Kind, Step};
 
@@ -13,7 +13,10 @@ pub fn report(audit: &Audit) -> String {
     let mut sections = String::new();
     for result in audit.asked() {
         for finding in &result.findings {
-            let mut steps: Vec<_> = finding.events.iter().map(|it| step(audit, *it)).collect();
+            let mut steps = match result.property {
+                Property::GrantOverlap | Property::BeliefOverlap => overlap(audit, &finding.events),
+                _ => finding.events.iter().map(|it| step(audit, *it)).collect(),
+            };
             let kind = if result.property.is_note() {
                 Kind::Plain
             } else {
@@ -26,9 +29,27 @@ pub fn report(audit: &Audit) -> String {
     page(&text::report(audit, false), &sections)
 }
 
+/// The steps with a bar for each client, from its first event until it gives up the lock.
+fn overlap(audit: &Audit, events: &[usize]) -> Vec<Step> {
+    let mut steps: Vec<Step> = Vec::new();
+    for &index in events {
+        let mut step = step(audit, index);
+        let is_first = steps.iter().all(|it| it.client != step.client);
+        if matches!(
+            audit.history.event(index).op,
+            Op::Release | Op::Drop | Op::Lost
+        ) {
+            step.kind = Kind::Drop;
+        } else if is_first {
+            step.kind = Kind::Hold;
+        }
+        steps.push(step);
+    }
+    steps
+}
+
 fn step(audit: &Audit, index: usize) -> Step {
     let event = audit.history.event(index);
-    // A finding has only some of the events, so a bar from `hold` could lack its end.
     let kind = match event.result {
         Outcome::Ok => Kind::Plain,
         Outcome::Refused => Kind::Refused,

@@ -146,7 +146,10 @@ pub(super) fn interval(audit: &Audit, index: usize) -> String {
     let (event, Some(origin)) = (audit.history.event(index), audit.origin) else {
         return String::new();
     };
-    let show = |time: Nanos| show_duration(time.saturating_sub(origin));
+    let show = |time: Nanos| {
+        let date = audit.history.calendar_time(time);
+        date.unwrap_or_else(|| show_duration(time.saturating_sub(origin)))
+    };
     match event.end {
         Some(end) if end == event.start => show(end),
         Some(end) => format!("{} to {}", show(event.start), show(end)),
@@ -222,7 +225,10 @@ fn footer(audit: &Audit) -> String {
         text = format!("Near misses:\n{text}\n");
     }
     let mut scope = "The verdicts cover this history only.".to_owned();
-    if audit.origin.is_some_and(|it| it != 0) {
+    if audit
+        .origin
+        .is_some_and(|it| it != 0 && audit.history.calendar_time(it).is_none())
+    {
         scope += " Times are shown from its first event.";
     }
     let assumptions = format!("Assumptions: {}.", report.assumptions.join("; "));

@@ -6,7 +6,7 @@ use std::time::Instant;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use fencepost_audit::{Alias, Dialect, Error, Property, Unit, Zone};
+use fencepost_audit::{Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Unit, Zone};
 use fencepost_trace::escape::printable;
 
 use super::output::wants_color;
@@ -18,10 +18,10 @@ use crate::report::sanitise::Sanitised;
 
 /// Check the logs of a real lock, or a Jepsen history
 ///
-/// Reads one history from files with a call on each line, in any order: JSON Lines, logfmt or CSV,
-/// plain or gzipped. A property is
-/// violated if every execution that fits the history violates it, and possible if clock skew or an
-/// unknown outcome could explain what the history shows.
+/// The files form one history. They are JSON Lines, logfmt or CSV with a call on each line, or the
+/// logs of client-go's leader election, Patroni, ShedLock or Kubernetes' API server. A property is
+/// violated if every execution that fits the history violates it. It is possible if clock skew,
+/// rounded times or an unknown outcome could explain the finding.
 #[derive(Args)]
 #[command(after_help = r#"A history:
   {"op":"acquire","result":"ok","client":"A","start":0,"end":2,"ttl":500}
@@ -33,6 +33,7 @@ use crate::report::sanitise::Sanitised;
   Optional: host, lock, data, ttl, token, version, based-on, owner, seq
 
 Examples:
+  fencepost audit pod-a.log pod-b.log
   fencepost audit logs/*.jsonl --skew 50ms
   fencepost audit app.log.gz --map op=event,client=pod,acquire=locked
   fencepost audit store/latest/history.edn
@@ -45,6 +46,9 @@ pub(super) struct Audit {
     /// The most by which two clocks differ, such as 50ms; required for several hosts
     #[arg(long, value_name = "DURATION")]
     skew: Option<String>,
+    /// The step to which the times are rounded, such as 1m, or 0 if they are exact [default: inferred]
+    #[arg(long, value_name = "DURATION", value_parser = precision)]
+    precision: Option<Nanos>,
     /// The guaranteed lease of grants without a `ttl`, such as 30s, or `forever`
     #[arg(long, value_name = "DURATION")]
     ttl: Option<String>,
@@ -60,6 +64,12 @@ pub(super) struct Audit {
     /// The log's names for fields, events and results, such as client=pod.name,acquire=locked,ok=true (repeatable)
     #[arg(long, value_name = "OURS=THEIRS", value_delimiter = ',')]
     map: Vec<Alias>,
+    /// A file of patterns for free text, or client-go, patroni, shedlock or kubernetes-audit [default: recognised]
+    #[arg(long, value_name = "FILE|NAME")]
+    profile: Option<PathBuf>,
+    /// Refuse a history that needs more memory than this, in MiB [default: 8192]
+    #[arg(long, value_name = "MIB")]
+    max_memory: Option<NonZeroUsize>,
     /// Report only this property (repeatable)
     #[arg(long, value_name = "NAME", value_parser = property())]
     property: Vec<Property>,
@@ -75,9 +85,18 @@ fn property() -> impl TypedValueParser<Value = Property> {
     names.try_map(|name| Property::named(&name).ok_or("not a property"))
 }
 
+fn precision(text: &str) -> Result<Nanos, &'static str> {
+    // A number without a unit depends on the one that is assumed.
+    match [Unit::Seconds, Unit::Milliseconds].map(|it| it.duration(text)) {
+        [Ok(step), Ok(same)] if step == same && step != FOREVER => Ok(step),
+        _ => Err("expected 0, or a duration with its unit, such as `1s`"),
+    }
+}
+
 impl Audit {
     pub(super) fn run(self) -> CliResult {
-        self.outputs.check_files(&self.files)?;
+        self.outputs
+            .check_files(&[&self.files, self.profile.as_slice()].concat())?;
         let request = Request {
             files: self.files.clone(),
             unit: self.time_unit,
@@ -90,6 +109,10 @@ impl Audit {
         dialect.aliases.clone_from(&self.map);
         dialect.ttl_unit = self.ttl_unit;
         dialect.zone = self.time_zone;
+        dialect.precision = self.precision;
+        dialect.max_memory = self.max_memory.map(|it| it.get().saturating_mul(1 << 20));
+        let profile = self.profile.as_deref().map(Profile::load).transpose();
+        dialect.profile = profile.map_err(|error| self.reported(&error))?;
         let began = Instant::now();
         let audit = request
             .run_with(dialect)

@@ -18,13 +18,20 @@ fn audit(history: &str, options: &[&str]) -> Output {
     )
 }
 
+/// The text of the manual from after `start` to the end of its code block.
+fn block(start: &str) -> String {
+    let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
+    let rest = manual.split_once(start).unwrap().1;
+    rest.split_once("```").unwrap().0.to_owned()
+}
+
 fn example() -> String {
     std::fs::read_to_string(EXAMPLE).unwrap()
 }
 
 #[test]
 fn the_manual_shows_the_report_of_its_example() {
-    let mut command = command(&["audit", "paused-holder.jsonl"]);
+    let mut command = command(&["audit", "paused-holder.jsonl", "--property", "lost-update"]);
     let output = command.current_dir("docs/examples").output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
@@ -42,6 +49,10 @@ fn the_exit_code_follows_the_strongest_verdict() {
         ("--property foreign-release", 2),
         ("--skew soon", 2),
         ("--skew=-1", 2),
+        ("--precision 0 --max-memory 1", 1),
+        ("--precision 5", 2),
+        ("--profile patroni", 2),
+        ("--profile missing.toml", 2),
         ("--format json --out log.jsonl", 2),
     ] {
         let output = audit(&example(), &options.split(' ').collect::<Vec<_>>());
@@ -150,19 +161,9 @@ acquire,ok,B,1772618405000000000,1772618405004000000,30000";
 
 #[test]
 fn the_manual_maps_a_log_with_its_own_names() {
-    let manual = std::fs::read_to_string("docs/reference/audit.md").unwrap();
-    let block = |start| {
-        manual
-            .split_once(start)
-            .unwrap()
-            .1
-            .split_once("```")
-            .unwrap()
-            .0
-    };
     let options = block("fencepost audit app.log").replace('\\', "");
     let output = audit(
-        block("```logfmt\n"),
+        &block("```logfmt\n"),
         &Vec::from_iter(options.split_whitespace()),
     );
     let text = stdout(&output) + &stderr(&output);
@@ -185,5 +186,66 @@ fn the_html_page_draws_each_finding_and_keeps_names_as_text() {
     let texts: Vec<_> = picture.descendants().filter_map(|it| it.text()).collect();
     for label in ["<script>{{style}}:", "B:", "store"] {
         assert!(texts.contains(&label), "{label} in {texts:?}");
+    }
+}
+
+#[test]
+fn the_diagram_of_an_overlap_has_a_bar_for_each_grant() {
+    let history = "op,result,client,start,end,ttl
+acquire,ok,A,0,4,30s
+acquire,ok,B,10,14,30s
+release,ok,B,20,24
+release,ok,A,30,34";
+    let page = stdout(&audit(
+        history,
+        &["--property=grant-overlap", "--format=html"],
+    ));
+    let svg = &page[page.find("<svg").unwrap()..page.find("</svg>").unwrap() + "</svg>".len()];
+    let picture = roxmltree::Document::parse(svg).unwrap();
+    let bars = picture
+        .descendants()
+        .filter(|it| it.attribute("fill-opacity") == Some("0.2"));
+    let bars = bars
+        .map(|bar| ["y", "height"].map(|it| bar.attribute(it).unwrap().parse::<f64>().unwrap()));
+    let [[a, a_height], [b, b_height]] = Vec::from_iter(bars).try_into().unwrap();
+    assert!(a < b && b + b_height < a + a_height, "{svg}");
+}
+
+#[test]
+fn the_manual_shows_two_leaders_and_a_profile() {
+    let mut pods = command(&["audit", "pod-a.log", "pod-b.log"]);
+    let text = stdout(&pods.current_dir("docs/examples").output().unwrap());
+    assert!(text.contains(&block("```text\n")), "{text}");
+
+    let directory = tempfile::tempdir().unwrap();
+    let profile = directory.path().join("jobs.toml");
+    std::fs::write(&profile, block("```toml\n")).unwrap();
+    let log = "2026-03-04 10:00:00 w1 locked report for 30 s\n2026-03-04 10:00:05 w2 locked report for 30 s";
+    for (release, code) in [("", 1), ("\n2026-03-04 10:00:04 w1 unlocked report", 0)] {
+        let output = audit(
+            &format!("{log}{release}"),
+            &["--profile", profile.to_str().unwrap()],
+        );
+        assert_eq!(output.status.code(), Some(code), "{}", stderr(&output));
+    }
+}
+
+#[cfg(target_os = "linux")]
+#[test]
+#[ignore = "exhaustive"]
+fn endless_input_is_refused_under_a_memory_limit() {
+    for input in [
+        "cat /dev/zero",
+        r#"yes '{"op":"lost","client":"A","start":1}'"#,
+    ] {
+        let script = format!("ulimit -v 500000; {input} | \"$0\" audit -");
+        let mut shell = std::process::Command::new("sh");
+        let output = shell
+            .args(["-c", &script])
+            .arg(command(&[]).get_program())
+            .output()
+            .unwrap();
+        assert_eq!(output.status.code(), Some(2), "{}", stderr(&output));
+        assert!(stderr(&output).contains("more memory than the system allows"));
     }
 }

@@ -3,6 +3,7 @@
 mod annotations;
 mod any_clients;
 mod audit;
+mod audit_libraries;
 mod authoring;
 mod catalogue_claims;
 mod catalogue_pages;

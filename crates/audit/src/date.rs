@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use chrono::format::{Parsed, StrftimeItems};
-use chrono::{DateTime, FixedOffset, NaiveDateTime};
+use chrono::{DateTime, FixedOffset, NaiveDateTime, TimeDelta};
 
 /// In none of these can the day be taken for the month.
 const FORMATS: [&str; 5] = [
@@ -18,6 +18,56 @@ const FORMATS: [&str; 5] = [
 /// An offset from UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Zone(FixedOffset);
+
+impl Zone {
+    pub(crate) const UTC: Zone = Zone(FixedOffset::east_opt(0).expect("a valid offset"));
+
+    pub(crate) fn east(nanos: i64) -> Option<Zone> {
+        FixedOffset::east_opt(
+            TimeDelta::nanoseconds(nanos)
+                .num_seconds()
+                .try_into()
+                .ok()?,
+        )
+        .map(Zone)
+    }
+
+    /// The nanoseconds by which it is ahead of UTC.
+    pub(crate) fn offset(self) -> i64 {
+        i64::from(self.0.local_minus_utc()) * 1_000_000_000
+    }
+}
+
+/// The part of the date that a timestamp lacks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Missing {
+    Nothing,
+    Year,
+    Date,
+}
+
+/// Shows times with the parts that their log has.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Calendar {
+    pub(crate) zone: Option<Zone>,
+    pub(crate) missing: Missing,
+}
+
+impl Calendar {
+    pub(crate) fn show(self, nanos: i64) -> String {
+        let time =
+            DateTime::from_timestamp_nanos(nanos).with_timezone(&self.zone.unwrap_or(Zone::UTC).0);
+        let date = match self.missing {
+            Missing::Nothing => "%F ",
+            Missing::Year => "%b %-d ",
+            Missing::Date => "",
+        };
+        let zone = self
+            .zone
+            .map_or("", |it| if it == Zone::UTC { "Z" } else { "%:z" });
+        time.format(&format!("{date}%T%.f{zone}")).to_string()
+    }
+}
 
 impl FromStr for Zone {
     type Err = String;

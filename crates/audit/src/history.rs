@@ -6,10 +6,16 @@ use std::num::NonZeroU32;
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
+use crate::date::Calendar;
 use crate::error::Error;
 use crate::event::{Event, Op, Outcome};
+use crate::memory::Memory;
 use crate::place::Place;
 use crate::time::{self, Nanos, Unit};
+
+/// The memory for an event while it is checked, and for a name beside its text.
+const EVENT_BYTES: usize = 320;
+const NAME_BYTES: usize = 64;
 
 /// An interned string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,6 +23,16 @@ pub(crate) struct Name(NonZeroU32);
 
 /// The index of an event.
 pub(crate) type Id = u32;
+
+/// What the other lines of a client's log show about an event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Begins {
+    Nothing,
+    /// It does not continue the client's previous hold.
+    NewHold,
+    /// It is the first line of a hold that began before the log.
+    EarlierHold,
+}
 
 /// An [`Event`] with interned names.
 #[derive(Clone, Debug)]
@@ -33,6 +49,7 @@ pub(crate) struct Record {
     pub(crate) start: Nanos,
     /// The start, if the call has no end.
     pub(crate) end: Nanos,
+    pub(crate) begins: Begins,
     has_end: bool,
     /// Zero if absent.
     ttl: Nanos,
@@ -74,6 +91,15 @@ pub struct History {
     pub(crate) has_plain_ttl: bool,
     /// Whether its times only count events.
     pub(crate) is_untimed: bool,
+    /// Whether its times are plain numbers whose unit the user has not given.
+    pub(crate) has_assumed_unit: bool,
+    /// Whether a profile has read it from logs of holds, which leave out the calls.
+    pub(crate) logs_only_holds: bool,
+    /// The step to which its times are rounded, if the user has given it.
+    pub(crate) precision: Option<Nanos>,
+    pub(crate) default_skew: Option<Nanos>,
+    pub(crate) calendar: Option<Calendar>,
+    pub(crate) memory: Memory,
     /// What was assumed, and what was left out, when it was read.
     pub(crate) assumptions: Vec<String>,
     pub(crate) warnings: Vec<String>,
@@ -117,6 +143,11 @@ impl History {
     pub fn start(&self) -> Option<Nanos> {
         let earliest = self.records.iter().map(|it| it.start).min();
         earliest.filter(|_| !self.is_untimed)
+    }
+
+    /// A time as a date and a time of day, if a profile has read the history.
+    pub fn calendar_time(&self, time: Nanos) -> Option<String> {
+        self.calendar.map(|it| it.show(time))
     }
 
     /// The event with this index.
@@ -170,6 +201,7 @@ impl History {
         if Id::try_from(self.records.len() + 1).is_err() {
             return Err("there are too many events; audit each lock separately".to_owned());
         }
+        self.memory.charge(EVENT_BYTES)?;
         let client = self.intern(&event.client)?;
         let mut name =
             |text: &Option<Cow<'_, str>>| text.as_ref().map(|it| self.intern(it)).transpose();
@@ -189,6 +221,7 @@ impl History {
             owner: name(&event.owner)?,
             start: event.start,
             end,
+            begins: Begins::Nothing,
             has_end: event.end.is_some(),
             ttl: event.ttl.unwrap_or(0),
             token: event.token.unwrap_or(0),
@@ -201,12 +234,35 @@ impl History {
         Ok(())
     }
 
+    /// Removes the events with these indexes.
+    pub(crate) fn remove(&mut self, mut indexes: Vec<usize>) {
+        indexes.sort_unstable();
+        for (first, _) in &mut self.files {
+            *first -= indexes.partition_point(|it| it < first);
+        }
+        let (mut removed, mut all) = (indexes.into_iter().peekable(), 0..);
+        self.records
+            .retain(|_| all.next().and_then(|it| removed.next_if_eq(&it)).is_none());
+    }
+
+    /// Interns text from a file, within the limits.
     pub(crate) fn intern(&mut self, text: &str) -> Result<Name, String> {
+        let count = self.names.len();
+        if i32::try_from(count).is_err() {
+            return Err("there are too many names; audit each lock separately".to_owned());
+        }
+        let name = self.name(text);
+        if self.names.len() > count {
+            self.memory.charge(text.len() + NAME_BYTES)?;
+        }
+        Ok(name)
+    }
+
+    pub(crate) fn name(&mut self, text: &str) -> Name {
         let known = self.names.get_index_of(text);
         let index = known.unwrap_or_else(|| self.names.insert_full(text.into()).0);
         let number = u32::try_from(index + 1).ok().and_then(NonZeroU32::new);
-        let too_many = || "there are too many names; audit each lock separately".to_owned();
-        number.map(Name).ok_or_else(too_many)
+        Name(number.expect("`intern` leaves half of the numbers free"))
     }
 
     pub(crate) fn text(&self, name: Name) -> &str {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Name, Record};
-use crate::time::{Nanos, SECOND, is_plain_number, show};
+use crate::time::{MILLISECOND, Nanos, SECOND, is_plain_number, show};
 
 /// Later times are those of a real clock, and not counted from the start of a test.
 const YEAR: Nanos = 365 * 86_400 * SECOND;
@@ -30,9 +30,14 @@ impl Summary {
     /// `ttl` is the lease of grants that state none, as the user wrote it.
     ///
     /// # Errors
-    /// If `ttl` is no duration, or the leases have no unit and the assumed one makes them shorter than the calls.
+    /// If `ttl` is no duration, or the assumed unit of the times or of the leases is clearly wrong.
     pub fn of(history: &History, ttl: Option<&str>) -> Result<Summary, Error> {
         let records = &history.records;
+        if history.has_assumed_unit && counts_days(history) {
+            let message = "the times look like a spreadsheet's day numbers; format them as `2026-03-04 10:00:00.250`. \
+                If they are milliseconds, pass `--time-unit ms`";
+            return Err(Error::at(history.place(0), message));
+        }
         let default = ttl.map(|it| history.ttl_unit().duration(it));
         let default = default.transpose().map_err(Error::new)?;
         let leases = || records.iter().filter_map(|it| lease(it, default));
@@ -59,6 +64,16 @@ impl Summary {
             warning,
         })
     }
+}
+
+/// Whether the times, read as days since 1900, are within one year of this century and give calls of a few minutes at most.
+fn counts_days(history: &History) -> bool {
+    let (records, start) = (&history.records, history.start().unwrap_or(0));
+    let fits =
+        |it: &Record| it.end - start < 366 * MILLISECOND && it.end - it.start < MILLISECOND / 100;
+    (36_526..73_051).contains(&(start / MILLISECOND))
+        && records.iter().all(fits)
+        && records.iter().any(|it| it.start % 1_000 != 0)
 }
 
 /// Leases that are too short hide overlaps. Returns a warning if they may be, and an error if they clearly are.

@@ -13,7 +13,7 @@ pub type Nanos = i64;
 /// The `ttl` of a lock that never expires.
 pub const FOREVER: Nanos = Nanos::MAX;
 
-const MILLISECOND: Nanos = 1_000_000;
+pub(crate) const MILLISECOND: Nanos = 1_000_000;
 pub(crate) const SECOND: Nanos = 1_000_000_000;
 
 /// The unit of times and durations that are plain numbers.

@@ -1,6 +1,6 @@
 //! When one event is known to precede another.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Options;
 use crate::error::Error;
@@ -56,6 +56,8 @@ pub(super) enum Clock {
 pub(super) struct Timeline<'a> {
     pub(super) history: &'a History,
     pub(super) skew: Nanos,
+    /// The step to which the times are rounded, or zero if they are exact.
+    pub(super) precision: Nanos,
     /// Each event's rank by `seq`, from 1, if that orders all events.
     positions: Option<Vec<u32>>,
     /// Each event's client and host. The rules read these out of order, and whole records would not stay in the cache.
@@ -95,17 +97,27 @@ impl<'a> Timeline<'a> {
                 ),
             ));
         }
+        let positions = positions(records);
+        // A recorder that numbers all events also knows their exact times.
+        let inferred = || {
+            if positions.is_some() {
+                0
+            } else {
+                precision(records)
+            }
+        };
         Ok(Timeline {
             history,
-            skew: options.skew.unwrap_or(0),
-            positions: positions(records),
+            skew: options.skew.or(history.default_skew).unwrap_or(0),
+            precision: history.precision.unwrap_or_else(inferred),
+            positions,
             origins: records.iter().map(|it| (it.client, it.host)).collect(),
             has_one_host: other.is_none() && records.iter().all(|it| it.host.is_some()),
         })
     }
 
     pub(super) fn assumptions(&self, options: &Options) -> Vec<String> {
-        let clocks = match options.skew {
+        let clocks = match options.skew.or(self.history.default_skew) {
             Some(skew) if !self.has_one_host => {
                 format!("clocks differ by at most {}", time::show(skew))
             }
@@ -117,6 +129,14 @@ impl<'a> Timeline<'a> {
         let own = [Some(clocks), order, ttl].into_iter().flatten();
         own.chain(self.history.assumptions.iter().cloned())
             .collect()
+    }
+
+    /// The end of a message about a finding that rounded times can explain.
+    pub(super) fn rounding_doubt(&self) -> String {
+        format!(
+            ", unless the times are rounded to {} (see `--precision`)",
+            time::show(self.precision)
+        )
     }
 
     pub(super) fn record(&self, id: Id) -> &'a Record {
@@ -183,6 +203,30 @@ impl<'a> Timeline<'a> {
             rule(subjects, 0, Verdict::Possible);
         }
     }
+}
+
+/// The greatest common divisor of the times. A few times can share one by chance, so for them only zeros after the
+/// decimal point count.
+fn precision(records: &[Record]) -> Nanos {
+    const ENOUGH: usize = 10;
+    let (mut divisor, mut distinct) = (0, BTreeSet::new());
+    for time in records.iter().flat_map(|it| [it.start, it.end]) {
+        if distinct.len() < ENOUGH {
+            distinct.insert(time);
+        }
+        let mut other = time.saturating_abs();
+        while divisor != 0 {
+            (divisor, other) = (other % divisor, divisor);
+        }
+        divisor = other;
+    }
+    if distinct.len() < ENOUGH {
+        divisor = (0..=9)
+            .map(|it| 10_i64.pow(it))
+            .rfind(|it| divisor % it == 0)
+            .unwrap_or(1);
+    }
+    if divisor == 1 { 0 } else { divisor }
 }
 
 fn positions(records: &[Record]) -> Option<Vec<u32>> {

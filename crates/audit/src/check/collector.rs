@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::clocks::{Point, Timeline};
+use crate::event::Outcome;
 use crate::history::Id;
 use crate::property::Property;
 use crate::report::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
@@ -16,6 +17,8 @@ pub(super) enum Unmatched {
     Call,
     Write,
     Seq,
+    SeqAgainstTime,
+    EarlierHold,
 }
 
 /// The part of a finding that is only built for those that are kept.
@@ -97,7 +100,7 @@ impl<'a> Collector<'a> {
     }
 
     pub(super) fn measure(&mut self, kind: NearMissKind, value: Nanos, event: Id) {
-        if self.timeline.history.is_untimed {
+        if self.timeline.history.is_untimed || self.timeline.history.logs_only_holds {
             return;
         }
         let event = event as usize;
@@ -117,13 +120,31 @@ impl<'a> Collector<'a> {
         (*count, *first) = (*count + 1, event.min(*first));
     }
 
-    /// Whether two events share a `seq`, which then cannot be trusted to order them.
+    /// Whether two events share a `seq`, which then cannot be trusted to order them. Also warns if it contradicts their times.
     pub(super) fn repeats_seq(&mut self, mut numbered: Vec<(u64, Id)>) -> bool {
         numbered.sort_unstable();
         let repeated = numbered.windows(2).find(|it| it[0].0 == it[1].0);
+        if repeated.is_none() {
+            self.compare_with_times(numbered.iter().map(|it| it.1));
+        }
         repeated
             .inspect(|it| self.unmatched(Unmatched::Seq, it[1].1))
             .is_some()
+    }
+
+    fn compare_with_times(&mut self, events: impl Iterator<Item = Id>) {
+        let (timeline, mut latest) = (self.timeline, None);
+        for event in events.filter(|it| timeline.record(*it).result == Outcome::Ok) {
+            if latest.is_some_and(|(start, other)| {
+                timeline
+                    .end(event)
+                    .plus(timeline.skew_between(event, other))
+                    < start
+            }) {
+                self.unmatched(Unmatched::SeqAgainstTime, event);
+            }
+            latest = latest.max(Some((timeline.start(event), event)));
+        }
     }
 
     pub(super) fn results(&self) -> Vec<PropertyResult> {
@@ -173,9 +194,20 @@ impl<'a> Collector<'a> {
                 Unmatched::Call => "successful renewals, releases or holds without an open grant",
                 Unmatched::Write => "writes under no grant of the history",
                 Unmatched::Seq => "locks or data ordered by time, because a `seq` is repeated",
+                Unmatched::SeqAgainstTime => "lines whose `seq` contradicts the times",
+                Unmatched::EarlierHold => "holds that began before their log",
+            };
+            let advice = match kind {
+                Unmatched::Hold if self.timeline.history.logs_only_holds => {
+                    ". A killed process logs no end, so such a hold counts only until its last line, and a later overlap would not show"
+                }
+                Unmatched::SeqAgainstTime => {
+                    ". The verdicts follow `seq`; if it is not the store's order, ignore it with `--map seq=-`"
+                }
+                _ => "",
             };
             let place = self.timeline.history.place(*first as usize);
-            format!("{what}: {count}, first at {place}")
+            format!("{what}: {count}, first at {place}{advice}")
         };
         self.unmatched.iter().map(warning).collect()
     }

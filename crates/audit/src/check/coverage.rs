@@ -27,7 +27,7 @@ struct Covers(PrefixMax<Point, Point, Cover>);
 
 impl Covers {
     /// With `trusts_unknown`, an unknown release takes effect at once, and an unknown acquisition or renewal never.
-    /// Otherwise it is the other way round.
+    /// Otherwise it is the other way round, and a lease lasts as long as rounded times allow.
     fn of(
         timeline: &Timeline<'_>,
         events: &[Id],
@@ -47,6 +47,11 @@ impl Covers {
             let ttl = lease.and_then(|it| it.ttl).or(timeline.record(call).ttl());
             let expiry = ttl.map_or(Point::MAX, |ttl| end.expiry(ttl));
             let expiry = lease.map_or(expiry, |it| it.replaced_by.min(expiry));
+            let expiry = expiry.plus(if trusts_unknown {
+                0
+            } else {
+                timeline.precision
+            });
             let given_up = lease.map_or(Some(end), |it| Some(timeline.start(it.given_up?)));
             let release = given_up.and_then(|from| {
                 let next =
@@ -110,8 +115,17 @@ pub(super) fn check(
             _ => format!(" {}", show(late)),
         };
         let end = cover.release.map_or("lease has ended", |_| "release");
+        let may_be_rounded = cover.release.is_none() && late < timeline.precision;
+        let doubt = if may_be_rounded {
+            timeline.rounding_doubt()
+        } else {
+            String::new()
+        };
         Evidence {
-            message: format!("{} {verb}{delay} after its {end}", timeline.client(event)),
+            message: format!(
+                "{} {verb}{delay} after its {end}{doubt}",
+                timeline.client(event)
+            ),
             events: [cover.call].into_iter().chain(cover.release).collect(),
             skew: timeline.explaining_skew(event, cover.call, late),
         }

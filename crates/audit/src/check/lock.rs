@@ -10,7 +10,7 @@ use super::versions::{Versions, Write};
 use super::{Options, coverage, near_misses, renewals};
 use crate::error::Error;
 use crate::event::{Op, Outcome};
-use crate::history::Id;
+use crate::history::{Begins, Id};
 use crate::property::Property;
 use crate::report::Verdict;
 use crate::time::Nanos;
@@ -23,6 +23,8 @@ pub(super) struct Grant {
     /// It began between these.
     pub(super) earliest: Point,
     pub(super) latest: Point,
+    /// The start of its release, or its `lost` or `drop`.
+    given_up: Point,
     /// Its position in the lock service's order.
     pub(super) seq: Option<u64>,
     /// Its token, and the event that states it.
@@ -47,6 +49,8 @@ pub(super) struct Lock {
     pub(super) beliefs: Vec<Span>,
     /// The writes that were not refused, each with an index into `grants`.
     pub(super) writes: Vec<(Write, Option<usize>)>,
+    /// For a write that has the same time as its grant, the oldest grant that it may be under instead.
+    pub(super) older_grants: BTreeMap<Id, usize>,
     /// Whether the history shows what the lock service granted. Otherwise each `hold` stands for a grant.
     pub(super) has_calls: bool,
     /// Whether clients act as holder from `hold` to `drop`, rather than from acquisition to release.
@@ -139,6 +143,15 @@ impl Lock {
             if grant.is_none() && self.has_calls {
                 found.unmatched(Unmatched::Write, write.event);
             }
+            let end = timeline.end(write.event);
+            if let Some(grant) = grant
+                .filter(|it| grants[*it].earliest >= end && token.and(grants[*it].token).is_none())
+            {
+                let tied = grants[..grant].partition_point(|it| it.earliest < end);
+                let open = tied.checked_sub(1).filter(|it| grants[*it].given_up >= end);
+                self.older_grants
+                    .insert(write.event, first_grant + open.unwrap_or(tied));
+            }
             self.writes.push((write, grant.map(|it| first_grant + it)));
         }
     }
@@ -181,41 +194,37 @@ struct Client<'a, 'b> {
 impl Client<'_, '_> {
     fn follow(mut self, events: &[Id]) {
         let timeline = self.timeline;
-        let interval = |id: &Id| (timeline.start(*id), timeline.end(*id));
-        for tied in events.chunk_by(|a, b| interval(a) == interval(b)) {
-            // A coarse clock hides the order of a release and an acquisition. They are taken to alternate.
-            let ends = tied.partition_point(|id| timeline.record(*id).op < Op::Drop);
-            let mut ends_left = &tied[ends..];
-            for id in &tied[..ends] {
-                let is_acquire = timeline.record(*id).op == Op::Acquire;
-                while let [end, rest @ ..] = ends_left
-                    && is_acquire
-                    && self.is_open
-                {
-                    self.step(*end);
-                    ends_left = rest;
-                }
-                self.step(*id);
-            }
-            ends_left.iter().for_each(|id| self.step(*id));
-        }
+        events.iter().for_each(|id| self.step(*id));
         let client = timeline.record(self.anchor).client;
         let survives = timeline.history.survivors.contains(&client);
-        if let Some(belief) = &mut self.belief {
-            if survives {
-                (belief.last, belief.until) = (None, Point::MAX);
-            }
-            if self.lock.has_holds {
-                self.found.unmatched(Unmatched::Hold, belief.first);
-            }
+        if let Some(belief) = self.belief.as_mut().filter(|_| survives) {
+            (belief.last, belief.until) = (None, Point::MAX);
         }
-        self.lock.beliefs.extend(self.belief);
+        self.abandon_belief();
         self.abandon_grant();
+    }
+
+    fn abandon_belief(&mut self) {
+        if let Some(belief) = self.belief.filter(|_| self.lock.has_holds) {
+            self.found.unmatched(Unmatched::Hold, belief.first);
+        }
+        self.lock.beliefs.extend(self.belief.take());
     }
 
     fn step(&mut self, id: Id) {
         let record = self.timeline.record(id);
         let (is_ok, has_holds) = (record.result == Outcome::Ok, self.lock.has_holds);
+        match record.begins {
+            Begins::Nothing => {}
+            Begins::NewHold => self.abandon_belief(),
+            Begins::EarlierHold => {
+                self.found.unmatched(Unmatched::EarlierHold, id);
+                self.hold(id);
+            }
+        }
+        if let (Some(grant), Op::Drop | Op::Lost | Op::Release) = (self.grant, record.op) {
+            self.lock.grants[grant].given_up = self.timeline.start(id);
+        }
         match record.op {
             Op::Acquire => return self.acquire(id),
             Op::Renew if is_ok => self.renew(id),
@@ -324,6 +333,7 @@ impl Client<'_, '_> {
             event,
             earliest,
             latest: self.timeline.end(event),
+            given_up: Point::MAX,
             seq,
             token: self.timeline.record(event).token().map(|it| (it, event)),
         });

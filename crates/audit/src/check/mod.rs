@@ -14,6 +14,7 @@ mod overlap;
 mod prefix;
 mod renewals;
 mod stale_overwrite;
+mod ties;
 mod versions;
 
 use crate::error::Error;
@@ -62,7 +63,12 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     versions.lost_updates(&mut found);
     let (mut grants, mut has_legal_order) = (0, true);
     for events in by_lock(timeline).chunk_by(|a, b| a.0 == b.0) {
-        let events: Vec<Id> = events.iter().map(|it| it.2).collect();
+        let mut events: Vec<Id> = events.iter().map(|it| it.2).collect();
+        for of_client in
+            events.chunk_by_mut(|a, b| timeline.client_name(*a) == timeline.client_name(*b))
+        {
+            ties::order(timeline, options.ttl, of_client);
+        }
         let lock = Lock::of(timeline, options, &versions, &events, &mut found)?;
         grants += lock.grants.len();
         overlap::grants(&lock, &mut found);
@@ -96,10 +102,7 @@ fn by_lock(timeline: &Timeline<'_>) -> Vec<(Option<Name>, Name, Id)> {
         .collect();
     keys.sort_by_key(|it| (it.0, it.1));
     for of_client in keys.chunk_by_mut(|a, b| (a.0, a.1) == (b.0, b.1)) {
-        of_client.sort_by_key(|&(.., id)| {
-            let record = timeline.record(id);
-            (timeline.start(id), record.end, record.op)
-        });
+        of_client.sort_by_key(|&(.., id)| (timeline.start(id), timeline.record(id).end));
     }
     keys
 }

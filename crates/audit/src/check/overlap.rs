@@ -4,9 +4,11 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lease::Lease;
 use super::lock::{Lock, Span};
-use crate::history::Name;
+use crate::event::Op;
+use crate::history::{Begins, Name};
 use crate::property::Property;
-use crate::time::{Nanos, show};
+use crate::report::Verdict;
+use crate::time::{FOREVER, Nanos, show};
 
 /// A lease with a guaranteed length.
 #[derive(Clone, Copy)]
@@ -38,8 +40,18 @@ impl Claim {
 }
 
 pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
-    let span = |lease: &Lease| {
-        let claim = Claim::of(found.timeline, lock, lease)?;
+    let timeline = found.timeline;
+    // Rounded times cannot measure the part of a lease that is less than their precision.
+    let excess = |ttl: Nanos| {
+        ttl.checked_rem(timeline.precision)
+            .filter(|_| ttl != FOREVER)
+            .unwrap_or(0)
+    };
+    let span = |lease: &Lease, verdict| {
+        let mut claim = Claim::of(timeline, lock, lease)?;
+        if verdict == Verdict::Violated {
+            claim.ttl -= excess(claim.ttl);
+        }
         let until = claim.end_if_begun(claim.earliest);
         Some(Span {
             first: lease.event,
@@ -48,19 +60,69 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
             until,
         })
     };
-    let mut spans = Vec::with_capacity(lock.leases.len());
-    spans.extend(lock.leases.iter().filter_map(span));
-    find(spans, Property::GrantOverlap, "have a lease", found);
+    let has_excess = lock
+        .leases
+        .iter()
+        .filter_map(|it| it.least_ttl)
+        .any(|it| excess(it) > 0);
+    for verdict in [Verdict::Violated]
+        .into_iter()
+        .chain(has_excess.then_some(Verdict::Possible))
+    {
+        let mut spans = Vec::with_capacity(lock.leases.len());
+        spans.extend(lock.leases.iter().filter_map(|it| span(it, verdict)));
+        find(
+            &mut spans,
+            Property::GrantOverlap,
+            "have a lease",
+            verdict,
+            found,
+        );
+    }
 }
 
 pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
     let spans = lock.beliefs.iter().filter(|it| it.from <= it.until);
-    let spans = spans.copied().collect();
-    find(spans, Property::BeliefOverlap, "act as holder", found);
+    let mut spans = Vec::from_iter(spans.copied());
+    find(
+        &mut spans,
+        Property::BeliefOverlap,
+        "act as holder",
+        Verdict::Violated,
+        found,
+    );
+    if found.timeline.history.logs_only_holds {
+        spans
+            .windows(2)
+            .for_each(|it| compare_unbounded(&it[0], &it[1], found));
+    }
 }
 
-/// Two spans of different clients overlap if each lasts until after the other has begun.
-fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collector<'_>) {
+/// A hold without a logged end may overlap the next one, if that has no logged start.
+fn compare_unbounded(old: &Span, new: &Span, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    let has_end = old
+        .last
+        .is_some_and(|it| matches!(timeline.record(it).op, Op::Drop | Op::Lost));
+    if timeline.record(new.first).begins == Begins::EarlierHold && !has_end {
+        let [first, second] = [old, new].map(|it| timeline.client(it.first));
+        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
+            message: format!("{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"),
+            events: [old.first].into_iter().chain(new.last).collect(),
+            skew: None,
+        });
+    }
+}
+
+/// Two spans of different clients overlap if each lasts until after the other has begun. `strongest` is only *possible*
+/// for spans that ignore rounding.
+fn find(
+    spans: &mut [Span],
+    property: Property,
+    verb: &str,
+    strongest: Verdict,
+    found: &mut Collector<'_>,
+) {
     let timeline = found.timeline;
     if !spans.is_empty() {
         found.ask(property);
@@ -68,7 +130,7 @@ fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collec
     spans.sort_by_key(|it| (it.from, it.until, it.first));
     let clock = |it: &Span| timeline.clock(it.first);
     let mut prefixes = Vec::with_capacity(spans.len() + 1);
-    timeline.compare(&spans, clock, |spans, skew, verdict| {
+    timeline.compare(spans, clock, |spans, skew, verdict| {
         prefixes.clear();
         prefixes.push(Longest::default());
         for (index, new) in (0..).zip(spans) {
@@ -81,8 +143,13 @@ fn find(mut spans: Vec<Span>, property: Property, verb: &str, found: &mut Collec
             if let Some((until, old)) = prefixes[begun].except(client)
                 && new.from.plus(skew) < until
             {
-                let evidence = || evidence(timeline, &spans[old as usize], new, verb);
-                found.add(property, verdict, new.first, evidence);
+                found.add(property, verdict.max(strongest), new.first, || {
+                    let mut evidence = evidence(timeline, &spans[old as usize], new, verb);
+                    if strongest == Verdict::Possible {
+                        evidence.message += &timeline.rounding_doubt();
+                    }
+                    evidence
+                });
             }
             prefixes.push(prefixes[seen].with(client, new.until, index));
         }
@@ -101,8 +168,15 @@ fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evid
     let lead = [lead(old, new), lead(new, old)].into_iter().flatten().min();
     let [first, second] = [old, new].map(|it| timeline.client(it.first));
     let events = [Some(old.first), old.last, new.last];
+    let from = timeline
+        .history
+        .calendar_time(new.from.time)
+        .map(|it| format!(", from {it}"));
     Evidence {
-        message: format!("{first} and {second} both {verb}{length}"),
+        message: format!(
+            "{first} and {second} both {verb}{length}{}",
+            from.unwrap_or_default()
+        ),
         events: events.into_iter().flatten().collect(),
         skew: lead.and_then(|it| timeline.explaining_skew(old.first, new.first, it)),
     }

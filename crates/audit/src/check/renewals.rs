@@ -35,7 +35,7 @@ pub(super) fn shorten(timeline: &Timeline<'_>, events: &[Id], leases: &mut [Leas
         if is_lease {
             while pending
                 .first_key_value()
-                .is_some_and(|it| *it.1 <= start && Some(*it.0) != ttl)
+                .is_some_and(|it| *it.1 <= start && *it.1 < latest && Some(*it.0) != ttl)
             {
                 pending.pop_first();
             }
@@ -47,7 +47,8 @@ pub(super) fn shorten(timeline: &Timeline<'_>, events: &[Id], leases: &mut [Leas
         let lease = leases[index];
         if let Some(next) = leases.get(index + 1).filter(|it| it.grant == lease.grant) {
             cuts[index] = cuts[index].min(cuts[index + 1]);
-            if timeline.end(lease.event) <= timeline.start(next.event) {
+            let is_tied = timeline.start(lease.event) == timeline.end(next.event);
+            if timeline.end(lease.event) <= timeline.start(next.event) && !is_tied {
                 let end = next.ttl.map(|it| timeline.end(next.event).expiry(it));
                 leases[index].replaced_by = next.replaced_by.min(end.unwrap_or(Point::MAX));
             }

@@ -55,14 +55,21 @@ pub(super) fn find(
             timeline.record(write.event),
             grant.map(|it| &lock.grants[it]),
         );
-        let [earliest, latest] = if has_seq {
-            [Rank::Number(grant?.seq?); 2]
-        } else if tokens_give_order {
-            let token = grant.and_then(|it| it.token).map(|it| it.0);
-            [Rank::Number(token.or(record.token())?); 2]
-        } else {
-            [grant?.earliest, grant?.latest].map(Rank::Time)
+        let bounds = |grant: Option<&Grant>| {
+            Some(if has_seq {
+                [Rank::Number(grant?.seq?); 2]
+            } else if tokens_give_order {
+                let token = grant.and_then(|it| it.token).map(|it| it.0);
+                [Rank::Number(token.or(record.token())?); 2]
+            } else {
+                [grant?.earliest, grant?.latest].map(Rank::Time)
+            })
         };
+        let oldest = lock
+            .older_grants
+            .get(&write.event)
+            .map(|it| &lock.grants[*it]);
+        let (earliest, latest) = (bounds(oldest.or(grant))?[0], bounds(grant)?[1]);
         Some(Ranked {
             write,
             data: record.data,

@@ -185,6 +185,10 @@ impl<'a> Versions<'a> {
             }
         };
         let (verdict, doubt) = match (second.is_accepted, is_rewritten) {
+            _ if timeline.history.text(basis.1).is_empty() => (
+                Verdict::Possible,
+                ", if an empty `based-on` is a version. Give the initial version a name, or write `null` for none",
+            ),
             (true, false) => (Verdict::Violated, ""),
             (true, true) => (Verdict::Possible, ", but that version is not unique"),
             (false, _) => (Verdict::Possible, ", but an outcome is unknown"),

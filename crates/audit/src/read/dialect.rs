@@ -3,9 +3,10 @@
 use std::str::FromStr;
 
 use super::names::{NAMES, OP, index_of};
+use super::profile::Profile;
 use crate::date::Zone;
 use crate::event::{Op, Outcome};
-use crate::time::Unit;
+use crate::time::{Nanos, Unit};
 
 /// What the user says about the files of a history.
 #[derive(Clone, Debug, Default)]
@@ -17,6 +18,12 @@ pub struct Dialect {
     pub ttl_unit: Option<Unit>,
     /// The zone of times that have none.
     pub zone: Option<Zone>,
+    /// The profile that reads them. By default, a built-in one reads the files that have no events with an `op`.
+    pub profile: Option<Profile>,
+    /// The step to which their times are rounded. By default, it is inferred.
+    pub precision: Option<Nanos>,
+    /// The most bytes that the history may need. By default, 8 GiB.
+    pub max_memory: Option<usize>,
 }
 
 /// A log's name for a field, an event or a result. Parses from `OURS=THEIRS`.
@@ -100,6 +107,10 @@ impl Dialect {
                 .all(|it| it.0 != *field && !it.1.eq_ignore_ascii_case(key))
         };
         self.mapped_fields(key).chain(index_of(key).filter(is_kept))
+    }
+
+    pub(super) fn is_op(&self, key: &str) -> bool {
+        self.fields(key).any(|it| it == OP)
     }
 
     pub(super) fn op(&self, word: &str) -> Option<Op> {

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::fmt;
 
 use serde::Deserialize;
-use serde::de::{Deserializer, MapAccess, Visitor};
+use serde::de::{Deserializer, Error, MapAccess, Visitor};
 use serde_json::value::RawValue;
 
 /// How databases, data frames and loggers write a missing value. `NA` is left out, because it is also a region.
@@ -12,21 +12,24 @@ const NULLS: [&str; 10] = [
     "null", "(null)", "\\N", "nil", "<nil>", "None", "NaN", "N/A", "#N/A", "-",
 ];
 
-/// The levels of nested objects in which fields are found.
-const DEPTH: u8 = 8;
+pub(super) const MOST_FIELDS: usize = 500_000;
+pub(super) const TOO_MANY_FIELDS: &str =
+    "the line has more than 500,000 fields, or 64 MiB of their names; remove it";
 
 /// The value of a field.
 #[derive(Clone, Default)]
 pub(super) enum Scalar<'a> {
     #[default]
     Absent,
+    /// A blank JSON string. It counts as absent, but version 0.3 took it for a name.
+    Empty,
     Integer(i128),
     Float(f64),
     Boolean(bool),
     Text(Cow<'a, str>),
     /// The text of a JSON object.
     Object(Cow<'a, str>),
-    Array,
+    Array(Cow<'a, str>),
     /// What is wrong with it. That is an error only if the field is read.
     Defective(&'static str),
 }
@@ -34,14 +37,14 @@ pub(super) enum Scalar<'a> {
 impl<'a> Scalar<'a> {
     fn of_text(text: Cow<'a, str>) -> Scalar<'a> {
         match text.chars().all(char::is_whitespace) {
-            true => Scalar::Absent,
+            true => Scalar::Empty,
             false => Scalar::Text(text),
         }
     }
 
     /// A value in a format that has no types.
     pub(super) fn of_cell(text: Cow<'a, str>) -> Scalar<'a> {
-        if NULLS.iter().any(|it| it.eq_ignore_ascii_case(&text)) {
+        if text.trim().is_empty() || NULLS.iter().any(|it| it.eq_ignore_ascii_case(&text)) {
             return Scalar::Absent;
         }
         // A data frame writes the integers of a column with gaps as `7.0`.
@@ -65,7 +68,7 @@ impl<'a> Scalar<'a> {
             b'n' => Some(Scalar::Absent),
             b't' | b'f' => Some(Scalar::Boolean(text == "true")),
             b'{' => Some(Scalar::Object(text.into())),
-            b'[' => Some(Scalar::Array),
+            b'[' => Some(Scalar::Array(text.into())),
             // Parsing 128 bits is much slower.
             _ => (text.parse::<u64>().map(i128::from))
                 .or_else(|_| text.parse())
@@ -77,7 +80,7 @@ impl<'a> Scalar<'a> {
     }
 
     pub(super) fn is_present(&self) -> bool {
-        !matches!(self, Scalar::Absent)
+        !matches!(self, Scalar::Absent | Scalar::Empty)
     }
 
     /// The value as the word for an event or a result.
@@ -90,7 +93,16 @@ impl<'a> Scalar<'a> {
         }
     }
 
-    fn into_owned(self) -> Scalar<'static> {
+    /// The value as a pattern sees it.
+    pub(super) fn text(&self) -> Cow<'_, str> {
+        match self {
+            Scalar::Object(text) | Scalar::Array(text) => Cow::Borrowed(text),
+            Scalar::Float(number) => number.to_string().into(),
+            _ => self.word().unwrap_or_default(),
+        }
+    }
+
+    pub(super) fn into_owned(self) -> Scalar<'static> {
         match self {
             Scalar::Absent => Scalar::Absent,
             Scalar::Integer(number) => Scalar::Integer(number),
@@ -98,36 +110,15 @@ impl<'a> Scalar<'a> {
             Scalar::Boolean(value) => Scalar::Boolean(value),
             Scalar::Text(text) => Scalar::Text(text.into_owned().into()),
             Scalar::Object(text) => Scalar::Object(text.into_owned().into()),
-            Scalar::Array => Scalar::Array,
+            Scalar::Array(text) => Scalar::Array(text.into_owned().into()),
+            Scalar::Empty => Scalar::Empty,
             Scalar::Defective(defect) => Scalar::Defective(defect),
         }
     }
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Entries<'a>(pub(super) Vec<(Cow<'a, str>, Scalar<'a>)>);
-
-impl Entries<'_> {
-    /// Appends the entries of nested objects as `outer.inner`, level by level. Log collectors also nest JSON in strings.
-    pub(super) fn flatten(&mut self) {
-        let mut level = 0;
-        for _ in 0..DEPTH {
-            let mut next = Vec::new();
-            for (outer, value) in &self.0[level..] {
-                if let Scalar::Object(text) | Scalar::Text(text) = value
-                    && text.starts_with('{')
-                    && let Ok(Entries(inner)) = serde_json::from_str(text)
-                {
-                    for (key, value) in inner {
-                        next.push((format!("{outer}.{key}").into(), value.into_owned()));
-                    }
-                }
-            }
-            level = self.0.len();
-            self.0.extend(next);
-        }
-    }
-}
 
 impl<'de> Deserialize<'de> for Entries<'de> {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
@@ -150,6 +141,9 @@ impl<'de> Visitor<'de> for EntriesVisitor {
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Entries<'de>, A::Error> {
         let mut entries = Vec::with_capacity(16);
         while let Some((Key(key), value)) = map.next_entry()? {
+            if entries.len() == MOST_FIELDS {
+                return Err(A::Error::custom(TOO_MANY_FIELDS));
+            }
             entries.push((key, Scalar::of_json(value)));
         }
         Ok(Entries(entries))

@@ -2,10 +2,13 @@
 
 use super::BadLine;
 use super::dialect::Dialect;
+use super::entries::{Entries, MOST_FIELDS, Scalar, TOO_MANY_FIELDS};
 use super::fields::Fields;
 use super::listed::Listed;
-use super::names::{END, NAMES, OP, START, TTL};
-use crate::event::Outcome;
+use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, START, TTL};
+use super::profile::{self, Import, Line, Profile};
+use super::unwrap::{self, Batch};
+use crate::event::{Op, Outcome};
 use crate::history::History;
 
 /// The lines of one file that are about other things.
@@ -13,6 +16,7 @@ use crate::history::History;
 pub(super) struct OtherLines {
     count: usize,
     first: Option<u32>,
+    first_broken: Option<u32>,
     words: Listed,
     keys: Listed,
 }
@@ -21,7 +25,13 @@ pub(super) struct OtherLines {
 pub(super) struct Events {
     pub(super) history: History,
     pub(super) other: OtherLines,
+    /// Whether the current file has bytes that are not UTF-8.
+    pub(super) is_lossy: bool,
+    /// Whether it has events with an `op`, and so needs no profile.
+    has_events: bool,
+    import: Import,
     has_plain_times: bool,
+    has_empty_lock: bool,
     /// Whether some line has each field.
     seen: [bool; NAMES.len()],
     ignored: Listed,
@@ -37,19 +47,108 @@ impl OtherLines {
 }
 
 impl Events {
-    pub(super) fn add(
+    /// Whether the current file has a line about a lock.
+    pub(super) fn has_lines(&self) -> bool {
+        self.has_events || self.import.has_lines()
+    }
+
+    /// Adds a line or a batch of lines, given the entries of its text.
+    pub(super) fn add<'a>(
+        &mut self,
+        entries: Entries<'a>,
+        text: &'a str,
+        line: u32,
+        dialect: &Dialect,
+    ) -> Result<(), BadLine> {
+        let add = |item, line| {
+            self.add_line(item, "", true, line, dialect)
+                .map_err(|it| (line, it))
+        };
+        if (Batch {
+            text,
+            line,
+            dialect,
+            add,
+        })
+        .split(&entries, 0)?
+        {
+            return Ok(());
+        }
+        self.add_line(entries, text, false, line, dialect)
+            .map_err(|it| (line, it))
+    }
+
+    fn add_line(
+        &mut self,
+        mut entries: Entries<'_>,
+        text: &str,
+        is_in_batch: bool,
+        line: u32,
+        dialect: &Dialect,
+    ) -> Result<(), String> {
+        if entries.0.len() > MOST_FIELDS {
+            return Err(TOO_MANY_FIELDS.to_owned());
+        }
+        if entries.0.is_empty() && text.starts_with("{\"") {
+            self.other.first_broken.get_or_insert(line);
+        }
+        let flattens = dialect.profile.is_some()
+            || !entries.0.iter().any(|it| dialect.is_op(&it.0))
+            || dialect.renamed().any(|it| it.1.contains('.'));
+        let is_wrapped = flattens && unwrap::flatten(&mut entries, dialect)? || is_in_batch;
+        let may_import = dialect.profile.is_some() || !self.has_events && !dialect.has_own_events();
+        let copy = may_import.then(|| entries.clone());
+        let fields = Fields::of(entries, flattens, dialect);
+        // The text of a message can mention an `op` by chance.
+        let is_meant = !is_wrapped
+            || [CLIENT, START]
+                .iter()
+                .any(|it| fields.values[*it].is_present());
+        if dialect.profile.is_none() && fields.is_event(dialect) && is_meant {
+            let added = self.add_event(&fields, line, dialect);
+            return added.map_err(|why| why + &profile_hint(text, dialect).unwrap_or_default());
+        }
+        // Text that is copied from a web page has no-break spaces.
+        let text = if may_import && !text.is_ascii() {
+            &text.replace('\u{a0}', " ")
+        } else {
+            text
+        };
+        if let Some(entries) = &copy
+            && self
+                .import
+                .add(&Line::new(text, entries), line, &mut self.history, dialect)
+        {
+            // The import defers its errors, but this one must end the reading.
+            return self.history.memory.require(0);
+        }
+        self.other.add(line);
+        match fields.values[OP].word() {
+            Some(word) => self.other.words.add(&word),
+            None => fields.ignored.iter().for_each(|it| self.other.keys.add(it)),
+        }
+        Ok(())
+    }
+
+    fn add_event(
         &mut self,
         fields: &Fields<'_>,
         line: u32,
         dialect: &Dialect,
-    ) -> Result<(), BadLine> {
-        if !fields.is_event(dialect) {
-            self.other.add(line);
-            match fields.values[OP].word() {
-                Some(word) => self.other.words.add(&word),
-                None => fields.ignored.iter().for_each(|it| self.other.keys.add(it)),
-            }
-            return Ok(());
+    ) -> Result<(), String> {
+        if !std::mem::replace(&mut self.has_events, true)
+            && let Some((count, first)) = self.import.discard_file(&mut self.history)
+        {
+            self.other.count += count;
+            self.other.first = Some(self.other.first.map_or(first, |it| it.min(first)));
+        }
+        if self.is_lossy
+            && fields
+                .values
+                .iter()
+                .any(|it| it.text().contains(char::REPLACEMENT_CHARACTER))
+        {
+            return Err("the line is not UTF-8; convert the file".to_owned());
         }
         fields.ignored.iter().for_each(|it| self.ignored.add(it));
         for (seen, value) in self.seen.iter_mut().zip(&fields.values) {
@@ -58,23 +157,33 @@ impl Events {
         let history = &mut self.history;
         self.has_plain_times |= fields.is_plain_number(START);
         history.has_plain_ttl |= fields.is_plain_number(TTL);
-        let event = fields
-            .event(history.unit, dialect)
-            .map_err(|it| (line, it))?;
+        let mut event = fields.event(history.unit, dialect)?;
+        self.has_empty_lock |= matches!(fields.values[LOCK], Scalar::Empty);
+        if event.op == Op::Write && matches!(fields.values[BASED_ON], Scalar::Empty) {
+            event.based_on = Some("".into());
+        }
         let is_unfinished = event.end.is_none() && event.result != Outcome::Unknown;
         self.unfinished += usize::from(is_unfinished);
-        history.push(&event, line).map_err(|it| (line, it))
+        history.push(&event, line)
     }
 
     /// Reports the other lines of a file. It is an error if there are only such lines.
     pub(super) fn end_file(
         &mut self,
         name: &str,
-        has_events: bool,
+        is_jepsen: bool,
         dialect: &Dialect,
     ) -> Result<(), BadLine> {
+        let has_events = self.has_lines() || is_jepsen;
+        (self.has_events, self.is_lossy) = (false, false);
+        let is_imported = self.import.has_lines();
+        self.import.end_file(name, &mut self.history)?;
         let other = std::mem::take(&mut self.other);
-        let Some(first) = other.first else {
+        let broken =
+            |line| format!("lines that are not valid JSON are skipped, first at {name}:{line}");
+        self.history.warnings.extend(other.first_broken.map(broken));
+        // Most lines of a library's log are about other things.
+        let Some(first) = other.first.filter(|_| !is_imported) else {
             return Ok(());
         };
         let words = other.words.titled("; their events").unwrap_or_default();
@@ -85,12 +194,19 @@ impl Events {
             self.history.warnings.push(warning);
             return Ok(());
         }
-        let advice = match words.is_empty() {
-            false => format!("{words}. Translate them, as in `--map acquire=WORD`"),
-            true => format!(
-                "{}. Expected JSON, logfmt or a CSV header with the field `{}`, or a Jepsen history. \
-                 Name the log's own fields, as in `--map op=event,client=worker,start=time`",
-                other.keys.titled("; their fields").unwrap_or_default(),
+        let advice = match (&self.import.profile, other.keys.titled("; their fields")) {
+            (Some(profile), _) => format!(
+                " of the profile `{}`. Check the log's level, or leave out the file",
+                profile.name()
+            ),
+            _ if !words.is_empty() => {
+                format!("{words}. Translate them, as in `--map acquire=WORD`")
+            }
+            (None, keys) => format!(
+                "{}. For free text, write patterns in a file for `--profile`; without `--map op`, these are recognised: {}. \
+                 JSON, logfmt and CSV need the field `{}`, or their own names as in `--map op=event,client=worker,start=time`",
+                keys.unwrap_or_default(),
+                profile::builtin_names(),
                 dialect.name(OP)
             ),
         };
@@ -103,6 +219,11 @@ impl Events {
     /// The history, with what was assumed and what is doubtful.
     pub(super) fn finish(self, has_unit: bool, dialect: &Dialect) -> History {
         let mut history = self.history;
+        self.import.finish(&mut history, dialect);
+        history.has_assumed_unit = self.has_plain_times && !has_unit;
+        if !self.seen[BASED_ON] {
+            ignore_empty_bases(&mut history);
+        }
         let (mut assumptions, mut warnings) = (Vec::new(), Vec::new());
         if self.has_plain_times || history.has_plain_ttl && dialect.ttl_unit.is_none() {
             assumptions.push(format!("numbers are {}", history.unit.name()));
@@ -126,13 +247,19 @@ impl Events {
         if dialect.name(START) == dialect.name(END) {
             assumptions.push("each call takes effect at the time of its line".to_owned());
         }
+        if self.has_empty_lock && self.seen[LOCK] {
+            warnings.push(
+                "an empty `lock` counts as absent; if it is a lock of its own, give it a name"
+                    .to_owned(),
+            );
+        }
         if self.unfinished > 0 {
             let what = "calls that count as `unknown` because they have no `end`";
             warnings.push(format!("{what}: {}", self.unfinished));
         }
         for (field, name) in dialect
             .renamed()
-            .filter(|it| self.seen[OP] && !self.seen[it.0])
+            .filter(|it| self.seen[OP] && !self.seen[it.0] && it.1 != "-")
         {
             warnings.push(format!(
                 "no event has the field of `--map {}={name}`",
@@ -143,5 +270,30 @@ impl Events {
         history.assumptions.extend(assumptions);
         history.warnings.extend(warnings);
         history
+    }
+}
+
+/// Advice for a line that `--map` has failed on.
+fn profile_hint(text: &str, dialect: &Dialect) -> Option<String> {
+    let mut entries = unwrap::entries(text, dialect)
+        .ok()
+        .filter(|_| dialect.has_own_events())?;
+    unwrap::flatten(&mut entries, dialect).ok()?;
+    let name = Profile::recognise(&Line::new(text, &entries))?.name();
+    Some(format!(
+        ". Or leave out `--map`: the profile `{name}` reads this log"
+    ))
+}
+
+/// A logger that writes every field leaves `based-on` empty if the program does not use it.
+fn ignore_empty_bases(history: &mut History) {
+    let (empty, records) = (history.name(""), history.records.iter_mut());
+    let count = records
+        .filter_map(|it| it.based_on.take_if(|it| *it == empty))
+        .count();
+    if count > 1 {
+        history.warnings.push(format!(
+            "writes whose empty `based-on` counts as absent: {count}. If it is the initial version, give it a name, or a lost update stays hidden"
+        ));
     }
 }

@@ -26,13 +26,13 @@ struct Field<'a, 'n>(&'n str, &'a Scalar<'a>);
 
 impl<'a> Fields<'a> {
     /// The fields are those of the outermost object that has `op`, and any that are mapped by their path.
-    pub(super) fn of(mut entries: Entries<'a>, dialect: &Dialect) -> Fields<'a> {
-        let is_op = |key: &str| dialect.fields(key).any(|it| it == OP);
-        let is_flat = entries.0.iter().any(|it| is_op(&it.0));
-        let is_flattened = !is_flat || dialect.renamed().any(|it| it.1.contains('.'));
-        if is_flattened {
-            entries.flatten();
-        }
+    pub(super) fn of(entries: Entries<'a>, is_flattened: bool, dialect: &Dialect) -> Fields<'a> {
+        let is_op = |key: &str| dialect.is_op(key);
+        let is_flat = !is_flattened
+            || entries
+                .0
+                .iter()
+                .any(|it| is_op(&it.0) && !is_nested(&it.0, &entries));
         let prefix = entries.0.iter().filter(|_| !is_flat).find_map(|(path, _)| {
             let (prefix, key) = path.split_at(path.rfind('.')? + 1);
             (is_op(path) || is_op(key)).then(|| prefix.to_owned())
@@ -58,6 +58,13 @@ impl<'a> Fields<'a> {
             }
         }
         fields
+    }
+
+    /// Gives a field a value, unless it has one.
+    pub(super) fn fill(&mut self, field: usize, value: impl FnOnce() -> Option<Cow<'a, str>>) {
+        if !self.values[field].is_present() {
+            self.values[field] = value().map_or(Scalar::Absent, Scalar::Text);
+        }
     }
 
     fn set(&mut self, field: usize, value: Scalar<'a>) {
@@ -155,14 +162,14 @@ impl<'a> Fields<'a> {
 impl<'a> Field<'a, '_> {
     fn wrong(&self, why: &str) -> String {
         let value = match self.1 {
-            Scalar::Absent => "null".to_owned(),
+            Scalar::Absent | Scalar::Empty => "null".to_owned(),
             Scalar::Integer(number) => number.to_string(),
             Scalar::Float(number) => format!("{number:?}"),
             Scalar::Text(text) if text.chars().count() > 60 => "a long string".to_owned(),
             Scalar::Text(text) => format!("{text:?}"),
             Scalar::Boolean(value) => value.to_string(),
             Scalar::Object(_) => "an object".to_owned(),
-            Scalar::Array => "an array".to_owned(),
+            Scalar::Array(_) => "an array".to_owned(),
             Scalar::Defective(defect) => return format!("`{}` is {defect}", self.0),
         };
         format!("`{}` is {value}: {why}", self.0)
@@ -192,7 +199,7 @@ impl<'a> Field<'a, '_> {
     /// The number 7 and the string "7" are the same name.
     fn name(self) -> Result<Option<Cow<'a, str>>, String> {
         match self.1 {
-            Scalar::Absent => Ok(None),
+            Scalar::Absent | Scalar::Empty => Ok(None),
             Scalar::Text(text) => Ok(Some(Cow::Borrowed(text))),
             Scalar::Integer(number) => Ok(Some(number.to_string().into())),
             Scalar::Float(number) if number.abs() <= EXACT => Ok(Some(number.to_string().into())),
@@ -203,7 +210,7 @@ impl<'a> Field<'a, '_> {
 
     fn natural(self) -> Result<Option<u64>, String> {
         let number = match self.1 {
-            Scalar::Absent => return Ok(None),
+            Scalar::Absent | Scalar::Empty => return Ok(None),
             Scalar::Integer(number) => u64::try_from(*number).ok(),
             Scalar::Float(number) if *number <= EXACT => number.to_string().parse().ok(),
             Scalar::Text(text) => text.trim().parse().ok(),
@@ -219,7 +226,7 @@ impl<'a> Field<'a, '_> {
         parse: impl Fn(Unit, &str) -> Result<Nanos, String>,
     ) -> Result<Option<Nanos>, String> {
         let nanos = match self.1 {
-            Scalar::Absent => return Ok(None),
+            Scalar::Absent | Scalar::Empty => return Ok(None),
             Scalar::Integer(number) => unit.integer(*number),
             // The shortest decimal form is what the writer meant; scaling the double would round again.
             Scalar::Float(number) => parse(unit, &number.to_string()),
@@ -228,6 +235,13 @@ impl<'a> Field<'a, '_> {
         };
         nanos.map(Some).map_err(|why| self.wrong(&why))
     }
+}
+
+fn is_nested(path: &str, entries: &Entries<'_>) -> bool {
+    entries.0.iter().any(|it| {
+        path.strip_prefix(&*it.0)
+            .is_some_and(|it| it.starts_with('.'))
+    })
 }
 
 fn choices(names: &[&str]) -> String {

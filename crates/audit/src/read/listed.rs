@@ -12,6 +12,10 @@ pub(super) struct Listed(BTreeSet<String>);
 
 impl Listed {
     pub(super) fn add(&mut self, name: &str) {
+        let name = name
+            .char_indices()
+            .nth(LONGEST + 1)
+            .map_or(name, |it| &name[..it.0]);
         if self.0.len() <= MOST && !self.0.contains(name) {
             self.0.insert(name.to_owned());
         }

@@ -1,17 +1,27 @@
-//! Lines of the form `key=value key="a value"`.
+//! Lines of the form `key=value key="a value"`, with or without a comma after each pair.
 
-use winnow::ascii::{multispace0, take_escaped};
+use winnow::ascii::take_escaped;
 use winnow::combinator::{alt, opt, preceded, repeat};
-use winnow::token::{any, take_till};
+use winnow::token::{any, take_till, take_while};
 use winnow::{Parser, Result};
 
-use super::entries::{Entries, Scalar};
+use super::entries::{Entries, MOST_FIELDS, Scalar};
 
 /// The pairs of a line. Words before the first are a prefix, such as a time; later ones are keys without a value.
-pub(super) fn entries(mut line: &str) -> Entries<'_> {
+/// It stops after one pair too many, which the caller refuses.
+pub(super) fn entries(line: &str) -> Entries<'_> {
+    let Some((prefix, _)) = line.split_once('=') else {
+        return Entries::default();
+    };
+    let mut line = &line[prefix
+        .trim_end_matches(|it: char| !it.is_ascii_whitespace())
+        .len()..];
+    let separator = take_while(0.., |it: char| it == ',' || it.is_ascii_whitespace());
     let key = take_till(1.., |it: char| it == '=' || it.is_ascii_whitespace());
-    let pair = preceded(multispace0, (alt((key, "=")), opt(preceded('=', value))));
-    let pairs: Vec<_> = repeat(0.., pair).parse_next(&mut line).unwrap_or_default();
+    let pair = preceded(separator, (alt((key, "=")), opt(preceded('=', value))));
+    let pairs: Vec<_> = repeat(0..=MOST_FIELDS + 1, pair)
+        .parse_next(&mut line)
+        .unwrap_or_default();
     let pairs = pairs.into_iter().skip_while(|it| it.1.is_none());
     Entries(
         pairs
@@ -24,7 +34,7 @@ fn value<'a>(input: &mut &'a str) -> Result<Scalar<'a>> {
     let bare = take_till(0.., |it: char| it.is_ascii_whitespace()).map(|it: &str| {
         match it.starts_with('"') {
             true => Scalar::Defective("missing its closing quote"),
-            false => Scalar::of_cell(it.into()),
+            false => Scalar::of_cell(it.strip_suffix(',').unwrap_or(it).into()),
         }
     });
     alt((quoted('"'), quoted('\''), bare)).parse_next(input)
@@ -35,8 +45,11 @@ fn quoted<'a>(quote: char) -> impl FnMut(&mut &'a str) -> Result<Scalar<'a>> {
     move |input| {
         let content = take_escaped(take_till(1.., [quote, '\\']), '\\', any);
         let ((_, content, _), whole) = (quote, content, quote).with_taken().parse_next(input)?;
+        let unescaped = content
+            .contains('\\')
+            .then(|| serde_json::from_str(whole).ok());
         Ok(Scalar::of_cell(
-            serde_json::from_str(whole).unwrap_or(content.into()),
+            unescaped.flatten().unwrap_or(content.into()),
         ))
     }
 }

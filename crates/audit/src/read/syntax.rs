@@ -3,6 +3,7 @@
 use clojure_reader::edn::{self, Edn};
 use clojure_reader::error::Code;
 use serde::Deserialize;
+use serde::de::IgnoredAny;
 use serde_json::{Value, json};
 
 use super::{BadLine, clojure, jepsen};
@@ -16,9 +17,13 @@ pub(super) fn begins_document(line: &str) -> bool {
     let begins_value = values.rest.starts_with('{') || values.is_edn();
     match values.closer {
         Some(closer) => begins_value || values.rest.trim_start_matches(closer).is_empty(),
-        None => {
-            begins_value && serde_json::from_str(line).map_or(true, |it| jepsen::is_operation(&it))
-        }
+        None if !begins_value || values.is_edn() => begins_value,
+        None => match read_json(line, 1) {
+            Ok((first, length)) => {
+                jepsen::is_operation(&first) || line[length..].trim_start().starts_with([',', '{'])
+            }
+            Err(_) => serde_json::from_str::<IgnoredAny>(line).is_err_and(|it| it.is_eof()),
+        },
     }
 }
 
@@ -55,8 +60,9 @@ impl<'a> Values<'a> {
     /// Passes on each operation of a Jepsen history, as JSON.
     pub(super) fn each_operation(
         self,
-        add: impl FnMut(Value, u32) -> Result<(), BadLine>,
+        mut add: impl FnMut(Value, u32) -> Result<(), BadLine>,
     ) -> Result<(), BadLine> {
+        let add = |value, _: &str, line| add(value, line);
         if !self.is_edn() {
             return self.each_json(add);
         }
@@ -70,16 +76,16 @@ impl<'a> Values<'a> {
 
     pub(super) fn each_json<T: Deserialize<'a>>(
         self,
-        add: impl FnMut(T, u32) -> Result<(), BadLine>,
+        add: impl FnMut(T, &'a str, u32) -> Result<(), BadLine>,
     ) -> Result<(), BadLine> {
         self.each(read_json, add)
     }
 
-    /// `read` returns the first value of a text, and its length.
+    /// `read` returns the first value of a text, and its length. `add` gets each value with its text and line.
     fn each<T>(
         mut self,
         read: impl Fn(&'a str, u32) -> Result<(T, usize), BadLine>,
-        mut add: impl FnMut(T, u32) -> Result<(), BadLine>,
+        mut add: impl FnMut(T, &'a str, u32) -> Result<(), BadLine>,
     ) -> Result<(), BadLine> {
         while !self.rest.is_empty() {
             if self
@@ -91,7 +97,7 @@ impl<'a> Values<'a> {
                 continue;
             }
             let (value, length) = read(self.rest, self.line)?;
-            add(value, self.line)?;
+            add(value, &self.rest[..length], self.line)?;
             self.advance(length);
         }
         match self.closer {
@@ -121,7 +127,10 @@ pub(super) fn line_after(line: u32, text: &[u8]) -> u32 {
     breaks.fold(line, |line, _| line.saturating_add(1))
 }
 
-fn read_json<'a, T: Deserialize<'a>>(text: &'a str, line: u32) -> Result<(T, usize), BadLine> {
+pub(super) fn read_json<'a, T: Deserialize<'a>>(
+    text: &'a str,
+    line: u32,
+) -> Result<(T, usize), BadLine> {
     let mut values = serde_json::Deserializer::from_str(text).into_iter();
     match values.next() {
         Some(Ok(value)) => Ok((value, values.byte_offset())),

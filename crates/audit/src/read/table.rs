@@ -7,16 +7,23 @@ use super::dialect::Dialect;
 use super::entries::{Entries, Scalar};
 use super::names::{CLIENT, OP, START};
 use super::syntax::line_after;
+use super::unwrap::{MESSAGES, TIMES, is_named};
 
-/// The delimiter, if the line is a header: it names `op`, and `client` or `start`.
-pub(super) fn delimiter(line: &str, dialect: &Dialect) -> Option<u8> {
+/// The delimiter, if the line is a header: it names `op`, and `client` or `start`. The header of a collector's export
+/// names a message and, unless it is the first line, a time.
+pub(super) fn delimiter(line: &str, is_first: bool, dialect: &Dialect) -> Option<u8> {
     b",;\t|".iter().copied().find(|delimiter| {
         let cells = || {
             line.split(char::from(*delimiter))
                 .map(|it| unquoted(it.trim()).trim())
         };
         let has = |field| cells().any(|cell| dialect.fields(cell).any(|it| it == field));
-        has(OP) && (has(CLIENT) || has(START))
+        let names = |names: &[&str]| cells().any(|it| !it.contains(' ') && is_named(it, names));
+        let is_export = match names(&TIMES) {
+            true => names(&MESSAGES) || dialect.profile.is_some(),
+            false => is_first && names(&MESSAGES) && cells().count() > 1,
+        };
+        has(OP) && (has(CLIENT) || has(START)) || is_export
     })
 }
 

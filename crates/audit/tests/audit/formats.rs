@@ -1,9 +1,10 @@
 //! Logs as other programs write them.
 
-use std::io::{BufReader, Write};
+use std::io::{BufReader, Read, Write};
 
 use fencepost_audit::{Dialect, Error, History, Reader, Summary, Unit};
 use flate2::{Compression, write::GzEncoder};
+use serde_json::json;
 
 use crate::{MS, read, read_mapped, read_with, report};
 
@@ -43,7 +44,7 @@ fn every_format_gives_the_same_events() {
         each_line(JSON, |it| {
             format!(r#"{{"version":2,"a":{{"fields":{it}}}}}"#)
         }),
-        each_line(JSON, |it| serde_json::json!({ "log": it }).to_string()),
+        each_line(JSON, |it| json!({ "log": it }).to_string()),
         each_line(JSON, |it| {
             format!("[2026-03-04 10:00:00] pid=7 {{main}} {it}")
         }),
@@ -68,6 +69,98 @@ fn every_format_gives_the_same_events() {
         let result = reader.read("log", BufReader::with_capacity(1, &joined[..]));
         assert_same(result.map(|()| reader.finish()), &text);
     }
+}
+
+#[test]
+fn every_wrapper_can_hold_every_format() {
+    let coloured = LOGFMT.replace('=', "\x1b[0m=\x1b[35m");
+    let commas = LOGFMT
+        .replace(" start", ", start")
+        .replace(" result", ", result");
+    let monolog = each_line(JSON, |it| format!("[2026-03-04] app.INFO: lock {it} []"));
+    for lines in [JSON, LOGFMT, &coloured, &commas, &monolog] {
+        let docker = each_line(lines, |it| json!({"log": format!("{it}\n")}).to_string());
+        let events =
+            json!({"events": Vec::from_iter(docker.lines().map(|it| json!({"message": it})))});
+        let values = Vec::from_iter(lines.lines().map(|it| ["1", it]));
+        for text in [
+            lines.to_owned(),
+            docker,
+            events.to_string(),
+            format!("{events:#}"),
+            format!("# exported\n{:#}", events["events"]),
+            json!({"data": {"result": [{"values": values}]}}).to_string(),
+            "Date,Host,Content\n".to_owned()
+                + &each_line(lines, |it| format!("1,h,\"{}\"", it.replace('"', "\"\""))),
+        ] {
+            assert_same(read(&text), &text);
+        }
+        assert_eq!(read(format!("{events:#}")).unwrap().place(1).line, 6);
+    }
+}
+
+#[test]
+fn a_stray_line_is_skipped() {
+    for stray in [
+        &b"{'retries': 3}\n"[..],
+        b"msg=\"caf\xe9\"\n",
+        b"{\"msg\":\"db op=read\"}\n",
+        b"{\"items\":[{\"op\":\"write\"}]}\n",
+    ] {
+        let history = read([stray, JSON.as_bytes(), stray].concat());
+        assert!(
+            report(history.as_ref().unwrap()).warnings[0]
+                .starts_with("lines about other things: 2")
+        );
+        assert_same(history, "");
+    }
+}
+
+#[test]
+fn the_day_numbers_of_a_spreadsheet_are_refused() {
+    for (end, unit, is_refused) in [
+        ("46085.416712963", None, true),
+        ("46085.416712963", Some(Unit::Milliseconds), false),
+        ("46087.5", None, false),
+    ] {
+        let mut reader = Reader::new(unit);
+        let text = format!("op,result,client,start,end\nacquire,ok,A,46085.4166666667,{end}");
+        reader.read("log", text.as_bytes()).unwrap();
+        assert_eq!(Summary::of(&reader.finish(), None).is_err(), is_refused);
+    }
+}
+
+#[test]
+fn input_beyond_the_limits_is_refused() {
+    let mut dialect = Dialect::default();
+    dialect.max_memory = Some(100_000);
+    // None of these inputs ends.
+    for start in [&b""[..], b"[\n", b"op,client\n", b"\xff\xfe"] {
+        let input = BufReader::new(start.chain(std::io::repeat(b' ')));
+        let error = Reader::with_dialect(None, dialect.clone())
+            .read("log", input)
+            .unwrap_err();
+        assert!(error.message.contains("--max-memory"), "{error}");
+    }
+    for lines in [JSON, "10:00:00 successfully acquired lease a/b\n"] {
+        assert!(
+            read_with(lines.repeat(400), dialect.clone())
+                .unwrap_err()
+                .message
+                .contains("--max-memory")
+        );
+    }
+    let wide = format!(
+        "{{\"{}\":{{{}\"a\":1}}}}",
+        "k".repeat(100_000),
+        "\"a\":1,".repeat(1_000)
+    );
+    assert!(
+        read(wide)
+            .unwrap_err()
+            .message
+            .contains("64 MiB of their names")
+    );
 }
 
 #[test]

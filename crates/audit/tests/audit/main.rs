@@ -4,8 +4,10 @@
 
 mod formats;
 mod jepsen;
+mod profiles;
 mod random;
 mod reading;
+mod rounding;
 mod rules;
 mod search;
 

@@ -67,7 +67,7 @@ fn a_serialised_event_reads_back() {
 fn a_bad_line_is_reported_with_its_number() {
     for (right, wrong, message) in [
         ("}", "", "the line is cut off"),
-        ("}", "} x", "not valid JSON: trailing characters"),
+        ("}", "} \"op\":1}", "not valid JSON: trailing characters"),
         (
             "write",
             "wrote",
@@ -100,7 +100,7 @@ fn a_bad_line_is_reported_with_its_number() {
             );
         }
     }
-    let binary = read([LINE.as_bytes(), b"\n\xff\n"].concat()).unwrap_err();
+    let binary = read([LINE.as_bytes(), b"\nop=lost start=1 client=\xff\n"].concat()).unwrap_err();
     assert_eq!(
         binary.to_string(),
         "log:2: the line is not UTF-8; convert the file"

@@ -60,11 +60,7 @@ fn a_correct_history_shows_nothing_and_each_defect_shows_its_property() {
         ("owner=B", "owner=A", &[ForeignRelease]),
         ("drop 9 9", "drop 22 22", &[BeliefOverlap]),
         ("based-on=1", "based-on=0", &[LostUpdate]),
-        (
-            "100 token=2",
-            "1 token=2",
-            &[HoldAfterExpiry, UnlockedWrite],
-        ),
+        ("20 ttl=100", "19 ttl=1", &[HoldAfterExpiry, UnlockedWrite]),
         ("write 5 6", "write 40 41", &[StaleOverwrite, UnlockedWrite]),
         (
             "A renew 7 8; A drop 9 9; A release 10 11",
@@ -205,8 +201,9 @@ fn a_renewal_retakes_a_lock_only_after_a_rival_has_held_it() {
 fn a_hold_is_late_only_after_the_latest_end_of_the_lease() {
     let with = |rest| format!("A acquire 0 5 ttl=10; {rest}");
     assert_verdict(HoldAfterExpiry, NotSeen, &with("A hold 14 14"));
-    assert_verdict(HoldAfterExpiry, Violated, &with("A hold 15 15"));
-    let renewed = with("A renew 6 7 result=unknown; A hold 15 15");
+    assert_verdict(HoldAfterExpiry, Possible, &with("A hold 15 15"));
+    assert_verdict(HoldAfterExpiry, Violated, &with("A hold 16 16"));
+    let renewed = with("A renew 6 7 result=unknown; A hold 16 16");
     assert_verdict(HoldAfterExpiry, Possible, &renewed);
 }
 
@@ -300,7 +297,8 @@ fn a_write_is_unlocked_after_the_latest_end() {
     let with = |rest| format!("A acquire 0 5 ttl=10; {rest}");
     for (verdict, rest) in [
         (NotSeen, "A write 14 30"),
-        (Violated, "A write 15 16"),
+        (Possible, "A write 15 16"),
+        (Violated, "A write 16 17"),
         (NotSeen, "A renew 8 9; A write 15 16"),
         (Possible, "A renew 8 9 result=unknown; A write 40 41"),
         (Violated, "A release 6 7; A write 8 9"),
@@ -414,4 +412,40 @@ fn based_on_orders_concurrent_writes() {
     for unordered in ["version=2 based-on=0", "version=0 based-on=1"] {
         assert_verdict(StaleOverwrite, Possible, &history(first, unordered));
     }
+}
+
+#[test]
+fn a_seq_that_contradicts_the_times_gets_a_warning() {
+    for (second, skew, warns) in [
+        ("100 104", 0, true),
+        ("100 104", 96, false),
+        ("3 104", 0, false),
+    ] {
+        let report = try_audit(
+            &format!("A acquire 0 4 seq=901; B acquire {second} seq=11"),
+            Some(skew),
+        )
+        .unwrap();
+        assert_eq!(
+            report
+                .warnings
+                .concat()
+                .contains("`seq` contradicts the times: 1, first at log:1"),
+            warns
+        );
+    }
+}
+
+#[test]
+fn an_empty_basis_is_named_as_ambiguous() {
+    let writes = "A write 0 1 version=1 based-on=; B write 2 3 version=2 based-on=";
+    assert_verdict(
+        LostUpdate,
+        Possible,
+        &format!("{writes}; B write 4 5 based-on=2"),
+    );
+    assert_verdict(LostUpdate, NotAsked, writes);
+    assert!(
+        audit(writes).warnings[0].starts_with("writes whose empty `based-on` counts as absent: 2")
+    );
 }

@@ -9,14 +9,16 @@ use serde_json::Value;
 
 use super::BadLine;
 use super::dialect::Dialect;
+use super::entries::Entries;
 use super::listed::Listed;
 use super::names::NAMES;
 use crate::event::{Op, Outcome};
 use crate::history::History;
 use crate::time::{Nanos, Unit};
 
-pub(super) fn is_operation(value: &Value) -> bool {
-    value.get("op").is_none() && value.get("type").is_some() && value.get("f").is_some()
+pub(super) fn is_operation(entries: &Entries<'_>) -> bool {
+    let has = |key| entries.0.iter().any(|it| it.0 == key);
+    !has("op") && has("type") && has("f")
 }
 
 /// When an operation was logged.

@@ -1,0 +1,135 @@
+//! Infers the years, dates and zones that timestamps lack.
+
+use chrono::{DateTime, Datelike, Months};
+
+use super::import::{Log, Mark};
+use super::stamp::Stamp;
+use crate::date::{Calendar, Missing, Zone};
+use crate::history::History;
+use crate::time::{Nanos, SECOND};
+
+const MINUTE: Nanos = 60 * SECOND;
+const DAY: Nanos = 24 * 60 * MINUTE;
+const YEAR: Nanos = 365 * DAY + DAY / 4;
+
+impl Stamp {
+    /// The time after which such a timestamp repeats.
+    fn period(self) -> Nanos {
+        match self.missing {
+            Missing::Nothing => Nanos::MAX,
+            Missing::Year => YEAR,
+            Missing::Date => DAY,
+        }
+    }
+
+    /// A longer step back between two lines is the start of a new period.
+    fn disorder(self) -> Nanos {
+        self.period() / 12
+    }
+
+    /// The number of periods that brings it closest to a time.
+    fn periods_to(self, time: Nanos) -> i64 {
+        nearest(time.saturating_sub(self.local), self.period())
+    }
+
+    fn after(self, periods: i64) -> Nanos {
+        let in_years = || {
+            let time = DateTime::from_timestamp_nanos(self.local);
+            let months = Months::new((periods.abs() * 12).try_into().ok()?);
+            let time = if periods < 0 {
+                time.checked_sub_months(months)
+            } else {
+                time.checked_add_months(months)
+            };
+            time?.timestamp_nanos_opt()
+        };
+        let linear = self
+            .local
+            .saturating_add(periods.saturating_mul(self.period()));
+        match self.missing {
+            Missing::Nothing => self.local,
+            Missing::Year => in_years().unwrap_or(linear),
+            Missing::Date => linear,
+        }
+    }
+
+    /// The zone in which it is within a minute of the time that a collector gave its line.
+    pub(super) fn zone_by(self, collected: Nanos) -> Option<Zone> {
+        let difference = self
+            .after(self.periods_to(collected))
+            .saturating_sub(collected);
+        let offset = nearest(difference, 15 * MINUTE).saturating_mul(15 * MINUTE);
+        Zone::east(offset).filter(|_| difference.abs_diff(offset) < MINUTE.unsigned_abs())
+    }
+
+    /// The time since 1970, if nothing is missing.
+    pub(super) fn absolute(self) -> Option<Nanos> {
+        let zone = self.zone.filter(|_| self.missing == Missing::Nothing)?;
+        Some(self.local.saturating_sub(zone.offset()))
+    }
+}
+
+fn nearest(time: Nanos, unit: Nanos) -> i64 {
+    time.saturating_add(unit / 2).div_euclid(unit)
+}
+
+/// Whether most lines of a file are older than the line before them.
+pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
+    let direction = |pair: &[Mark]| {
+        let (first, second) = (pair[0].stamp?, pair[1].stamp?);
+        let step = second.local - first.local;
+        (step.abs() < first.disorder()).then_some(step.signum())
+    };
+    marks.windows(2).filter_map(direction).sum::<i64>() < 0
+}
+
+/// Completes the times of the records. Each log runs forwards, and all end as close to each other as possible.
+pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone: Option<Zone>) {
+    let stamps = || marks.iter().filter_map(|it| Some((it, it.stamp?)));
+    let known_zone = |(mark, stamp): (&Mark, Stamp)| stamp.zone.or(zone).or(logs[mark.log].zone);
+    let Some(last) = stamps().rev().map(|it| it.1).min_by_key(|it| it.missing) else {
+        return;
+    };
+    let collected = logs.iter().filter_map(|it| it.last_collected).max();
+    let is_leap_day = |it: Stamp| DateTime::from_timestamp_nanos(it.local).ordinal() == 60;
+    let end = collected.unwrap_or_else(|| {
+        last.after(if stamps().any(|it| is_leap_day(it.1)) {
+            0
+        } else {
+            2
+        })
+    });
+    let mut later = vec![None; logs.len()];
+    for (mark, stamp) in stamps().rev() {
+        let target = later[mark.log].map_or(end, |it: Nanos| {
+            it.saturating_sub(stamp.period() / 2 - stamp.disorder())
+        });
+        let local = stamp.after(stamp.periods_to(target));
+        later[mark.log] = Some(local);
+        let start = local.saturating_sub(known_zone((mark, stamp)).map_or(0, Zone::offset));
+        let record = &mut history.records[mark.record];
+        (record.start, record.end) = (start, start.saturating_add(record.end - record.start));
+    }
+
+    let shown_zone = stamps().find_map(known_zone);
+    match (stamps().find(|it| known_zone(*it).is_none()), shown_zone) {
+        (Some((mark, _)), Some(_)) => history.warnings.push(format!(
+            "only some times have a zone; the others are read as UTC, first at {}. If that is wrong, pass `--time-zone`",
+            history.place(mark.record)
+        )),
+        (Some(_), None) => history.assumptions.push("the times have no zone, so all logs use the same offset from UTC".to_owned()),
+        (None, _) => {}
+    }
+    match stamps().map(|it| it.1.missing).max() {
+        Some(Missing::Year) => history.assumptions.push("the times have no year, so the logs end within six months of each other".to_owned()),
+        Some(Missing::Date) => history.warnings.push(
+            "the times have no date; the verdicts need logs that end within 12 hours of each other, and have no gap of 22 hours".to_owned(),
+        ),
+        _ => {}
+    }
+    let missing = collected.map_or(last.missing, |_| Missing::Nothing);
+    history.calendar = Some(Calendar {
+        zone: shown_zone,
+        missing,
+    });
+}

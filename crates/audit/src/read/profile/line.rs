@@ -1,0 +1,122 @@
+//! An unwrapped line, as a profile sees it.
+
+use std::borrow::Cow;
+use std::sync::LazyLock;
+
+use regex::Regex;
+
+use crate::read::entries::{Entries, Scalar};
+use crate::read::unwrap::{MESSAGES, TIMES, is_named};
+
+/// The fields in which collectors name the process, with the most specific first.
+const SOURCES: [&str; 9] = [
+    "pod",
+    "pod_name",
+    "logStreamName",
+    "logStream",
+    "instance",
+    "hostname",
+    "host",
+    "container_name",
+    "container",
+];
+
+/// The prefixes that name the process.
+static SOURCE: LazyLock<Regex> = LazyLock::new(|| {
+    let pattern = r#"(?x)
+        ^\[pod/([^/\]]+)                                 # kubectl logs --prefix
+        | ^([a-z][^\s=]*)\ +\|\x20                       # docker compose logs
+        | ^([a-z][^\s=:]*[-./0-9][^\s=:]*)[\ :]          # stern and grep
+        | :[0-9]{2}\S*\ ([^\s\[]+)\ [^\s\[]+\[[0-9]+\]:  # syslog
+        | [{\ ]pod="([^"]+)"                             # logcli
+    "#;
+    Regex::new(pattern).expect("a valid pattern")
+});
+
+pub(in crate::read) struct Line<'a> {
+    /// The line as it is written, unless it is only JSON or a row of a table.
+    pub(super) text: &'a str,
+    entries: &'a Entries<'a>,
+    /// The wrapped messages, from the innermost.
+    wrapped: Vec<&'a str>,
+}
+
+impl<'a> Line<'a> {
+    pub(in crate::read) fn new(text: &'a str, entries: &'a Entries<'a>) -> Line<'a> {
+        let wrapped = entries
+            .0
+            .iter()
+            .rev()
+            .filter_map(|(path, value)| match value {
+                Scalar::Text(text) if is_named(path, &MESSAGES) && !text.starts_with("{\"") => {
+                    Some(&**text)
+                }
+                _ => None,
+            });
+        let is_json = text.starts_with('{') && text.ends_with('}');
+        Line {
+            text: if is_json { "" } else { text },
+            entries,
+            wrapped: wrapped.collect(),
+        }
+    }
+
+    pub(super) fn messages(&self) -> impl Iterator<Item = &'a str> {
+        self.wrapped.iter().copied().chain([self.text])
+    }
+
+    /// The outermost field whose path ends with this one.
+    pub(super) fn field(&self, path: &str) -> Option<Cow<'a, str>> {
+        let fits = |key: &str| {
+            key.strip_suffix(path)
+                .is_some_and(|it| it.is_empty() || it.ends_with('.'))
+        };
+        self.entries
+            .0
+            .iter()
+            .find(|it| fits(&it.0))
+            .map(|it| it.1.text())
+    }
+
+    /// The texts that may hold the times of the wrappers, from the innermost.
+    pub(super) fn times(&self) -> impl Iterator<Item = Cow<'a, str>> {
+        let fields = self
+            .entries
+            .0
+            .iter()
+            .rev()
+            .filter(|it| is_named(&it.0, &TIMES));
+        let prefix = self
+            .text
+            .split_once('{')
+            .filter(|_| !self.wrapped.is_empty());
+        fields
+            .map(|it| it.1.text())
+            .chain(prefix.map(|it| it.0.into()))
+    }
+
+    /// The process that a collector names. `prefix` is the text before the message.
+    pub(super) fn source(&self, prefix: &'a str) -> Option<Cow<'a, str>> {
+        let outer = if self.wrapped.is_empty() {
+            prefix
+        } else {
+            self.text
+        };
+        if SOURCE.is_match(outer) {
+            return SOURCE
+                .captures(outer)?
+                .iter()
+                .flatten()
+                .last()
+                .map(|it| it.as_str().into());
+        }
+        // The fields of a bare line are about its subject.
+        self.wrapped.first()?;
+        SOURCES.iter().find_map(|name| {
+            let fields = self.entries.0.iter();
+            fields
+                .filter(|it| is_named(it.0.trim_end_matches(".name"), &[name]))
+                .find_map(|it| it.1.word())
+        })
+    }
+}

@@ -1,0 +1,177 @@
+//! Profiles: rules that turn the lines of a library's own log into events.
+
+mod builtin;
+mod calendar;
+mod file;
+mod holders;
+mod import;
+mod line;
+mod stamp;
+
+use std::borrow::Cow;
+use std::io::{BufReader, Read};
+use std::path::Path;
+use std::sync::Arc;
+
+use regex::{Captures, Regex};
+
+use super::encoding;
+use crate::error::Error;
+use crate::event::Op;
+use crate::memory::Memory;
+use crate::time::Nanos;
+
+pub(super) use import::Import;
+pub(super) use line::Line;
+
+const LARGEST_FILE: u64 = 1 << 20;
+
+/// How to read the log of one library. `docs/reference/audit.md` gives the format of its file.
+#[derive(Clone, Debug)]
+pub struct Profile(Arc<Definition>);
+
+#[derive(Debug, Default)]
+struct Definition {
+    name: String,
+    assumes: Option<String>,
+    skew: Option<Nanos>,
+    /// Whether the lock service writes the log, rather than each client.
+    is_server: bool,
+    /// The conditions and fields of all rules.
+    common: Rule,
+    rules: Vec<Rule>,
+}
+
+#[derive(Debug, Default)]
+struct Rule {
+    pattern: Option<Regex>,
+    conditions: Vec<(String, Regex)>,
+    meaning: Meaning,
+    /// Each with an index into `NAMES`. A field's first template that has all its values counts.
+    templates: Vec<(usize, Template)>,
+}
+
+/// What a line says about its client.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Meaning {
+    Event(Op),
+    /// It is no holder. An earlier hold has ended at an unknown time.
+    Idle,
+    /// It was idle, and now holds.
+    NewHold,
+    /// If it was a holder, it still is.
+    Alive,
+    #[default]
+    Skip,
+}
+
+/// Text and the names of values, in turn.
+#[derive(Debug)]
+struct Template(Vec<String>);
+
+/// A line with the first rule that fits it.
+struct Match<'a> {
+    rule: &'a Rule,
+    line: &'a Line<'a>,
+    captures: Option<Captures<'a>>,
+    /// The text of the message before the pattern.
+    prefix: &'a str,
+}
+
+impl Profile {
+    /// The built-in profile with this name, or else the one in this file.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or is no valid profile.
+    pub fn load(path: &Path) -> Result<Profile, Error> {
+        if let Some(profile) = builtin::PROFILES
+            .iter()
+            .find(|it| path == Path::new(it.name()))
+        {
+            return Ok(profile.clone());
+        }
+        let read = || {
+            let file = BufReader::new(std::fs::File::open(path)?);
+            let mut input = encoding::decoded(file, &mut Memory::default())?.take(LARGEST_FILE);
+            let text = std::io::read_to_string(&mut input)?;
+            (input.limit() > 0)
+                .then_some(text)
+                .ok_or(std::io::Error::other("it is larger than 1 MiB"))
+        };
+        let name = path.display().to_string();
+        let text = read().map_err(|why| {
+            Error::new(format!(
+                "cannot read the profile {name}: {why}; the built-in profiles are {}",
+                builtin_names()
+            ))
+        })?;
+        Profile::parse(&name, &text)
+    }
+
+    /// Reads the text of a profile file.
+    ///
+    /// # Errors
+    /// At the first line that is not valid.
+    pub fn parse(file: &str, text: &str) -> Result<Profile, Error> {
+        file::parse(file, text).map(|it| Profile(Arc::new(it)))
+    }
+
+    pub(super) fn name(&self) -> &str {
+        &self.0.name
+    }
+
+    /// The built-in profile that has a rule for a line.
+    pub(super) fn recognise(line: &Line<'_>) -> Option<&'static Profile> {
+        builtin::PROFILES.iter().find(|it| it.find(line).is_some())
+    }
+
+    fn find<'a>(&'a self, line: &'a Line<'a>) -> Option<Match<'a>> {
+        self.0.common.apply(line)?;
+        self.0.rules.iter().find_map(|it| it.apply(line))
+    }
+}
+
+pub(super) fn builtin_names() -> String {
+    builtin::PROFILES.each_ref().map(Profile::name).join(", ")
+}
+
+impl Rule {
+    fn apply<'a>(&'a self, line: &'a Line<'a>) -> Option<Match<'a>> {
+        let mut found = Match {
+            rule: self,
+            line,
+            captures: None,
+            prefix: line.text,
+        };
+        if let Some(pattern) = &self.pattern {
+            let message = line.messages().find(|it| pattern.is_match(it))?;
+            let captures = pattern.captures(message)?;
+            (found.prefix, found.captures) = (&message[..captures.get(0)?.start()], Some(captures));
+        }
+        let holds = |(name, pattern): &(String, Regex)| {
+            found.value(name).is_some_and(|it| pattern.is_match(&it))
+        };
+        self.conditions.iter().all(holds).then_some(found)
+    }
+}
+
+impl<'a> Match<'a> {
+    /// A group of the pattern, or else a field of the line.
+    fn value(&self, name: &str) -> Option<Cow<'a, str>> {
+        let group = self.captures.as_ref().and_then(|it| it.name(name));
+        group
+            .map(|it| it.as_str().into())
+            .or_else(|| self.line.field(name))
+    }
+
+    fn fill(&self, template: &'a Template) -> Option<Cow<'a, str>> {
+        let mut text = Cow::Borrowed("");
+        for pair in template.0.chunks(2) {
+            text += &*pair[0];
+            if let Some(name) = pair.get(1) {
+                text += self.value(name).filter(|it| !it.is_empty())?;
+            }
+        }
+        Some(text)
+    }
+}

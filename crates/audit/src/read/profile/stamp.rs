@@ -1,0 +1,136 @@
+//! Finds the timestamps in free text, which often lack the zone, the year or the whole date.
+
+use std::sync::LazyLock;
+
+use chrono::{NaiveDate, NaiveTime};
+use regex::Regex;
+
+use crate::date::{Missing, Zone};
+use crate::time::{Nanos, SECOND, Unit};
+
+/// The year of dates that have none, until it is inferred.
+const LEAP_YEAR: i32 = 1972;
+
+/// It also matches dates that are then refused, so that their times are not taken for times without a date.
+static STAMP: LazyLock<Regex> = LazyLock::new(|| {
+    let month = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
+    let date = format!(
+        r"[IWEF]\d{{4}}|\d{{8}}|\d{{1,4}}[-/.]\d\d?(?:[-/.]\d{{1,4}})?|\d\d[-/ ]{month}[-/ ]\d{{4}}|{month} +\d\d?(?:,? \d{{4}})?"
+    );
+    let time = r"\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3})?(?: [AP]M\b)?(?:Z| UTC| GMT)?(?: ?[+-]\d\d:?\d\d\b|[+-]\d\d\b)?";
+    Regex::new(&format!(r"(?-u)\b(?:(?:{date})(?:[T_]|,?\s+| @ ))?{time}"))
+        .expect("a valid pattern")
+});
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stamp {
+    /// The time as it is written, counted from 1970.
+    pub(super) local: Nanos,
+    pub(super) zone: Option<Zone>,
+    pub(super) missing: Missing,
+}
+
+/// Parses timestamps. It keeps the latest date, since most lines repeat it.
+#[derive(Debug, Default)]
+pub(super) struct Stamps(Option<(String, NaiveDate, Missing)>);
+
+impl Stamps {
+    /// Appends the timestamps of a text, from the last. An error has the one that is not understood.
+    pub(super) fn find(&mut self, text: &str, found: &mut Vec<Result<Stamp, String>>) {
+        let before = found.len();
+        // A prefix has one for each wrapper.
+        let texts = STAMP.find_iter(text).take(8).map(|it| it.as_str());
+        found.extend(texts.map(|it| self.parse(it).ok_or_else(|| it.to_owned())));
+        found[before..].reverse();
+        if found.len() == before {
+            found.extend(since_1970(text).map(Ok));
+        }
+    }
+
+    fn parse(&mut self, text: &str) -> Option<Stamp> {
+        let (head, tail) = text.split_once(':')?;
+        let day = head.trim_end_matches(|it: char| it.is_ascii_digit());
+        if self.0.as_ref().is_none_or(|it| it.0 != day) {
+            self.0 = date(day).map(|(date, missing)| (day.to_owned(), date, missing));
+        }
+        let &(_, date, missing) = self.0.as_ref()?;
+        let (fraction, rest) = match tail[5..].strip_prefix(['.', ',', ':']) {
+            Some(rest) => rest.split_at(rest.bytes().take_while(u8::is_ascii_digit).count()),
+            None => ("", &tail[5..]),
+        };
+        let digits = fraction.bytes().chain([b'0'; 9]).take(9);
+        let nanos = digits.fold(0, |sum, it| sum * 10 + u32::from(it - b'0'));
+        let hour: u32 = head[day.len()..].parse().ok()?;
+        let (hour, zone) = match rest.split_at_checked(3) {
+            Some((" AM", zone)) => (hour % 12, zone),
+            Some((" PM", zone)) => (hour % 12 + 12, zone),
+            _ => (hour, rest),
+        };
+        let time = NaiveTime::from_hms_nano_opt(
+            hour,
+            tail[..2].parse().ok()?,
+            tail[3..5].parse().ok()?,
+            nanos,
+        )?;
+        let zone = match zone.trim() {
+            "" => None,
+            "Z" => Some(Zone::UTC),
+            zone => Some(zone.parse().ok()?),
+        };
+        let local = date
+            .and_time(time)
+            .and_utc()
+            .timestamp_nanos_opt()
+            .filter(|it| *it >= 0)?;
+        Some(Stamp {
+            local,
+            zone,
+            missing,
+        })
+    }
+}
+
+fn date(text: &str) -> Option<(NaiveDate, Missing)> {
+    let text = text.replace(['-', '/', '.', ',', '@', '_', 'T'], " ");
+    let parse = |text: &str, format: &str| NaiveDate::parse_from_str(text, format).ok();
+    let in_any_year = |text: &str, format| {
+        Some((
+            parse(&format!("{LEAP_YEAR} {text}"), format)?,
+            Missing::Year,
+        ))
+    };
+    let whole = |format| Some((parse(text.trim(), format)?, Missing::Nothing));
+    match Vec::from_iter(text.split_whitespace())[..] {
+        [] => Some((NaiveDate::from_yo_opt(LEAP_YEAR, 1)?, Missing::Date)),
+        [klog] if klog.len() == 5 => in_any_year(&klog[1..], "%Y %m%d"),
+        [_, _] => in_any_year(text.trim(), "%Y %b %d"),
+        [year, ..] if year.len() >= 4 => whole("%Y %m %d"),
+        _ => whole("%d %b %Y").or_else(|| whole("%b %d %Y")),
+    }
+}
+
+/// Reads a first word that counts from 1970. Only one unit puts it in the years 2001 to 2096.
+fn since_1970(text: &str) -> Option<Stamp> {
+    let word = text.split_whitespace().next()?;
+    let number: f64 = word.parse().ok()?;
+    let decimal = if word.contains(['e', 'E']) {
+        &number.to_string()
+    } else {
+        word
+    };
+    let units = [
+        Unit::Seconds,
+        Unit::Milliseconds,
+        Unit::Microseconds,
+        Unit::Nanoseconds,
+    ];
+    let mut times = units
+        .into_iter()
+        .filter_map(|it| it.time(decimal, None).ok());
+    let local = times.find(|it| (1_000_000_000..4_000_000_000).contains(&(it / SECOND)))?;
+    Some(Stamp {
+        local,
+        zone: Some(Zone::UTC),
+        missing: Missing::Nothing,
+    })
+}
