@@ -10,6 +10,7 @@ mod common;
 mod with_servers {
     mod compiled;
     mod contract;
+    mod defects;
     mod features;
     mod libraries;
     mod lifecycle;

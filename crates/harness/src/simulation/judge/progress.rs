@@ -130,9 +130,7 @@ impl Judge<'_> {
             ));
         }
         if !self.sees_grants() {
-            let hold = record.holds.last()?;
-            let (exit, _) = record.workers[hold.worker].exit?;
-            return (hold.until == Some(exit)).then(|| defect(Defect::NoExpiry, hold.worker, exit));
+            return self.left_by_crash(waiter?);
         }
         let grant = record.grants.last()?;
         let Some((freed, _)) = grant.end else {
@@ -141,6 +139,23 @@ impl Judge<'_> {
         // On several nodes, what is left on a minority can block every majority.
         self.long_since(freed).filter(|_| self.options.nodes == 1)?;
         Some(defect(Defect::StalledWaiter, waiter?, freed))
+    }
+
+    /// Without grants, what a crashed worker has left is the reason if its keys remain, or if the waiter keeps asking.
+    fn left_by_crash(&self, waiter: usize) -> Option<Evidence> {
+        let record = self.record;
+        let worker = self
+            .workers()
+            .find(|it| record.fault_count(*it, Kind::Crash) > 0)?;
+        let (exit, _) = record.workers[worker].exit?;
+        let has_keys = record.changes.iter().any(|it| it.worker == worker)
+            && record
+                .last_deletion
+                .is_none_or(|it| it < exit || record.changes.iter().any(|change| change.at == it));
+        let mut requests = self.contacts(waiter, exit, record.moment());
+        let keeps_asking =
+            requests.any(|it| self.long_since(it).is_none() && self.may_concern_lock(it));
+        (has_keys || keeps_asking).then(|| defect(Defect::NoExpiry, worker, exit))
     }
 
     /// A waiter that gives up must not hide a grant that nobody uses.

@@ -7,7 +7,7 @@ use crate::property::Property;
 use crate::schedule::{Kind, worker_name};
 use crate::simulation::record::{End, Grant, Hold, Moment};
 
-/// Requests that a client may send at the end of a hold, and that release nothing.
+/// Requests that neither take a lock nor release one.
 const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
 
 impl Judge<'_> {
@@ -76,13 +76,21 @@ impl Judge<'_> {
         is_fresh && is_last && record.workers[hold.worker].exit.is_none_or(|it| it.0 > end)
     }
 
+    pub(super) fn may_concern_lock(&self, contact: Moment) -> bool {
+        let command = self
+            .pattern(contact)
+            .split(' ')
+            .nth(1)
+            .unwrap_or_default()
+            .to_lowercase();
+        self.step(contact).action != Action::Notice && !HOUSEKEEPING.contains(&command.as_str())
+    }
+
     /// Whether a contact after a hold is a request, and no periodic one.
     fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
         let (pattern, dropped) = (self.pattern(contact), self.end(hold));
-        let command = pattern.split(' ').nth(1).unwrap_or_default().to_lowercase();
         let mut others = self.contacts(hold.worker, Moment::default(), dropped);
-        self.step(contact).action != Action::Notice
-            && !HOUSEKEEPING.contains(&command.as_str())
+        self.may_concern_lock(contact)
             && (contact.time == dropped.time
                 || contact.time <= dropped.time + self.options.lease / 4
                     && others.all(|it| self.pattern(it) != pattern))
@@ -125,6 +133,24 @@ impl Judge<'_> {
         ))
     }
 
+    /// Whether a waiter has joined a queue just once, and has since moved up to its head.
+    fn misses_turn(&self, grant: &Grant) -> bool {
+        let (record, worker) = (self.record, grant.worker);
+        let earlier = record
+            .grants
+            .iter()
+            .filter(|it| it.worker == worker)
+            .filter_map(|it| it.end);
+        let since = earlier.map(|it| it.0).max().unwrap_or_default();
+        let changes: Vec<_> = record
+            .changes
+            .iter()
+            .filter(|it| it.worker == worker && it.at > since)
+            .collect();
+        record.is_waiting(worker, self.options.rounds())
+            && matches!(changes[..], [only] if !only.is_of_lock)
+    }
+
     /// Why a grant is left at the end.
     pub(super) fn defect_of_unused(&self, grant: &Grant) -> Option<Evidence> {
         let (record, worker) = (self.record, grant.worker);
@@ -141,6 +167,7 @@ impl Judge<'_> {
             .any(|it| it.worker == worker && it.at > at);
         let name = match (self.is_kept_alive(grant), hold) {
             (true, Some(_)) => Defect::LeakedGrant,
+            (true, None) if self.misses_turn(grant) => Defect::StalledWaiter,
             (true, None) => Defect::UnclaimedGrant,
             // The key may say that the lock is free.
             (false, Some(_)) if is_marked => return None,
