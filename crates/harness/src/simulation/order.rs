@@ -38,9 +38,14 @@ pub(super) fn prioritised(
             if is_store { -request } else { request },
         )
     };
+    // A late answer to the acquisition is the most common defect, and no fault of a holder shows it.
+    let first_of_holder = faults.iter().find(|it| it.0.is_of_holder);
+    let late_grant = first_of_holder.map(|it| (it.0.worker, it.0.request - 1, Kind::DelayReply));
     faults.iter().map(move |&(point, kind)| {
         let mut same_kind = faults.iter().filter(|it| it.1 == kind);
-        let priority = if same_kind.all(|it| rank(&point) <= rank(&it.0)) {
+        let priority = if late_grant == Some((point.worker, point.request, kind))
+            || same_kind.all(|it| rank(&point) <= rank(&it.0))
+        {
             Priority::FirstOfKind
         } else if is_setup(&point) {
             Priority::Setup

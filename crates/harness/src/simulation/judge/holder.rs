@@ -155,35 +155,11 @@ impl Judge<'_> {
         } else if !self.traits.renews && self.has_renewed(hold, lost) {
             return named(Defect::LateRenewal, self.resumed_at(hold, lost));
         }
-        let obstacle = |it: &Applied| {
-            let is_active = lost.time <= it.until;
-            let ended = it.from.max(Moment {
-                time: it.until,
-                step: 0,
-            });
-            // A renewal that has timed out can still be executed when its delay ends.
-            let after = if causes_error(it) {
-                ended
-            } else {
-                Moment {
-                    step: usize::MAX,
-                    ..ended
-                }
-            };
-            if withholds_answers(it) && is_active {
-                Some(Defect::HungRenewal)
-            } else {
-                let has_failed = (causes_error(it) || withholds_answers(it))
-                    && ended > hold.from
-                    && !self.has_usual_answer(hold, after, lost);
-                has_failed.then_some(Defect::FailedRenewal)
-            }
-        };
         let faults = self
             .faults_in_round(hold, lost)
             .filter(|_| self.traits.renews);
         let found: Vec<_> = faults
-            .filter_map(obstacle)
+            .filter_map(|it| self.effect_on_renewal(hold, it, lost))
             .flat_map(|it| named(it, lost))
             .collect();
         if found.is_empty() {
@@ -191,6 +167,25 @@ impl Judge<'_> {
         } else {
             found
         }
+    }
+
+    /// How a fault has kept a holder from renewing the lease that it then lost, if it has.
+    fn effect_on_renewal(&self, hold: &Hold, fault: &Applied, lost: Moment) -> Option<Defect> {
+        if withholds_answers(fault) && lost.time <= fault.until {
+            return Some(Defect::HungRenewal);
+        }
+        // In the fault's last instant, the server may execute a request whose answer is lost, or whose sender has timed out.
+        let ended = Moment {
+            time: fault.until,
+            step: usize::MAX,
+        };
+        // Usual answers may only be those of a new connection, so the lease must have lasted too.
+        let has_recovered = self.has_usual_answer(hold, ended, lost)
+            && lost.time > fault.until.saturating_add(self.options.lease * 11 / 10);
+        let is_in_hold = fault.from >= hold.from || fault.until > hold.from.time;
+        let has_failed =
+            (causes_error(fault) || withholds_answers(fault)) && is_in_hold && !has_recovered;
+        has_failed.then_some(Defect::FailedRenewal)
     }
 
     /// The first step at which no fault that had begun by then keeps an answer from the holder.

@@ -361,6 +361,25 @@ fn a_lapse_is_named_by_what_kept_the_holder_from_renewing() {
 }
 
 #[test]
+fn a_failed_renewal_is_the_reason_until_a_later_one_succeeds() {
+    for (setup, fault, expiry, name) in [
+        ("", "lose-reply; 700 A sets 2000", 2701, "failed-renewal"),
+        (
+            "unobserved",
+            "lose-reply; 700 A sets 2000",
+            2701,
+            "failed-renewal",
+        ),
+        ("", "reset; 900 A ping", 2001, "failed-renewal"),
+        ("", "reset; 1400 A sets 2000", 3401, "missed-renewal"),
+    ] {
+        let steps =
+            format!("{A_HOLDS}; 700 A {fault}; {expiry} A expires; 4000 B sets 2000; 4000 B holds");
+        assert_names(setup, &steps, "belief-overlap", name);
+    }
+}
+
+#[test]
 fn a_late_answer_is_named_by_its_request() {
     let late = "A delay-reply 5000; 2601 A expires";
     let grant = format!("600 A sets 2000; 600 {late}; 5600 A holds");
