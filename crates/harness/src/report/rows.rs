@@ -77,7 +77,7 @@ fn rows(steps: &[Step]) -> impl Iterator<Item = Row> {
             ..Row::default()
         },
         Line::Step(step) => Row {
-            time: seconds(step),
+            time: seconds(step.time),
             worker: step.worker.map(worker_name),
             server: step.server.clone(),
             action: step.action,

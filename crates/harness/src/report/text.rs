@@ -10,7 +10,7 @@ use super::{Report, Verdict, timeline};
 use crate::findings::Example;
 use crate::options::StoreKind;
 use crate::property::{Cause, Property};
-use crate::schedule::name_of;
+use crate::schedule::{name_of, worker_name};
 
 /// The run that these examples share, with each violation and its evidence in their places.
 fn annotated(examples: &[&Example]) -> String {
@@ -108,8 +108,23 @@ impl Report {
             text += &field("Leads to:", &found.properties.join(", "));
             text += &field("Faults:", &found.kinds.join(", "));
         } else {
-            for (_, remark, _) in timeline::annotated(&found.shown) {
-                text += &format!("  {remark}\n");
+            let mut evidence = first.violation.evidence.iter();
+            if let Some(it) = evidence.find(|it| it.defect() == Some(defect)) {
+                text += &field(
+                    "Seen in:",
+                    &format!(
+                        "{} at {}",
+                        worker_name(it.worker),
+                        timeline::seconds(it.time)
+                    ),
+                );
+            }
+            for (index, Example { violation, .. }) in found.shown.iter().enumerate() {
+                let label = if index == 0 { "Leads to:" } else { "" };
+                text += &field(
+                    label,
+                    &format!("{}: {}", violation.property.name(), violation.message),
+                );
             }
         }
         if first.violation.cause == Cause::Unknown {

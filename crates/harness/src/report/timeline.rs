@@ -2,7 +2,7 @@
 
 use super::wording::count;
 use crate::findings::{Example, Step};
-use crate::schedule::worker_name;
+use crate::schedule::{Millis, worker_name};
 
 pub(super) enum Line<'a> {
     Step(&'a Step),
@@ -66,15 +66,15 @@ pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String
     remarks.into_iter().map(part).collect()
 }
 
-pub(super) fn seconds(step: &Step) -> String {
-    format!("{}.{:03} s", step.time / 1000, step.time % 1000)
+pub(super) fn seconds(time: Millis) -> String {
+    format!("{}.{:03} s", time / 1000, time % 1000)
 }
 
 pub(super) fn render(steps: &[Step]) -> String {
     let lines = lines(steps).into_iter().map(|line| match line {
         Line::Step(step) => {
             let worker = step.worker.map_or(" ", worker_name);
-            format!("{:>11}  {worker}  {}\n", seconds(step), step.text)
+            format!("{:>11}  {worker}  {}\n", seconds(step.time), step.text)
         }
         Line::Omitted(text) => format!("{:16}{text}\n", ""),
     });

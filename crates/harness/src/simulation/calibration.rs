@@ -161,13 +161,27 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
             it.session.is_some() || it.term.is_some() || it.is_versioned && hold.keys.len() == 1
         })
     };
-    let candidates = hold
+    let mut candidates: Vec<_> = hold
         .keys
         .iter()
         .filter(|it| !remaining.contains(it) || shows_owner(it))
         .filter(|it| !short.collected_keys.contains(*it))
         .cloned()
         .collect();
+    // A leaked lock is never gone, because its worker goes on renewing it.
+    let is_leaking = short.changes.last().is_some_and(|it| {
+        hold.until
+            .is_some_and(|drop| it.at.time > drop.time + lane.options.lease)
+    });
+    if candidates.is_empty() && is_leaking && lane.options.expects_current_format() {
+        let expires = |key: &&Vec<u8>| {
+            lane.nodes[1]
+                .keys
+                .get(*key)
+                .is_some_and(|it| it.expires.is_some())
+        };
+        candidates.extend(hold.keys.iter().filter(expires).cloned());
+    }
 
     let buffered = contract::alone(
         "printed `hold` only together with `drop`, after its work",

@@ -50,7 +50,7 @@ fn findings_lose_the_faults_and_workers_that_they_do_not_need() {
     );
     let stuck = findings(&report, "stuck-lock");
     assert_eq!(stuck.len(), 1);
-    assert_eq!(stuck[0]["schedule"], "short,short/A:2:crash");
+    assert_eq!(stuck[0]["schedule"], "short,short/A:3:crash");
     assert!(
         report.text().contains("20 of at least"),
         "{}",
@@ -110,7 +110,7 @@ fn expectations_fail_when_a_finding_appears_or_disappears() {
     let saved = seeded(options, "no-expiry").expectations().unwrap();
     assert!(saved.ends_with("stuck-lock = [\"crash\"]\n"), "{saved}");
     assert_eq!(expecting(&saved, "no-expiry"), "");
-    assert_eq!(expecting(&saved, ""), "stuck-lock");
+    assert_eq!(expecting(&saved, ""), "stuck-lock defects");
     assert_eq!(
         expecting("stuck-lock = [\"pause\"]", "no-expiry"),
         "stuck-lock"
