@@ -34,6 +34,7 @@ class Library:
     worker: str
     note: str
     options: list[str] = field(default_factory=list)
+    bounds: str = ""
     defects: list[str] = field(default_factory=list)
 
     @property
@@ -56,6 +57,7 @@ class Result:
 
     version: str
     server: str
+    options: str
     schedules: int
     diverged: int
     stopped: bool
@@ -91,7 +93,7 @@ def run_quietly(command: list[str]) -> None:
     subprocess.run(command, cwd=STAGE, stdout=subprocess.DEVNULL, check=True)
 
 
-def prepare(fencepost: str, library: Library) -> list[str]:
+def prepare(fencepost: str, library: Library, is_bounded: bool) -> list[str]:
     """Builds the worker, and returns the arguments that start it."""
     target = Path(library.worker).parent.name or library.registry
     install(target)
@@ -99,14 +101,16 @@ def prepare(fencepost: str, library: Library) -> list[str]:
         return ["--fork", "--", "venv/bin/python", library.worker]
     if target == "npm":
         return ["--", "node", library.worker]
+    if target == "java" and is_bounded:
+        return ["--", "java", "@bin/java.options", Path(library.worker).stem]
     return ["--", *(archive_classes(fencepost, library) if target == "java" else [f"bin/{target}"])]
 
 
-def test(fencepost: str, library: Library, limits: list[str]) -> Result:
+def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) -> Result:
     """Also saves the whole report beside the installed worker."""
     print(f"testing {library.name}", file=sys.stderr)
-    options = ["--format", "json", "--accept", "lease", *limits, *library.options]
-    command = [fencepost, "test", *options, *prepare(fencepost, library)]
+    options = ["--accept", "lease", *library.options, *(library.bounds.split() if is_bounded else [])]
+    command = [fencepost, "test", "--format", "json", *limits, *options, *prepare(fencepost, library, is_bounded)]
     process = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
     if process.returncode not in (0, 1, 3):
         sys.exit(f"{library.name}: fencepost test exited with {process.returncode}")
@@ -118,8 +122,8 @@ def test(fencepost: str, library: Library, limits: list[str]) -> Result:
         for finding in result["findings"]:
             if finding["decides"] and not finding["defects"]:
                 defects.setdefault(result["name"], finding["schedule"])
-    counts = report["schedules"]
-    return Result(library.version(), report["server"], counts["run"], counts["diverged"], counts["stopped"], defects)
+    run, diverged, stopped = (report["schedules"][it] for it in ("run", "diverged", "stopped"))
+    return Result(library.version(), report["server"], " ".join(options), run, diverged, stopped, defects)
 
 
 def table(libraries: list[Library], results: dict[str, Result]) -> str:
@@ -130,7 +134,7 @@ def table(libraries: list[Library], results: dict[str, Result]) -> str:
     for library in libraries:
         result = results[library.name]
         link = f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}"
-        is_partial = result.stopped or {"--kinds", "--workload"} & set(library.options)
+        is_partial = result.stopped or {"--kinds", "--workload"} & set(result.options.split())
         marks = ["✗" if it in result.defects else "" for it in defects]
         rows.append([link, f"{result.schedules}{'†' if is_partial else ''}", *marks, library.note])
     return "".join(f"|{'|'.join(row)}|\n" for row in rows)
@@ -141,6 +145,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", metavar="LIBRARY", help="test this library again")
     parser.add_argument("--fencepost", default="fencepost", help="the command to run")
+    parser.add_argument("--bounded", action="store_true", help="search only within the bounds in libraries.toml")
     parser.add_argument("--timeout", help="stop each search after this time")
     parser.add_argument("--threads", help="schedules to run at once")
     arguments = parser.parse_args()
@@ -157,7 +162,7 @@ def main() -> None:
     names = arguments.names or [it.name for it in libraries if it.name not in results]
     for library in libraries:
         if library.name in names:
-            results[library.name] = test(str(Path(fencepost).resolve()), library, limits)
+            results[library.name] = test(str(Path(fencepost).resolve()), library, limits, arguments.bounded)
             RESULTS.write_text(json.dumps({it: asdict(results[it]) for it in sorted(results)}, indent=2) + "\n")
     tested = [it for it in libraries if it.name in results]
     disagreements = [

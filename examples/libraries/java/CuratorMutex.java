@@ -1,3 +1,4 @@
+import java.security.Security;
 import java.util.List;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -7,6 +8,8 @@ import org.apache.curator.retry.RetryForever;
 /** Curator's InterProcessMutex. The worker stops at SUSPENDED or LOST, unless it has the argument ignore-loss. */
 final class CuratorMutex {
     static CuratorFramework connect(FencepostJob job) throws InterruptedException {
+        // Ends the list of providers before that of TLS, which ZooKeeper's client would load at each start.
+        Security.setProperty("security.provider.2", "");
         CuratorFramework client = CuratorFrameworkFactory.builder()
                 .connectString(job.server)
                 .sessionTimeoutMs(job.leaseMs)

@@ -17,6 +17,7 @@ mod with_servers {
     mod ownership;
     mod released;
     mod replicas;
+    mod reported;
     mod search;
     mod seeded_faults;
     mod server_files;

@@ -1,0 +1,130 @@
+//! Reported defects beside their fixes, on the support files. No option aims the search at a defect.
+//!
+//! `tests/workers/reported/install.sh` installs the real releases.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use crate::common::{failures, json, library_directory, parse, python, worker};
+
+/// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
+fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
+    for (command, is_buggy) in commands.iter().zip([true, false]) {
+        let command: Vec<_> = command.iter().map(String::as_str).collect();
+        let options = parse(&format!("--accept lease {options}"), &command);
+        let stop = Arc::new(AtomicBool::new(false));
+        let report = fencepost_harness::run(&options, &stop, &mut |progress| {
+            stop.fetch_or(progress.done >= schedules, Ordering::Relaxed);
+        });
+        let text = report.unwrap().text();
+        assert_eq!(
+            text.lines().next().unwrap().contains(defect),
+            is_buggy,
+            "{text}"
+        );
+    }
+}
+
+fn in_python(script: &str, library: &str) -> [Vec<String>; 2] {
+    let path = format!("PYTHONPATH={}", library_directory(library));
+    let script = worker(&format!("reported/{script}.py"));
+    ["buggy", "fixed"].map(|it| {
+        ["env", &path, "python3", &script, it]
+            .map(String::from)
+            .into()
+    })
+}
+
+fn in_java(class: &str, library: &str, releases: [&str; 2]) -> [Vec<String>; 2] {
+    let start = library_directory(&format!("bin/java@{library}"));
+    releases.map(|it| {
+        vec![
+            "java".into(),
+            format!("@{start}-{it}.options"),
+            class.into(),
+        ]
+    })
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, MinIO, Python and pinned libraries"]
+fn each_recreated_defect_is_named_and_its_fix_is_not() {
+    for (script, options, defect) in [
+        ("idle_release", "--workload short", "failed-release"),
+        ("cancelled_acquire", "--workload short", "unclaimed-grant"),
+        (
+            "heartbeat_restart",
+            "--workload long --rounds 2",
+            "abandoned-work",
+        ),
+        (
+            "throttled_release",
+            "--workload short --server s3",
+            "unretried-release",
+        ),
+        (
+            "silent_heartbeat",
+            "--workload endless --server postgres",
+            "failed-renewal",
+        ),
+    ] {
+        let commands = in_python(script, "psycopg2-binary-2.9.13");
+        compare(&format!("--fork {options}"), commands, defect, usize::MAX);
+    }
+}
+
+#[test]
+#[ignore = "needs Redis, etcd, Python and pinned libraries"]
+fn python_etcd3_misses_a_release() {
+    let commands = in_python("etcd3_wait", "etcd3-0.12.0");
+    compare(
+        "--fork --server etcd --workload short",
+        commands,
+        "stalled-waiter",
+        usize::MAX,
+    );
+}
+
+#[test]
+#[ignore = "needs Redis, etcd, Python and pinned libraries"]
+fn grpcio_starts_in_no_virtual_time() {
+    let options = "--server etcd --schedule short,short";
+    let report = python(options, &["etcd3-0.12.0"], "reported/etcd3_wait.py", &[]);
+    assert_eq!(json(&report)["timeline"][0]["ms"], 0, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis, Node and pinned libraries"]
+fn node_redlock_5_counts_the_wait_as_a_part_of_the_lease() {
+    let script = library_directory("redlock/redlock_using.mjs");
+    let commands = ["redlock", "@sesamecare-oss/redlock"]
+        .map(|it| ["node", &script, it].map(String::from).into());
+    compare("--workload long", commands, "abandoned-work", 20);
+}
+
+#[test]
+#[ignore = "needs Redis, Kubernetes and the Java workers"]
+fn fabric8_6_5_fixes_its_release() {
+    let commands = in_java("Fabric8Release", "kubernetes-client", ["6.4.0", "6.5.0"]);
+    compare(
+        "--server kubernetes --workload short",
+        commands,
+        "failed-release",
+        2,
+    );
+}
+
+#[test]
+#[ignore = "needs Redis and the Java workers"]
+fn redisson_3_16_3_stops_renewing_after_an_interrupt() {
+    let commands = in_java("RedissonInterrupt", "redisson", ["3.16.2", "3.16.3"]);
+    compare("--workload short", commands, "unclaimed-grant", 25);
+}
+
+#[test]
+#[ignore = "needs Redis, ZooKeeper, Python and pinned libraries"]
+fn aiozk_runs_on_the_support_for_asyncio() {
+    let options = "--server zookeeper --schedule short,short/B:7:cancel";
+    let report = python(options, &["aiozk-0.32.0"], "reported/aiozk_lock.py", &[]);
+    assert_eq!(failures(&report), "", "{}", report.text());
+}
