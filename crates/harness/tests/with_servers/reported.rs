@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use crate::common::{failures, json, library_directory, parse, python, worker};
+use crate::common::{json, library_directory, parse, python, worker};
 
 /// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
 fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
@@ -123,8 +123,13 @@ fn redisson_3_16_3_stops_renewing_after_an_interrupt() {
 
 #[test]
 #[ignore = "needs Redis, ZooKeeper, Python and pinned libraries"]
-fn aiozk_runs_on_the_support_for_asyncio() {
+fn aiozk_keeps_the_node_of_a_cancelled_task() {
     let options = "--server zookeeper --schedule short,short/B:7:cancel";
     let report = python(options, &["aiozk-0.32.0"], "reported/aiozk_lock.py", &[]);
-    assert_eq!(failures(&report), "", "{}", report.text());
+    assert_eq!(
+        json(&report)["failures"][0],
+        "unclaimed-grant",
+        "{}",
+        report.text()
+    );
 }
