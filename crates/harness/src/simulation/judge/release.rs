@@ -133,22 +133,18 @@ impl Judge<'_> {
         ))
     }
 
-    /// Whether a waiter has joined a queue just once, and has since moved up to its head.
+    /// Whether a waiter has moved up to the head of a queue. One that has missed an answer may not know of its entry.
     fn misses_turn(&self, grant: &Grant) -> bool {
-        let (record, worker) = (self.record, grant.worker);
-        let earlier = record
-            .grants
-            .iter()
-            .filter(|it| it.worker == worker)
-            .filter_map(|it| it.end);
-        let since = earlier.map(|it| it.0).max().unwrap_or_default();
-        let changes: Vec<_> = record
-            .changes
-            .iter()
-            .filter(|it| it.worker == worker && it.at > since)
-            .collect();
-        record.is_waiting(worker, self.options.rounds())
-            && matches!(changes[..], [only] if !only.is_of_lock)
+        let may_have_missed_answer = self.faults_of(grant.worker).any(|it| {
+            it.from < grant.from
+                && (it.until <= grant.from.time
+                    || matches!(it.fault.kind, Kind::DelayReply | Kind::PauseReply))
+        });
+        self.record.is_waiting(grant.worker, self.options.rounds())
+            && self
+                .change_before(grant.from)
+                .is_some_and(|it| it.worker != grant.worker)
+            && !may_have_missed_answer
     }
 
     /// Why a grant is left at the end.
