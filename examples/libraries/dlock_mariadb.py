@@ -4,7 +4,7 @@ import pymysql
 import sqlalchemy
 import sqlalchemy.dialects.mysql
 from fencepost_job import HOST, Job
-from sqlalchemy_dlock import create_sadlock
+from sqlalchemy_dlock.factory import create_sadlock
 
 job = Job()
 engine = sqlalchemy.create_engine(
