@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_loader::Model;
 use fencepost_search::views::ViewFindings;
-use fencepost_search::{Limit, Statistics, Undecided, Verdict};
+use fencepost_search::{Limit, Statistics, Verdict};
 use fencepost_semantics::property::{CheckId, PropertyId, PropertyInfo};
 use fencepost_trace::Trace;
 use indexmap::{IndexMap, IndexSet};
@@ -222,17 +222,12 @@ impl PropertyResult {
             clients: None,
         };
         let assumed = search.assumed_verdict(id);
-        (row.status, row.waiver) = Evidence {
+        let mut evidence = Evidence {
             assumed: assumed.as_ref(),
             ..row.evidence()
-        }
-        .decide();
-        // The counterexample may show only a missing annotation, and a limit has stopped the search that would tell.
-        if let Some(unknown @ Verdict::Unknown(Undecided::Limit(_))) = assumed
-            && row.status.is_failure()
-        {
-            (row.verdict, row.status) = (unknown, Status::Unknown);
-        }
+        };
+        evidence.verdict = evidence.reported();
+        ((row.status, row.waiver), row.verdict) = (evidence.decide(), evidence.verdict.clone());
         row
     }
 

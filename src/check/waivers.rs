@@ -39,9 +39,10 @@ impl Waiver {
 type Condition = fn(&Evidence<'_>) -> bool;
 
 /// Each waiver, the last model format that gets it, and its condition. The first match applies.
-const WAIVERS: [(Waiver, u16, Condition); 8] = [
+const WAIVERS: [(Waiver, u16, Condition); 9] = [
     (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
     (Waiver::NewerProperty, 4, is_optional_leak),
+    (Waiver::MissingAnnotation, 5, only_lacks_under_at_release),
     (Waiver::NewerProperty, 3, is_newer_property),
     (Waiver::OlderWorkDone, 2, expects_older_work_done),
     (Waiver::MissingAnnotation, 4, only_lacks_annotation),
@@ -64,6 +65,19 @@ pub(super) struct Evidence<'a> {
 }
 
 impl<'a> Evidence<'a> {
+    /// The verdict to report. A counterexample may show only a missing annotation, so it does not fail the check if a
+    /// limit has stopped the search that would tell.
+    pub(super) fn reported(&self) -> &'a Verdict {
+        match self.assumed {
+            Some(stopped @ Verdict::Unknown(why))
+                if why.is_limit() && self.decide().0.is_failure() =>
+            {
+                stopped
+            }
+            _ => self.verdict,
+        }
+    }
+
     /// The status, and the waiver that it rests on.
     pub(super) fn decide(&self) -> (Status, Option<Waiver>) {
         let strict = self.strict();
@@ -162,6 +176,15 @@ fn only_lacks_annotation(it: &Evidence<'_>) -> bool {
     may_lack_annotation(model, it.id, it.verdict) && (is_undecided_note(it) || passes_as_assumed())
 }
 
+/// A correct watchdog cannot be told from a late one without `under`, which format 5 does not require.
+fn only_lacks_under_at_release(it: &Evidence<'_>) -> bool {
+    let expected = it.plan.expectation(it.id);
+    matches!(
+        it.verdict,
+        Verdict::Unknown(Undecided::Cutoff(Cutoff::ReleaseWithoutGrant))
+    ) && expected.is_none_or(|it| it.verdict != ExpectedVerdict::Violated)
+}
+
 fn expects_older_belief(it: &Evidence<'_>) -> bool {
     it.id == Property::BeliefWithoutEnd.into()
         && matches!(it.strict(), Status::Unexpected(_))
@@ -176,4 +199,43 @@ fn is_undecided_note(it: &Evidence<'_>) -> bool {
     let needs_verdict =
         plan.checks_expectations() || plan.asked_by_name || plan.model.format.predates_require();
     plan.is_optional_leak(it.id) || plan.model.is_note(it.id) && !needs_verdict && !why.is_limit()
+}
+
+#[cfg(test)]
+mod tests {
+    use fencepost_loader::ModelFile;
+    use fencepost_search::{Limit, Limits, Reference};
+
+    use super::*;
+    use crate::check::Request;
+
+    #[test]
+    fn a_violation_is_unknown_if_a_limit_stops_the_search_with_assumed_annotations() {
+        let text = include_str!("../../tests/soundness/callback-tells-the-holder-under.toml");
+        let file = ModelFile::parse("model.toml", text).unwrap();
+        let plan = Request::new(&file, &[], &[]).plan(None).unwrap();
+        let search = plan.queries()[0]
+            .search(&Reference, &Limits::default())
+            .unwrap();
+        let id = Property::ForeignRelease.into();
+        for (why, is_unknown) in [
+            (Undecided::Limit(Limit::Interrupted), true),
+            (Undecided::NotRebuilt, true),
+            (Undecided::Unconfirmed, false),
+        ] {
+            let evidence = Evidence {
+                plan: &plan,
+                search: &search,
+                id,
+                verdict: &search.verdict(id),
+                assumed: Some(&Verdict::Unknown(why)),
+                has_older_proof: false,
+            };
+            assert!(evidence.is_violated());
+            assert_eq!(
+                matches!(evidence.reported(), Verdict::Unknown(_)),
+                is_unknown
+            );
+        }
+    }
 }

@@ -92,7 +92,7 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
             sites.dedup_by_key(|it| it.0);
             sites
         }
-        Cutoff::LateCallback => annotations
+        Cutoff::LateCallback | Cutoff::ReleaseWithoutGrant => annotations
             .callbacks
             .keys()
             .map(|it| (it.0, it.1))

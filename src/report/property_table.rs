@@ -8,7 +8,7 @@ use fencepost_trace::escape::printable;
 use indexmap::IndexMap;
 
 use super::{Paint, WIDTH, annotations, clients, wrapped};
-use crate::check::{CheckResult, PropertyResult, Status};
+use crate::check::{CheckResult, PropertyResult, Status, Waiver};
 
 const NOT_ASKED: &str = "not asked";
 
@@ -50,7 +50,9 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
             let first = hints
                 .entry(hint.clone())
                 .or_insert_with(|| row.name().to_owned());
-            if first != row.name() {
+            if row.waiver == Some(Waiver::MissingAnnotation) {
+                meaning = meaning.replace(&hint, "see below");
+            } else if first != row.name() {
                 meaning = meaning.replace(&hint, &format!("see {first}"));
             }
         }

@@ -93,6 +93,22 @@ fn a_hidden_section_and_a_late_callback_only_warn_in_format_4() {
 }
 
 #[test]
+fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
+    let told = model("callback-tells-the-holder");
+    assert_hint(
+        &told,
+        0,
+        "foreign-release is unknown, which does not fail a file of format 5",
+    );
+    assert_hint(&told, 0, "add `under` where it decides to release");
+    assert_hint(
+        &model("callback-shares-a-variable"),
+        3,
+        "a callback releases",
+    );
+}
+
+#[test]
 fn leaked_minorities_are_to_be_released() {
     assert_hint(
         &model("minority-leak"),

@@ -115,7 +115,9 @@ impl Findings {
                 Property::FalseRejection,
                 Property::TokenOrder,
             ]),
-            Cutoff::LateCallback => property == Property::ForeignRelease.into(),
+            Cutoff::LateCallback | Cutoff::ReleaseWithoutGrant => {
+                property == Property::ForeignRelease.into()
+            }
             Cutoff::Jobs => is_in(&[Property::DuplicateEffect]),
             Cutoff::ReplicaSnapshot | Cutoff::ReplicaRead => {
                 is_in(&[Property::LostUpdate, Property::StaleRead])

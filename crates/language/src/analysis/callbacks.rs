@@ -17,6 +17,8 @@ pub struct Callback {
     pub ignores_hold: bool,
     /// Whether it ends the hold without telling a contender that may be at work.
     pub interrupts_work: bool,
+    /// Whether it is a thread that may be under no grant, so that the order of grants cannot show a late release.
+    pub lacks_grant: bool,
 }
 
 impl Program {
@@ -32,15 +34,20 @@ impl Program {
                     {
                         continue;
                     }
+                    let has_grant = self.is_started_by_holder(kind, id, lock);
+                    let asks = |it| {
+                        self.code(it).has(Instruction::Want(lock))
+                            || self.granted_by(it).contains(&lock)
+                    };
                     let callback = Callback {
                         notices: self.causes(kind, id),
-                        ignores_hold: !self.ends_hold(client, id, lock)
-                            && !self.is_started_by_holder(kind, id, lock),
-                        interrupts_work: self.interrupts_work(kind, id, lock),
+                        ignores_hold: !has_grant && !self.ends_hold(client, id, lock),
+                        interrupts_work: !has_grant && self.interrupts_work(kind, id, lock),
+                        lacks_grant: !has_grant
+                            && kind.threads.iter().any(|it| it.code == id)
+                            && self.codes_of(client).any(|it| it != id && asks(it)),
                     };
-                    if callback.ignores_hold
-                        || callback.interrupts_work
-                        || !callback.notices.is_empty()
+                    if callback.ignores_hold || callback.lacks_grant || !callback.notices.is_empty()
                     {
                         let releases = self.releases_without_under(id, lock);
                         all.extend(releases.map(|pc| ((id, pc, lock), callback.clone())));
@@ -97,9 +104,20 @@ impl Program {
 
     /// Such a thread copies its starter's grant, so the order of grants shows whether its release is late.
     pub(super) fn is_started_by_holder(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+        self.is_started_after_hold(kind, id, lock, &|_| false)
+    }
+
+    /// Whether a thread is started after a `hold`, and before any closing line.
+    pub(super) fn is_started_after_hold(
+        &self,
+        kind: &ClientKind,
+        id: CodeId,
+        lock: LockId,
+        closes: &dyn Fn(&Instruction) -> bool,
+    ) -> bool {
         kind.threads.iter().any(|starter| {
             let code = self.code(starter.code);
-            let after_hold = code.between(&|at| code.lines[at].holds(lock), &|_| false);
+            let after_hold = code.between(&|at| code.lines[at].holds(lock), closes);
             after_hold
                 .into_iter()
                 .any(|at| starts(kind, &code.lines[at], id))

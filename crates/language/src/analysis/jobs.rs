@@ -1,7 +1,7 @@
 //! Finds the critical sections that the `drop` of another thread can hide.
 //!
-//! A *job* is a thread without `want` that works between a `hold` or `under` and a `drop` of its own. That `drop` ends
-//! the hold of its whole client, although other threads may still be in their sections.
+//! A *job* is a thread without `want` that works until a `drop` of its own: from a `hold` or `under`, or from its start
+//! by a holder. That `drop` ends the hold of its whole client, although other threads may still be in their sections.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,51 +37,104 @@ impl Program {
         sites
     }
 
-    /// Whether a thread that no holder starts can drop and release the lock behind a working contender: it does not
-    /// stop that contender, whose section tests none of its variables.
+    /// Whether a thread can drop and release the lock behind a working contender, which it neither stops nor tells.
     pub(super) fn interrupts_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
-        let (own, drop) = (self.code(id), Instruction::Drop(lock));
-        let uses = |base| {
-            let mut operands = own.lines.iter().flat_map(Instruction::operands);
-            !matches!(base, Base::Local(_))
-                && operands.any(|it| matches!(it, Operand::Place(place, _) if place.base == base))
-        };
-        let is_told = |code: CodeId| {
-            let lines = &self.code(code).lines;
-            let holds = (0..lines.len()).filter(|at| lines[*at].holds(lock));
-            let section = lines
-                .iter()
-                .zip(reach_from(lines, holds.collect(), &|at| lines[at] == drop));
-            section
-                .filter(|it| it.1)
-                .flat_map(|it| it.0.operands())
-                .any(|it| match it {
-                    Operand::Place(_, Access::Overwrite | Access::Update) => false,
-                    Operand::Place(place, _) => uses(place.base),
-                    _ => false,
-                })
-        };
+        let own = self.code(id);
         kind.threads.iter().any(|it| it.code == id)
-            && own.lines.contains(&drop)
+            && own.has(Instruction::Drop(lock))
             && !own.has(Instruction::Want(lock))
             && self.cleared_by(id).contains(&lock)
-            && !self.is_started_by_holder(kind, id, lock)
+            && (!self.is_started_by_holder(kind, id, lock) || self.is_unmarked_job(id, lock))
             && (0..).zip(&kind.threads).any(|(number, it)| {
                 self.code(it.code).has(Instruction::Want(lock))
                     && !own.has(Instruction::StopThread(number))
                     && !self.own_section(it.code, lock).is_empty()
-                    && !is_told(it.code)
+                    && !self.can_tell(id, it.code, lock)
             })
+    }
+
+    /// Whether a holder tests a variable that it shares with a thread, and can then `drop` without further work.
+    fn can_tell(&self, thread: CodeId, holder: CodeId, lock: LockId) -> bool {
+        let (lines, drop) = (&self.code(holder).lines, Instruction::Drop(lock));
+        let is_shared = |base| {
+            let mut operands = self
+                .code(thread)
+                .lines
+                .iter()
+                .flat_map(Instruction::operands);
+            !matches!(base, Base::Local(_))
+                && operands.any(|it| matches!(it, Operand::Place(place, _) if place.base == base))
+        };
+        let tests = |at: usize| {
+            lines[at].operands().any(|it| match it {
+                Operand::Place(_, Access::Overwrite | Access::Update) => false,
+                Operand::Place(place, _) => is_shared(place.base),
+                _ => false,
+            })
+        };
+        let can_end = |at: usize| {
+            let next = reach_from(lines, vec![at], &|it| is_work(&lines[it]));
+            lines[at].holds(lock)
+                || (0..lines.len()).any(|it| {
+                    let leaves = lines[it] == drop || lines[it] == Instruction::Want(lock);
+                    next[it] && (leaves || successors(lines, it).is_empty())
+                })
+        };
+        let holds = (0..lines.len()).filter(|at| lines[*at].holds(lock));
+        let is_inside = reach_from(lines, holds.collect(), &|at| lines[at] == drop);
+        (0..lines.len()).any(|at| is_inside[at] && tests(at) && can_end(at))
+    }
+
+    /// Whether a holder starts a thread that has no annotation but `drop`, and that works and releases the lock.
+    /// Unlike a watchdog, it asks the lock's service nothing else.
+    fn is_unmarked_job(&self, id: CodeId, lock: LockId) -> bool {
+        let lines = &self.code(id).lines;
+        let is_started_in_section = self.kinds.iter().any(|kind| {
+            self.is_started_after_hold(kind, id, lock, &|it| *it == Instruction::Drop(lock))
+        });
+        let is_marked = |at: usize| {
+            lines[at] == Instruction::Want(lock)
+                || lines[at].holds(lock)
+                || self.is_under(id, at, lock)
+        };
+        let work = || {
+            lines
+                .iter()
+                .filter(|it| is_work(it) && !self.releases(it, lock))
+        };
+        is_started_in_section
+            && !(0..lines.len()).any(is_marked)
+            && self.cleared_by(id).contains(&lock)
+            && work().next().is_some()
+            && !work().any(|it| self.is_about_lock(it, lock))
+    }
+
+    /// Whether a thread's section begins at its start: it is an unmarked job, and no contender has a `drop`.
+    fn begins_in_section(&self, id: CodeId, lock: LockId) -> bool {
+        self.is_unmarked_job(id, lock) && !self.has_dropping_contender(id, lock)
+    }
+
+    /// Whether a line calls the lock's service, and accesses no data.
+    fn is_about_lock(&self, line: &Instruction, lock: LockId) -> bool {
+        line.request().is_some_and(|it| {
+            it.service == self.locks[usize::from(lock)].service
+                && self.callee(it).can_write.is_empty()
+                && self.callee(it).can_read.is_empty()
+        })
     }
 
     /// Whether a thread leaves the end of its section to a contender: that has a `drop`, and the thread never releases.
     fn serves_contender(&self, id: CodeId, lock: LockId) -> bool {
+        !self.cleared_by(id).contains(&lock) && self.has_dropping_contender(id, lock)
+    }
+
+    /// Whether a contender of this thread's client has a `drop`.
+    fn has_dropping_contender(&self, id: CodeId, lock: LockId) -> bool {
         let own = self.threads.iter().filter(|it| it.code == id);
         let mut codes = own
             .flat_map(|it| self.codes_of(it.client))
             .map(|it| self.code(it));
-        !self.cleared_by(id).contains(&lock)
-            && codes.any(|it| it.has(Instruction::Want(lock)) && it.has(Instruction::Drop(lock)))
+        codes.any(|it| it.has(Instruction::Want(lock)) && it.has(Instruction::Drop(lock)))
     }
 
     fn is_job(&self, id: CodeId, lock: LockId) -> bool {
@@ -90,7 +143,7 @@ impl Program {
             && !self.own_section(id, lock).is_empty()
     }
 
-    /// The yield points between a thread's `hold` or `under` and its own `drop`. Empty if it does no work there.
+    /// The yield points between the beginning of a thread's section and its own `drop`. Empty if it does no work there.
     fn own_section(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
         let (code, lines) = (self.code(id), &self.code(id).lines);
         let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
@@ -98,7 +151,12 @@ impl Program {
             return BTreeSet::new();
         }
         let asks = lines.contains(&want);
-        let opens = |at: usize| lines[at].holds(lock) || !asks && self.is_under(id, at, lock);
+        let begins_inside = self.begins_in_section(id, lock);
+        let opens = |at: usize| {
+            at == 0 && begins_inside
+                || lines[at].holds(lock)
+                || !asks && self.is_under(id, at, lock)
+        };
         let closes =
             |at: usize| lines[at] == drop || lines[at] == want || self.releases(&lines[at], lock);
         let openings = (0..lines.len()).filter(|at| opens(*at));
@@ -110,7 +168,9 @@ impl Program {
                 && (opens(at) || lines[at] == want || lines[at] == Instruction::WaitAny)
         };
         let can_drop = |at: usize| {
-            let later = reach_from(lines, vec![at], &begins_another);
+            let later = reach_from(lines, vec![at], &|it| {
+                begins_another(it) && !(it == 0 && begins_inside)
+            });
             lines.iter().zip(later).any(|it| it == (&drop, true))
         };
         let section: BTreeSet<usize> = (0..lines.len())
@@ -118,24 +178,17 @@ impl Program {
             .collect();
 
         // A contender may only wait for its jobs, and another thread may only renew or watch the lease.
-        let works =
-            |at: &usize| matches!(lines[*at], Instruction::Wait { .. } | Instruction::Call(_));
         let polls_lock = |at: usize| {
-            let is_about_lock = lines[at].request().is_some_and(|it| {
-                it.service == self.locks[usize::from(lock)].service
-                    && self.callee(it).can_write.is_empty()
-                    && self.callee(it).can_read.is_empty()
-            });
-            is_about_lock
+            self.is_about_lock(&lines[at], lock)
                 && is_entered[at]
                 && !closes(at)
                 && reach_from(lines, successors(lines, at), &closes)[at]
         };
-        let is_work = match asks {
-            true => section.iter().any(works),
+        let works = match asks {
+            true => section.iter().any(|at| is_work(&lines[*at])),
             false => !(self.serves_contender(id, lock) && (0..lines.len()).any(polls_lock)),
         };
-        if is_work { section } else { BTreeSet::new() }
+        if works { section } else { BTreeSet::new() }
     }
 }
 
@@ -150,6 +203,15 @@ pub fn is_watchdog(program: &Program, thread: ThreadId, lock: LockId) -> bool {
         && !program.is_job(id, lock)
         && !program.interrupts_work(program.kind_of_thread(thread), id, lock)
         && (code.tells_threads() || !program.cleared_by(id).contains(&lock))
+}
+
+/// Whether a thread is in its section from its start, without a `hold` or `under`.
+pub fn begins_in_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
+    program.begins_in_section(program.threads[usize::from(thread)].code, lock)
+}
+
+fn is_work(line: &Instruction) -> bool {
+    matches!(line, Instruction::Wait { .. } | Instruction::Call(_))
 }
 
 fn can_yield(line: &Instruction) -> bool {

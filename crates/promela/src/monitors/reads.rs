@@ -3,7 +3,6 @@
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
-use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
@@ -150,11 +149,11 @@ impl Reads {
         };
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
-        let is_suspect = self.callbacks.is_suspect(&printer, seen).0;
-        printer.block.extend(when(
-            &is_suspect,
-            vec![print("unknown", Cutoff::LateCallback.reason())],
-        ));
+        for (cutoff, is_raised) in self.callbacks.cutoffs(&printer, seen) {
+            printer
+                .block
+                .extend(when(&is_raised.0, vec![print("unknown", cutoff.reason())]));
+        }
         self.callbacks.record(&mut printer, seen);
         self.sections.record(&mut printer, seen);
         self.bases.record(&mut printer, seen);

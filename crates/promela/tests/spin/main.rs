@@ -170,6 +170,11 @@ fn sections_and_callbacks_are_tracked_alike() {
         ("callback-release-delayed", Some(Cutoff::LateCallback)),
         ("callback-on-a-timer", Some(Cutoff::LateCallback)),
         ("callback-with-key", None),
+        (
+            "callback-tells-the-holder",
+            Some(Cutoff::ReleaseWithoutGrant),
+        ),
+        ("job-without-hold", Some(Cutoff::EndedHold)),
     ] {
         let model = soundness_case(name);
         violations(name, &model, &Reference);

@@ -53,13 +53,15 @@ pub enum Cutoff {
     EndedHold,
     /// A callback releases a grant that it may not be meant for.
     LateCallback,
+    /// A thread under no grant frees one that is in use, and is not its client's first.
+    ReleaseWithoutGrant,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 24] = [
+    pub const ALL: [Cutoff; 25] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -83,6 +85,7 @@ impl Cutoff {
         Cutoff::UnderWithoutGrant,
         Cutoff::EndedHold,
         Cutoff::LateCallback,
+        Cutoff::ReleaseWithoutGrant,
         Cutoff::LiveIds,
     ];
 
@@ -169,6 +172,9 @@ impl Cutoff {
             }
             Cutoff::LateCallback => {
                 "a callback releases a grant that is newer than its notice or still in use; make the release match a key of its own grant, or add `under` before it if it means the newest grant"
+            }
+            Cutoff::ReleaseWithoutGrant => {
+                "the model does not say which of its client's grants this thread means to release; add `under` where it decides to release"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

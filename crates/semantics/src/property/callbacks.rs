@@ -2,6 +2,7 @@
 //! grant. If one frees the lock, `foreign-release` is *unknown*.
 //!
 //! A release is suspect if a grant has begun since its notice was sent, or if its client goes on acting as holder.
+//! A thread under no grant is trusted only with its client's first grant, or with one that the contender has dropped.
 //! Like the [bases](super::basis), this has no branches, so it also yields its read and write sets and its Promela.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -9,13 +10,14 @@ use std::ops::Range;
 
 use fencepost_language::analysis::callbacks::{Callback, announces_grant};
 use fencepost_language::analysis::missing_annotations::Site;
-use fencepost_language::program::{ClientId, LockId, Machine, Program, ThreadId};
+use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{SlotIndex, message_name, message_owner, of_lock};
 use super::{CheckSet, Property, Sections, Uses};
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::{ClearedBy, Observation};
-use crate::interpreter::signal::Signal;
+use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
 
 /// The grant that a notice is about.
@@ -23,6 +25,16 @@ const NO_NOTICE: u16 = 0;
 const EARLIER: u16 = 1;
 const NEWEST: u16 = 2;
 const NEXT: u16 = 3;
+
+/// The state of a client's newest grant.
+const NO_GRANT: u16 = 0;
+const FIRST: u16 = 1;
+const IN_USE: u16 = 2;
+const DROPPED: u16 = 3;
+
+/// Why a release is suspect; 0 if it is not.
+const UNCLEAR: u16 = 1;
+const LATE: u16 = 2;
 
 /// The callbacks of each client, for each lock that they release.
 #[derive(Clone, Debug, Default)]
@@ -36,7 +48,11 @@ struct Releases {
     threads: Range<ThreadId>,
     sites: BTreeMap<Site, Callback>,
     queues: BTreeMap<u8, Queue>,
-    /// Whether the request that the client is issuing is suspect.
+    /// The state of the newest grant, if a callback lacks a grant of its own.
+    newest: Option<SlotIndex>,
+    /// The only thread that asks for the lock, unless it nests its holds. Its `drop` ends the use of a grant.
+    contender: Option<Agent>,
+    /// Why the request that the client is issuing is suspect.
     call: SlotIndex,
     /// The same for each of its messages that can release the lock.
     messages: BTreeMap<ThreadId, SlotIndex>,
@@ -75,8 +91,12 @@ impl Callbacks {
         Callbacks { all: all.collect() }
     }
 
-    /// Whether an observation is a suspect release that clears its own client's grant.
-    pub fn is_suspect<S: Store + ?Sized>(&self, store: &S, seen: &Observation) -> S::Term {
+    /// Whether an observation raises each cutoff: it is a suspect release that clears its own client's grant.
+    pub fn cutoffs<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        seen: &Observation,
+    ) -> [(Cutoff, S::Term); 2] {
         let slot = match *seen {
             Observation::Cleared {
                 lock,
@@ -87,13 +107,26 @@ impl Callbacks {
             } => self.all.get(&(client, lock)).and_then(|it| it.slot(id)),
             _ => None,
         };
-        slot.map_or(Term::number(0), |it| store.get(it))
+        let is = |why| slot.map_or(Term::number(0), |it| store.get(it).is(why));
+        [
+            (Cutoff::LateCallback, is(LATE)),
+            (Cutoff::ReleaseWithoutGrant, is(UNCLEAR)),
+        ]
     }
 
     /// Records that a grant begins.
     pub fn begin_grant<S: Store + ?Sized>(&self, store: &mut S, client: ClientId, lock: LockId) {
-        let own = self.all.get(&(client, lock)).into_iter();
-        for queue in own.flat_map(|it| it.queues.values()) {
+        let Some(own) = self.all.get(&(client, lock)) else {
+            return;
+        };
+        if let Some(slot) = own.newest {
+            let is_first = store.get(slot).is(NO_GRANT);
+            store.set(
+                slot,
+                is_first.choose(Term::number(FIRST), Term::number(IN_USE)),
+            );
+        }
+        for queue in own.queues.values() {
             for &slot in &queue.slots[queue.has_handler.into()..] {
                 let aged = store
                     .get(slot)
@@ -177,7 +210,18 @@ impl Callbacks {
                     };
                     let queues = callback.notices.iter().filter_map(|it| own.queues.get(it));
                     let is_late = queues.map(|it| store.get(it.slots[0]).is(EARLIER));
-                    store.set(own.call, is_late.fold(is_in_use, Term::or));
+                    let is_late = is_late.fold(is_in_use, Term::or);
+                    let newest = own.newest.filter(|_| callback.lacks_grant);
+                    let is_unclear = newest.map_or(Term::number(0), |it| store.get(it).is(IN_USE));
+                    let otherwise = is_unclear.choose(Term::number(UNCLEAR), Term::number(0));
+                    store.set(own.call, is_late.choose(Term::number(LATE), otherwise));
+                }
+                Signal::Drops(agent, it) if (Some(agent), it) == (own.contender, lock) => {
+                    own.change_newest(store, FIRST, DROPPED);
+                    own.change_newest(store, IN_USE, DROPPED);
+                }
+                Signal::TakesGrant(agent, it) if (Some(agent), it) == (own.contender, lock) => {
+                    own.change_newest(store, DROPPED, IN_USE);
                 }
                 Signal::CallEnds(call) if own.threads.contains(&call.thread) => {
                     store.set(own.call, Term::number(0));
@@ -217,22 +261,47 @@ impl Releases {
             {
                 for id in link.letters() {
                     let name = format!("{}: suspect release{of}", message_name(program, link, id));
-                    messages.insert(id, allocate(name, 1, message_owner(program, link)));
+                    messages.insert(id, allocate(name, LATE, message_owner(program, link)));
                 }
             }
         }
+        let newest = sites.values().any(|it| it.lacks_grant).then(|| {
+            let name = format!("{}: use of its newest grant{of}", known.name);
+            allocate(name, DROPPED, Owner::Client(client))
+        });
+        let contender = known.threads.clone().find(|it| {
+            program
+                .thread_code(*it)
+                .lines
+                .contains(&Instruction::Want(lock))
+                && program.contender(*it, lock).is_none()
+        });
         Some(Releases {
+            newest,
+            contender: contender.map(Agent::Thread),
             node: known.node,
             threads: known.threads.clone(),
             sites,
             queues,
             call: allocate(
                 format!("{}: suspect release{of}", known.name),
-                1,
+                LATE,
                 Owner::Client(client),
             ),
             messages,
         })
+    }
+
+    fn change_newest<S: Store + ?Sized>(&self, store: &mut S, from: u16, to: u16) {
+        if let Some(slot) = self.newest {
+            store.set(
+                slot,
+                store
+                    .get(slot)
+                    .is(from)
+                    .choose(Term::number(to), store.get(slot)),
+            );
+        }
     }
 
     /// The slot for the request of a thread or message.

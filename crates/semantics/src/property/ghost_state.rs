@@ -15,6 +15,7 @@ use super::rivals::Rivals;
 use super::sections::Sections;
 use super::uses::Uses;
 use super::{CheckId, CheckSet};
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
@@ -167,9 +168,10 @@ impl GhostState {
         })
     }
 
-    /// Whether an observation is a callback's release of a grant that it may not be meant for.
-    pub(crate) fn is_late_callback(&self, memory: &[u16], seen: &Observation) -> bool {
-        self.callbacks.is_suspect(memory, seen) == 1
+    /// The cutoff for a callback's release of a grant that it may not be meant for.
+    pub(crate) fn callback_cutoff(&self, memory: &[u16], seen: &Observation) -> Option<Cutoff> {
+        let mut all = self.callbacks.cutoffs(memory, seen).into_iter();
+        all.find_map(|(cutoff, is_raised)| (is_raised == 1).then_some(cutoff))
     }
 
     /// Whether a signal is a request for a lock by a client that has no open attempt and is not its holder.
@@ -263,8 +265,9 @@ impl GhostState {
             .for_each(|it| footprint.write(it));
         self.bases.add_footprint(input.seen, footprint);
         self.sections.record(footprint, input.seen);
-        let suspect = self.callbacks.is_suspect(footprint, input.seen);
-        footprint.reads.extend(suspect.0);
+        for (_, is_raised) in self.callbacks.cutoffs(footprint, input.seen) {
+            footprint.reads.extend(is_raised.0);
+        }
         self.callbacks.record(footprint, input.seen);
         if let Some((lock, client)) = input.grant {
             self.callbacks.begin_grant(footprint, client, lock);

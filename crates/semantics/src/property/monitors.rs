@@ -481,10 +481,7 @@ impl Monitors {
 
 /// The cutoff that an observation raises, given the memory before it.
 pub fn cutoff_at(monitors: &Monitors, memory: &[u16], seen: &Observation) -> Option<Cutoff> {
-    monitors
-        .ghost
-        .is_late_callback(memory, seen)
-        .then_some(Cutoff::LateCallback)
+    monitors.ghost.callback_cutoff(memory, seen)
 }
 
 /// The monitor of a safety property.

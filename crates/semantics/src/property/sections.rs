@@ -3,7 +3,7 @@
 //!
 //! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
 
-use fencepost_language::analysis::jobs::is_watchdog;
+use fencepost_language::analysis::jobs::{begins_in_section, is_watchdog};
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
@@ -32,6 +32,7 @@ struct Section {
     lock: LockId,
     /// [`OPEN`] or [`TIMED`].
     begins_as: u16,
+    begins_at_start: bool,
     /// Whose `drop` ends it: its own thread, watchdogs and handlers.
     ended_by: Vec<Agent>,
     slot: SlotIndex,
@@ -74,6 +75,7 @@ impl Sections {
                     node: program.node_of(thread),
                     lock,
                     begins_as,
+                    begins_at_start: begins_in_section(program, thread, lock),
                     ended_by: Agent::all_of(program, client).filter(ends).collect(),
                     slot: allocate(name, begins_as, Owner::Client(client)),
                 });
@@ -135,6 +137,9 @@ impl Sections {
             let own = (it.thread, it.lock);
             let value = match *signal {
                 Signal::TakesGrant(Agent::Thread(thread), lock) if (thread, lock) == own => {
+                    it.begins_as
+                }
+                Signal::Starts(_, thread) if thread == it.thread && it.begins_at_start => {
                     it.begins_as
                 }
                 Signal::InSection(thread, lock, false) if (thread, lock) == own => OUTSIDE,
