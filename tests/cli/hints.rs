@@ -100,7 +100,7 @@ fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
         0,
         "foreign-release is unknown, which does not fail a file of format 5",
     );
-    assert_hint(&told, 0, "add `under` where it decides to release");
+    assert_hint(&told, 0, "put it in a thread that the holder starts");
     assert_hint(
         &model("callback-shares-a-variable"),
         3,

@@ -19,6 +19,8 @@ pub struct Callback {
     pub interrupts_work: bool,
     /// Whether it is a thread that may be under no grant, so that the order of grants cannot show a late release.
     pub lacks_grant: bool,
+    /// Whether it stops all contenders, and so may well mean the newest grant.
+    pub stops_contenders: bool,
 }
 
 impl Program {
@@ -30,7 +32,7 @@ impl Program {
             for id in self.codes_of(client) {
                 for lock in self.cleared_by(id) {
                     if !self.can_release_missed_grant(client, lock)
-                        || self.ends_own_attempt(kind, id, lock)
+                        || self.askers(kind, lock).any(|it| it.1 == id)
                     {
                         continue;
                     }
@@ -39,15 +41,22 @@ impl Program {
                         self.code(it).has(Instruction::Want(lock))
                             || self.granted_by(it).contains(&lock)
                     };
+                    let stops_contenders = self.stops_contenders(kind, id, lock);
                     let callback = Callback {
+                        stops_contenders,
                         notices: self.causes(kind, id),
-                        ignores_hold: !has_grant && !self.ends_hold(client, id, lock),
+                        ignores_hold: !has_grant
+                            && !stops_contenders
+                            && !self.ends_hold(client, id, lock),
                         interrupts_work: !has_grant && self.interrupts_work(kind, id, lock),
                         lacks_grant: !has_grant
                             && kind.threads.iter().any(|it| it.code == id)
                             && self.codes_of(client).any(|it| it != id && asks(it)),
                     };
-                    if callback.ignores_hold || callback.lacks_grant || !callback.notices.is_empty()
+                    if callback.ignores_hold
+                        || callback.interrupts_work
+                        || callback.lacks_grant
+                        || !callback.notices.is_empty()
                     {
                         let releases = self.releases_without_under(id, lock);
                         all.extend(releases.map(|pc| ((id, pc, lock), callback.clone())));
@@ -58,16 +67,17 @@ impl Program {
         all
     }
 
-    /// Whether a routine means the current grant: it is a thread that asks for it, or it stops all of those.
-    fn ends_own_attempt(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
-        let askers = || {
-            (0..)
-                .zip(&kind.threads)
-                .filter(|it| self.code(it.1.code).has(Instruction::Want(lock)))
-        };
-        askers().any(|it| it.1.code == id)
-            || askers().next().is_some()
-                && askers().all(|it| self.code(id).has(Instruction::StopThread(it.0)))
+    /// The number and the code of each thread with a `want`.
+    fn askers(&self, kind: &ClientKind, lock: LockId) -> impl Iterator<Item = (u8, CodeId)> {
+        let threads = (0..).zip(kind.threads.iter().map(|it| it.code));
+        threads.filter(move |it| self.code(it.1).has(Instruction::Want(lock)))
+    }
+
+    fn stops_contenders(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+        self.askers(kind, lock).next().is_some()
+            && self
+                .askers(kind, lock)
+                .all(|it| self.code(id).has(Instruction::StopThread(it.0)))
     }
 
     fn releases_without_under(&self, id: CodeId, lock: LockId) -> impl Iterator<Item = Pc> {

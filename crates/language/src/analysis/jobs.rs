@@ -1,7 +1,7 @@
 //! Finds the critical sections that the `drop` of another thread can hide.
 //!
-//! A *job* is a thread without `want` that works until a `drop` of its own: from a `hold` or `under`, or from its start
-//! by a holder. That `drop` ends the hold of its whole client, although other threads may still be in their sections.
+//! A *job* is a thread without `want` that works until a `drop` of its own: from a `hold` or `under`, or from where it is
+//! started or woken. That `drop` ends the hold of its whole client, although other threads may still be in their sections.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,14 +16,16 @@ impl Program {
         let mut sites = BTreeMap::new();
         for kind in &self.kinds {
             let codes = || kind.threads.iter().map(|it| it.code);
+            let handlers = || kind.handlers.iter().map(|it| it.code);
             let droppers =
                 |lock| codes().filter(move |it| self.code(*it).has(Instruction::Drop(lock)));
-            let locks = (0..)
-                .take(self.locks.len())
-                .filter(|it| droppers(*it).count() > 1);
-            for lock in locks.filter(|lock| {
-                codes().any(|it| self.is_job(it, *lock) || self.interrupts_work(kind, it, *lock))
-            }) {
+            let has_sections = |&lock: &LockId| {
+                droppers(lock).count() > 1 && codes().any(|it| self.is_job(it, lock))
+                    || codes()
+                        .chain(handlers())
+                        .any(|it| self.interrupts_work(kind, it, lock))
+            };
+            for lock in (0..).take(self.locks.len()).filter(has_sections) {
                 for id in codes() {
                     let section = self.own_section(id, lock);
                     for (pc, line) in (0..=Pc::MAX).zip(&self.code(id).lines) {
@@ -37,14 +39,14 @@ impl Program {
         sites
     }
 
-    /// Whether a thread can drop and release the lock behind a working contender, which it neither stops nor tells.
+    /// Whether a routine can drop and release the lock behind a working contender, which it neither stops nor tells.
     pub(super) fn interrupts_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
         let own = self.code(id);
-        kind.threads.iter().any(|it| it.code == id)
-            && own.has(Instruction::Drop(lock))
+        own.has(Instruction::Drop(lock))
             && !own.has(Instruction::Want(lock))
             && self.cleared_by(id).contains(&lock)
-            && (!self.is_started_by_holder(kind, id, lock) || self.is_unmarked_job(id, lock))
+            && (!self.is_started_by_holder(kind, id, lock)
+                || self.is_started_in_section(id, lock) && self.is_unmarked_job(id, lock))
             && (0..).zip(&kind.threads).any(|(number, it)| {
                 self.code(it.code).has(Instruction::Want(lock))
                     && !own.has(Instruction::StopThread(number))
@@ -85,13 +87,11 @@ impl Program {
         (0..lines.len()).any(|at| is_inside[at] && tests(at) && can_end(at))
     }
 
-    /// Whether a holder starts a thread that has no annotation but `drop`, and that works and releases the lock.
+    /// Whether a thread has no annotation but `drop`, and works and releases the lock.
     /// Unlike a watchdog, it asks the lock's service nothing else.
     fn is_unmarked_job(&self, id: CodeId, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
-        let is_started_in_section = self.kinds.iter().any(|kind| {
-            self.is_started_after_hold(kind, id, lock, &|it| *it == Instruction::Drop(lock))
-        });
+
         let is_marked = |at: usize| {
             lines[at] == Instruction::Want(lock)
                 || lines[at].holds(lock)
@@ -102,15 +102,21 @@ impl Program {
                 .iter()
                 .filter(|it| is_work(it) && !self.releases(it, lock))
         };
-        is_started_in_section
-            && !(0..lines.len()).any(is_marked)
+        !(0..lines.len()).any(is_marked)
             && self.cleared_by(id).contains(&lock)
             && work().next().is_some()
             && !work().any(|it| self.is_about_lock(it, lock))
     }
 
-    /// Whether a thread's section begins at its start: it is an unmarked job, and no contender has a `drop`.
-    fn begins_in_section(&self, id: CodeId, lock: LockId) -> bool {
+    fn is_started_in_section(&self, id: CodeId, lock: LockId) -> bool {
+        let closes = |it: &Instruction| *it == Instruction::Drop(lock);
+        self.kinds
+            .iter()
+            .any(|kind| self.is_started_after_hold(kind, id, lock, &closes))
+    }
+
+    /// Whether a thread's section begins where it is started or woken: it is an unmarked job, and no contender has a `drop`.
+    fn has_unmarked_section(&self, id: CodeId, lock: LockId) -> bool {
         self.is_unmarked_job(id, lock) && !self.has_dropping_contender(id, lock)
     }
 
@@ -151,9 +157,17 @@ impl Program {
             return BTreeSet::new();
         }
         let asks = lines.contains(&want);
-        let begins_inside = self.begins_in_section(id, lock);
+        let is_unmarked = self.has_unmarked_section(id, lock);
+        let begins_inside = is_unmarked && self.is_started_in_section(id, lock);
+        let wakes = |at: usize| {
+            matches!(
+                lines[at],
+                Instruction::WaitUntil(_) | Instruction::Await { .. }
+            )
+        };
         let opens = |at: usize| {
             at == 0 && begins_inside
+                || is_unmarked && wakes(at)
                 || lines[at].holds(lock)
                 || !asks && self.is_under(id, at, lock)
         };
@@ -205,9 +219,17 @@ pub fn is_watchdog(program: &Program, thread: ThreadId, lock: LockId) -> bool {
         && (code.tells_threads() || !program.cleared_by(id).contains(&lock))
 }
 
-/// Whether a thread is in its section from its start, without a `hold` or `under`.
-pub fn begins_in_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
-    program.begins_in_section(program.threads[usize::from(thread)].code, lock)
+/// Whether a handler of this thread's client can drop and release the lock behind a working contender.
+pub fn has_interrupting_handler(program: &Program, thread: ThreadId, lock: LockId) -> bool {
+    let kind = program.kind_of_thread(thread);
+    kind.handlers
+        .iter()
+        .any(|it| program.interrupts_work(kind, it.code, lock))
+}
+
+/// Whether a thread enters its section without a `hold` or `under`.
+pub fn has_unmarked_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
+    program.has_unmarked_section(program.threads[usize::from(thread)].code, lock)
 }
 
 fn is_work(line: &Instruction) -> bool {

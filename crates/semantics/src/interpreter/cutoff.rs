@@ -53,7 +53,7 @@ pub enum Cutoff {
     EndedHold,
     /// A callback releases a grant that it may not be meant for.
     LateCallback,
-    /// A thread under no grant frees one that is in use, and is not its client's first.
+    /// Likewise, but the callback may be a watchdog that means the newest grant.
     ReleaseWithoutGrant,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
@@ -174,7 +174,7 @@ impl Cutoff {
                 "a callback releases a grant that is newer than its notice or still in use; make the release match a key of its own grant, or add `under` before it if it means the newest grant"
             }
             Cutoff::ReleaseWithoutGrant => {
-                "the model does not say which of its client's grants this thread means to release; add `under` where it decides to release"
+                "the model does not say which grant this release is meant for; put it in a thread that the holder starts for its grant, or add `under` before it if it means whichever grant is newest"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -214,7 +214,12 @@ impl Callbacks {
                     let newest = own.newest.filter(|_| callback.lacks_grant);
                     let is_unclear = newest.map_or(Term::number(0), |it| store.get(it).is(IN_USE));
                     let otherwise = is_unclear.choose(Term::number(UNCLEAR), Term::number(0));
-                    store.set(own.call, is_late.choose(Term::number(LATE), otherwise));
+                    let late = if callback.stops_contenders {
+                        UNCLEAR
+                    } else {
+                        LATE
+                    };
+                    store.set(own.call, is_late.choose(Term::number(late), otherwise));
                 }
                 Signal::Drops(agent, it) if (Some(agent), it) == (own.contender, lock) => {
                     own.change_newest(store, FIRST, DROPPED);

@@ -3,7 +3,9 @@
 //!
 //! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
 
-use fencepost_language::analysis::jobs::{begins_in_section, is_watchdog};
+use fencepost_language::analysis::jobs::{
+    has_interrupting_handler, has_unmarked_section, is_watchdog,
+};
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
@@ -15,8 +17,8 @@ use crate::next_state::Owner;
 
 const OUTSIDE: u16 = 0;
 const OPEN: u16 = 1;
-/// The timer of a `hold while` may end the section, so it counts only once its client has released the lock.
-const TIMED: u16 = 2;
+/// A timer or another's `drop` may have ended the section, so it counts only once its client has released the lock.
+const UNCERTAIN: u16 = 2;
 
 /// The sections of the threads in clients with jobs.
 #[derive(Clone, Debug, Default)]
@@ -30,9 +32,14 @@ struct Section {
     client: ClientId,
     node: u8,
     lock: LockId,
-    /// [`OPEN`] or [`TIMED`].
+    /// [`OPEN`] or [`UNCERTAIN`].
     begins_as: u16,
+    /// Whether it begins at its first yield point, since it has no `hold` or `under`.
+    is_unmarked: bool,
+    /// Whether that is its first line, at which a started thread waits without a signal.
     begins_at_start: bool,
+    /// Whether the `drop` of a watchdog or handler only makes it [`UNCERTAIN`].
+    outlasts_drop: bool,
     /// Whose `drop` ends it: its own thread, watchdogs and handlers.
     ended_by: Vec<Agent>,
     slot: SlotIndex,
@@ -58,7 +65,7 @@ impl Sections {
             };
             for lock in (0..).take(program.locks.len()).filter(has_section) {
                 let has_timer = uses.client_lines(client).any(|line| matches!(line, Instruction::Hold { lock: it, while_: Some(_), .. } if *it == lock));
-                let begins_as = if has_timer { TIMED } else { OPEN };
+                let begins_as = if has_timer { UNCERTAIN } else { OPEN };
                 let ends = |agent: &Agent| {
                     agent
                         .thread()
@@ -69,15 +76,19 @@ impl Sections {
                     program.thread_name(thread),
                     of_lock(program, lock)
                 );
+                let is_unmarked = has_unmarked_section(program, thread, lock);
+                let first_line = program.annotations().sections.get(&(known.code, 0, lock));
                 all.push(Section {
                     thread,
                     client,
                     node: program.node_of(thread),
                     lock,
                     begins_as,
-                    begins_at_start: begins_in_section(program, thread, lock),
+                    is_unmarked,
+                    begins_at_start: is_unmarked && first_line == Some(&true),
+                    outlasts_drop: is_unmarked || has_interrupting_handler(program, thread, lock),
                     ended_by: Agent::all_of(program, client).filter(ends).collect(),
-                    slot: allocate(name, begins_as, Owner::Client(client)),
+                    slot: allocate(name, UNCERTAIN, Owner::Client(client)),
                 });
             }
         }
@@ -118,7 +129,7 @@ impl Sections {
                 Observation::Cleared {
                     lock, client, by, ..
                 } if (client, lock, by) == (it.client, it.lock, ClearedBy::Client(client))
-                    && it.begins_as == TIMED =>
+                    && (it.begins_as == UNCERTAIN || it.outlasts_drop) =>
                 {
                     store
                         .get(it.slot)
@@ -135,20 +146,35 @@ impl Sections {
     pub fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         for it in &self.all {
             let own = (it.thread, it.lock);
+            let outside = Term::number(OUTSIDE);
             let value = match *signal {
                 Signal::TakesGrant(Agent::Thread(thread), lock) if (thread, lock) == own => {
-                    it.begins_as
+                    Term::number(it.begins_as)
+                }
+                Signal::InSection(thread, lock, true)
+                    if (thread, lock) == own && it.is_unmarked =>
+                {
+                    store
+                        .get(it.slot)
+                        .is(OUTSIDE)
+                        .choose(Term::number(it.begins_as), store.get(it.slot))
                 }
                 Signal::Starts(_, thread) if thread == it.thread && it.begins_at_start => {
-                    it.begins_as
+                    Term::number(it.begins_as)
                 }
-                Signal::InSection(thread, lock, false) if (thread, lock) == own => OUTSIDE,
+                Signal::InSection(thread, lock, false) if (thread, lock) == own => outside,
                 Signal::Drops(agent, lock) if lock == it.lock && it.ended_by.contains(&agent) => {
-                    OUTSIDE
+                    match it.outlasts_drop && agent != Agent::Thread(it.thread) {
+                        true => store
+                            .get(it.slot)
+                            .is(OUTSIDE)
+                            .choose(outside, Term::number(UNCERTAIN)),
+                        false => outside,
+                    }
                 }
                 _ => continue,
             };
-            store.set(it.slot, Term::number(value));
+            store.set(it.slot, value);
         }
     }
 }
