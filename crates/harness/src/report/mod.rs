@@ -241,7 +241,9 @@ impl Report {
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         let cut_short = findings.cut_short.first();
         unconfirmed
-            .or(cut_short.map(|it| format!("{it} reached the limit of steps before its horizon")))
+            .or(cut_short.map(|it| match findings.busy_waits.contains(it) {
+true => format!("a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"),
+false => format!("{it} reached the limit of steps before its horizon"), }))
     }
 
     fn verdict(&self, property: Property) -> Verdict {

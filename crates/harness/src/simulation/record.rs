@@ -227,6 +227,8 @@ pub(super) struct Record {
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(super) undecoded: BTreeSet<&'static str>,
     pub(super) is_cut_short: bool,
+    /// Whether the reason for that is a busy wait after a fault.
+    pub(super) has_busy_wait: bool,
     hasher: DefaultHasher,
 }
 

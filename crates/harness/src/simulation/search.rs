@@ -113,6 +113,9 @@ impl Search<'_, '_> {
             .cut_short
             .extend(record.is_cut_short.then(|| schedule.clone()));
         findings
+            .busy_waits
+            .extend(record.has_busy_wait.then(|| schedule.clone()));
+        findings
             .applied_kinds
             .extend(record.applied.iter().map(|it| it.fault.kind));
         for server in &record.undecoded {
@@ -187,7 +190,10 @@ impl Search<'_, '_> {
         queue.extend(trials);
         while budget.min(queue.len()) > 0 {
             self.pool.progress.planned = self.pool.progress.done + queue.len().min(budget);
-            let batch = queue.take(budget.min(BATCH));
+            let mut batch = queue.take(budget.min(BATCH));
+            for busy in &self.findings.busy_waits {
+                batch.retain(|it| it.schedule.kinds() != busy.kinds());
+            }
             budget -= batch.len();
             let outcomes = self.try_all(batch)?;
             let early = outcomes

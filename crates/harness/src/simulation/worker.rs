@@ -79,6 +79,8 @@ pub(super) struct Worker<'a> {
     pub(super) last_timer: Option<Timer>,
     /// Whether each step checks that the worker has loaded the preloaded library.
     pub(super) is_examined: bool,
+    /// Whether it has kept running when it should have come to rest.
+    pub(super) is_busy: bool,
 }
 
 impl<'a> Worker<'a> {
@@ -112,6 +114,7 @@ impl<'a> Worker<'a> {
             next_timer: None,
             last_timer: None,
             is_examined: false,
+            is_busy: false,
         })
     }
 
@@ -257,6 +260,7 @@ impl<'a> Worker<'a> {
         })?;
         self.thread_files = files;
         let Some(tree) = tree else {
+            self.is_busy = true;
             return Err(self.error(&format!(
                 "kept running for {} s of processor time, or {} s in all. Virtual time stands still while a \
                  worker runs, so a busy wait never ends; sleep instead",
@@ -363,7 +367,7 @@ impl<'a> Worker<'a> {
     }
 
     pub(super) fn kill(&mut self) -> Result<()> {
-        self.is_examined = false;
+        (self.is_examined, self.is_busy) = (false, false);
         while self.status.is_none() && self.process.is_some() {
             match &self.process {
                 Some(process) if process.control.is_some() => {

@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::process::Command;
 
-use crate::common::{failures, run, with_habits};
+use crate::common::{failures, python, run, with_habits};
 
 fn assert_refused(command: &[&str], parts: &[&str]) {
     let error = run("--threads 1", command).unwrap_err().to_string();
@@ -43,6 +43,17 @@ fn a_flood_of_output_is_cut_off() {
 fn a_busy_wait_is_refused() {
     let script = "import time\nend = time.time() + 1\nwhile time.time() < end: pass";
     assert_script_refused(script, &["a busy wait never ends"]);
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_busy_wait_after_a_fault_does_not_end_the_search() {
+    let options = "--workload short --yields 0 --kinds refuse,delay-reply";
+    let text = python(options, &["redis-3.0.1"], "busy_reconnect.py", &[]).text();
+    assert!(
+        text.starts_with("Failed: late-grant.") && text.contains("loops without"),
+        "{text}"
+    );
 }
 
 #[test]

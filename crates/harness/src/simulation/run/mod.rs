@@ -119,8 +119,18 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
     };
     run.inject_at_start()?;
     run.start_workers()?;
-    run.take_steps()?;
-    run.find_lingering_workers()?;
+    match run.take_steps() {
+        // One fault must not keep a search from trying the others.
+        Err(_) if run.is_busy_after_fault() && run.lane.options.schedule.is_none() => {
+            (run.record.is_cut_short, run.record.has_busy_wait) = (true, true);
+            run.end_holds();
+        }
+        result => {
+            result?;
+            run.end_holds();
+            run.find_lingering_workers()?;
+        }
+    }
     run.lane.workers.iter_mut().try_for_each(Worker::kill)?;
     Ok(run.record)
 }
@@ -165,6 +175,14 @@ impl Run<'_, '_> {
                 break;
             }
         }
+        Ok(())
+    }
+
+    fn is_busy_after_fault(&self) -> bool {
+        !self.record.applied.is_empty() && self.lane.workers.iter().any(|it| it.is_busy)
+    }
+
+    fn end_holds(&mut self) {
         if self.is_anyone_running() {
             self.record.note(None, "the run ends");
         }
@@ -173,7 +191,6 @@ impl Run<'_, '_> {
                 self.record.event(Op::Drop, worker);
             }
         }
-        Ok(())
     }
 
     fn is_anyone_running(&self) -> bool {
