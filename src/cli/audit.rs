@@ -96,7 +96,7 @@ fn precision(text: &str) -> Result<Nanos, &'static str> {
 impl Audit {
     pub(super) fn run(self) -> CliResult {
         self.outputs
-            .check_files(&[&self.files, self.profile.as_slice()].concat())?;
+            .check_files([&self.files, self.profile.as_slice()].concat())?;
         let request = Request {
             files: self.files.clone(),
             unit: self.time_unit,
