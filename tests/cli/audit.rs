@@ -219,7 +219,7 @@ fn the_manual_shows_two_leaders_and_a_profile() {
 
     let directory = tempfile::tempdir().unwrap();
     let profile = directory.path().join("jobs.toml");
-    std::fs::write(&profile, block("```toml\n")).unwrap();
+    std::fs::write(&profile, block("```toml profile\n")).unwrap();
     let log = "2026-03-04 10:00:00 w1 locked report for 30 s\n2026-03-04 10:00:05 w2 locked report for 30 s";
     for (release, code) in [("", 1), ("\n2026-03-04 10:00:04 w1 unlocked report", 0)] {
         let output = audit(
