@@ -136,8 +136,14 @@ impl<E> Bisection<'_, E> {
                 self.narrow(range.resolution, &mut low, &mut high)?;
             }
             if let Some((safe, violated)) = self.checker.likely_edge() {
-                self.narrow(safe, &mut low, &mut high)?;
                 self.narrow(violated, &mut low, &mut high)?;
+                // A safe value below the edge would cost one more proof of progress.
+                if self
+                    .guess(low, high)
+                    .is_none_or(|it| it.0 <= safe + range.resolution)
+                {
+                    self.narrow(safe, &mut low, &mut high)?;
+                }
             }
         }
         let mut guesses = 0_u32;
@@ -152,6 +158,10 @@ impl<E> Bisection<'_, E> {
                 Some(_) => {}
                 None => break,
             }
+        }
+        // An extended proof usually ends at the edge, even if no counterexample was easy to find there.
+        if self.checker.likely_edge().is_some_and(|it| it.0 == low) {
+            self.narrow(low + range.resolution, &mut low, &mut high)?;
         }
         let points: Vec<_> = self.points.range(ends).map(|it| *it.0).collect();
         points

@@ -195,10 +195,15 @@ impl<'a> Margin<'a> {
         {
             return Ok(None);
         }
-        let mut zones = if self.has_safe_value() {
-            FURTHER_DATA_ZONES
-        } else {
-            DATA_ZONES
+        let proofs = self
+            .checks
+            .values()
+            .filter(|it| Verdict::of(it) == Verdict::Safe);
+        let mut zones = match proofs.map(|it| it.statistics().states).max() {
+            _ if !self.has_safe_value() => DATA_ZONES,
+            // A larger margin takes several searches of at least that size, so the effort would be wasted.
+            Some(largest) if largest > FURTHER_DATA_ZONES / 3 => 0,
+            _ => FURTHER_DATA_ZONES,
         };
         let mut data = self.plan.of_properties(harms).bisect(self.range, |plan| {
             let check = search(plan, zones)?;

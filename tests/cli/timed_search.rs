@@ -26,7 +26,9 @@ fn verdict<'a>(report: &'a Value, property: &str) -> &'a Value {
 
 #[test]
 fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
-    let check = "check tests/timed/single.toml --property grant-overlap";
+    // At any pace, only the search for safety has client symmetry, so it is the smaller one.
+    let check =
+        "check tests/timed/single.toml --set client.worker.pace=any --property grant-overlap";
     let zones = json(check)["runs"][0]["states"].as_u64().unwrap();
     let report = json(&format!(
         "{check} --property stuck-lock --max-states {}",
@@ -34,6 +36,34 @@ fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
     ));
     assert_eq!(verdict(&report, "grant-overlap"), "proved");
     assert_eq!(verdict(&report, "stuck-lock"), "unknown");
+}
+
+fn remove_times(report: &mut Value) {
+    match report {
+        Value::Object(fields) => {
+            fields.remove("seconds");
+            fields.values_mut().for_each(remove_times);
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_times),
+        _ => {}
+    }
+}
+
+#[test]
+fn timed_results_are_the_same_on_one_and_two_threads() {
+    let model = "tests/timed/single.toml --property belief-overlap --property stuck-lock";
+    for line in [
+        format!("check {model}"),
+        format!("check {model} --max-states 20"),
+        format!("margin {model} pause"),
+    ] {
+        let [one, two] = [1, 2].map(|threads| {
+            let mut report = json(&format!("{line} --threads {threads}"));
+            remove_times(&mut report);
+            report
+        });
+        assert_eq!(one, two, "{line}");
+    }
 }
 
 #[test]

@@ -198,6 +198,11 @@ pub trait Engine {
         false
     }
 
+    /// How many threads the driver may use now, for searches that have only one each.
+    fn threads(&self) -> usize {
+        1
+    }
+
     /// Whether the driver may split a large search by property.
     fn allows_splitting(&self) -> bool {
         false

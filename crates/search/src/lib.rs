@@ -13,6 +13,7 @@ mod counterexample;
 pub mod driver;
 mod engine;
 mod failure;
+mod family;
 pub mod fast;
 mod findings;
 mod hints;

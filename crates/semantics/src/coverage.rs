@@ -19,6 +19,22 @@ pub struct CoverageRecorder {
     lines: Vec<Vec<AtomicU8>>,
 }
 
+/// Whether [`CoverageRecorder::note`] would add nothing.
+pub fn has_noted(
+    recorder: &CoverageRecorder,
+    lines: &[(CodeId, Pc)],
+    branches: &[(CodeId, Pc, bool)],
+) -> bool {
+    let has = |code: CodeId, pc: Pc, bit: u8| {
+        let line = recorder.lines[usize::from(code)].get(usize::from(pc));
+        line.is_none_or(|it| it.load(Ordering::Relaxed) & bit != 0)
+    };
+    lines.iter().all(|it| has(it.0, it.1, EXECUTED))
+        && branches
+            .iter()
+            .all(|it| has(it.0, it.1, if it.2 { WAS_TRUE } else { WAS_FALSE }))
+}
+
 impl CoverageRecorder {
     /// An empty recorder.
     #[must_use]

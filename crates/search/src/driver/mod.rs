@@ -10,6 +10,7 @@ mod pauses;
 mod probe;
 mod proofs;
 mod split;
+mod stages;
 #[cfg(test)]
 mod tests;
 
@@ -31,7 +32,7 @@ use crate::hints::Hints;
 use crate::limits::Limits;
 use crate::log::Log;
 use crate::reference::Reference;
-use crate::zones::{FIRST_PROBE, Zones};
+use crate::zones::Zones;
 use lassos::lasso_passes;
 #[cfg(test)]
 pub(crate) use pauses::equals_any_pace;
@@ -126,6 +127,8 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
 
 struct Driver<'a> {
     engine: &'a dyn Engine,
+    /// The threads of the engine that was asked for.
+    threads: usize,
     limits: Limits,
     begin: Instant,
     /// The current program and options, with all asked properties.
@@ -144,6 +147,7 @@ struct Driver<'a> {
 
 impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
+        let threads = engine.threads();
         // The compiled model does not record which of several values a snapshot is of.
         let engine: &dyn Engine = match &task.program {
             program if program.timing.is_some() => &Zones,
@@ -151,6 +155,7 @@ impl<'a> Driver<'a> {
             _ => engine,
         };
         Driver {
+            threads,
             engine,
             limits: limits.begun(),
             begin: Instant::now(),
@@ -215,28 +220,6 @@ impl<'a> Driver<'a> {
         }
         all.mark_finished();
         all.merge(leaks.uncounted());
-        Ok(all)
-    }
-
-    /// A timed program's safety is decided before its progress, which takes a larger search. Its verdicts stand if a
-    /// limit stops that search.
-    fn all_stages(&mut self) -> Result<Findings, Abort> {
-        let (safety, liveness) = (self.task.safety(), self.task.liveness());
-        if self.task.program.timing.is_none() || safety.is_empty() || liveness.is_empty() {
-            return self.stage(self.task.asked);
-        }
-        let mut all = self.stage(safety)?;
-        let is_answered = self.task.until == Until::AnyViolated
-            && !all.violations.is_empty()
-            && all.statistics.states >= FIRST_PROBE;
-        if all.limit().is_none() && !is_answered {
-            all.finished = safety;
-            self.task.reason = "progress, after safety";
-            let mut progress = self.stage(liveness)?;
-            // The search for safety may have covered a relaxation.
-            all.coverage = progress.coverage.take().or(all.coverage);
-            all.merge(progress);
-        }
         Ok(all)
     }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use fencepost_semantics::property::{CheckId, CheckSet};
 
-use super::cycles::{CycleVerdict, Family};
+use super::cycles::CycleVerdict;
 use super::edge_log::EdgeLog;
 use super::explore::Summary;
 use super::job::{Job, LivenessMode};
@@ -15,6 +15,7 @@ use super::{graph, paths};
 use crate::cancel::GRACE;
 use crate::engine::Until;
 use crate::failure::{Cause, Failure};
+use crate::family::Family;
 use crate::findings::{Findings, Statistics, Stop, Undecided};
 use crate::limits::Limit;
 use crate::reductions::Reductions;

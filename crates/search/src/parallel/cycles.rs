@@ -14,7 +14,6 @@
 //! in other fields is decided in the same way by its relaxed conditions.
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
-use fencepost_semantics::property::CheckId;
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Expander;
@@ -25,6 +24,7 @@ use super::space::Space;
 use super::tree::Scratch;
 use crate::Limit;
 use crate::counterexample::Counterexample;
+use crate::family::Family;
 use crate::sequential::{Cost, cheapest_path};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -54,33 +54,7 @@ impl From<Lasso> for Counterexample {
     }
 }
 
-/// Loops that differ only in `with` and in the contents of their `fair` entries.
-#[derive(Debug)]
-pub(super) struct Family<'a>(Vec<&'a AcceptanceCondition>);
-
-impl<'a> Family<'a> {
-    /// Groups conditions into families. Those that allow every state come first, as they take
-    /// longest.
-    pub(super) fn all(loops: &'a [AcceptanceCondition]) -> Vec<Family<'a>> {
-        let key = |it: &'a AcceptanceCondition| {
-            (it.property, it.without, it.never, &it.each, it.fair.len())
-        };
-        let mut families: Vec<Family<'a>> = Vec::new();
-        for condition in loops {
-            let is_like = |family: &&mut Family<'a>| key(family.0[0]) == key(condition);
-            match families.iter_mut().find(is_like) {
-                Some(family) => family.0.push(condition),
-                None => families.push(Family(vec![condition])),
-            }
-        }
-        families.sort_by_key(|family| family.0[0].needs_facts());
-        families
-    }
-
-    pub(super) fn property(&self) -> CheckId {
-        self.0[0].property
-    }
-
+impl Family<'_> {
     /// Finds the cheapest lasso of any member.
     pub(super) fn find(
         &self,
@@ -124,17 +98,6 @@ impl<'a> Family<'a> {
             .into_iter()
             .min()
             .map_or(CycleVerdict::None, CycleVerdict::Found))
-    }
-
-    /// The first member, with each `fair` entry widened to the union over all members.
-    fn union(&self) -> AcceptanceCondition {
-        let mut union = self.0[0].clone();
-        for member in &self.0 {
-            for (all, (marks, facts)) in union.fair.iter_mut().zip(&member.fair) {
-                *all = (all.0 | marks, all.1 | facts);
-            }
-        }
-        union
     }
 }
 

@@ -9,9 +9,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 use std::rc::Rc;
+use std::time::{Duration, Instant};
 
 use fencepost_language::program::{ClassId, Program, ThreadId};
-use fencepost_semantics::coverage::CoverageRecorder;
+use fencepost_semantics::coverage::{CoverageRecorder, has_noted};
 use fencepost_semantics::interpreter::cutoff::Cutoffs;
 use fencepost_semantics::interpreter::timed::{Interchangeable, Symmetry, Timer};
 use fencepost_semantics::interpreter::{
@@ -22,6 +23,7 @@ use foldhash::fast::FixedState;
 use super::acceleration::{LoopCache, LoopHistory};
 use super::dbm::Window;
 use super::edge::{Edge, EdgeId, Effect, LocationId, Repetition};
+use super::rates::Rates;
 use super::states::{States, Table};
 use super::wakeups;
 use super::windows::Windows;
@@ -30,6 +32,9 @@ pub(super) const INITIAL: LocationId = 0;
 
 /// Locations and zones between two checks of the memory limit.
 const MEMORY_INTERVAL: usize = 256;
+
+/// The least time between two such checks, each of which reads several files.
+const MEMORY_PERIOD: Duration = Duration::from_millis(20);
 
 /// The bytes for what a search allocates between two checks, and for its cancellation and report.
 const HEADROOM: usize = 4 << 20;
@@ -75,6 +80,8 @@ pub(super) struct Automaton {
     pub(super) repetitions: HashMap<EdgeId, Repetition>,
     /// The locations and zones that have been made.
     growth: usize,
+    /// When the next check of the memory limit is due.
+    memory_check: Instant,
 }
 
 struct Location {
@@ -103,9 +110,18 @@ pub(super) struct Action {
 
 #[derive(Default)]
 struct Executed {
-    edges: Option<Range<EdgeId>>,
-    /// Kept until a search takes the action, because its timing may be impossible.
+    /// The first edge, and the number of edges.
+    edges: Option<(u32, u32)>,
+    is_taken: bool,
+    /// Kept until a search takes the action, because its timing may be impossible. `None` if there is nothing new.
     findings: Option<Box<Findings>>,
+}
+
+impl Executed {
+    fn edges(&self) -> Option<Range<EdgeId>> {
+        self.edges
+            .map(|(first, count)| first as usize..first as usize + count as usize)
+    }
 }
 
 #[derive(Default)]
@@ -113,6 +129,14 @@ struct Findings {
     cutoffs: Cutoffs,
     executed: ExecutedCode,
     inexact_ranks: Option<ClassId>,
+}
+
+impl Findings {
+    fn is_empty(&self) -> bool {
+        self.cutoffs.bits() == 0
+            && self.executed == ExecutedCode::default()
+            && self.inexact_ranks.is_none()
+    }
 }
 
 impl Automaton {
@@ -139,6 +163,7 @@ impl Automaton {
             loop_history: LoopHistory::default(),
             repetitions: HashMap::new(),
             growth: 0,
+            memory_check: Instant::now(),
         };
         automaton.intern(&mut automaton.product.initial(), None);
         automaton
@@ -149,10 +174,17 @@ impl Automaton {
         self.symmetry.is_some() || self.has_merged || self.windows.pause_length.is_some()
     }
 
+    pub(super) fn renames_clients(&self) -> bool {
+        self.symmetry
+            .as_ref()
+            .is_some_and(Symmetry::renames_clients)
+    }
+
     /// Counts a new location or zone, and cancels the search at the memory limit.
     pub(super) fn note_growth(&mut self) {
         self.growth += 1;
-        if self.growth.is_multiple_of(MEMORY_INTERVAL) {
+        if self.growth.is_multiple_of(MEMORY_INTERVAL) && Instant::now() >= self.memory_check {
+            self.memory_check = Instant::now() + MEMORY_PERIOD;
             crate::cancel::reserve(HEADROOM + BYTES_PER_LOCATION * self.locations());
         }
     }
@@ -173,9 +205,18 @@ impl Automaton {
         &self.product.world.program
     }
 
-    /// The windows of a location's timers, in true time at any rates.
-    pub(super) fn windows(&self, id: LocationId) -> &Rc<[Window]> {
-        &self.windows.of_list[self.locations[id].timers]
+    /// The windows of a location's timers.
+    #[inline]
+    pub(super) fn windows(&self, id: LocationId, rates: &Rates) -> Cow<'_, Rc<[Window]>> {
+        let list = self.locations[id].timers;
+        match rates {
+            Rates::Any => Cow::Borrowed(&self.windows.of_list[list]),
+            Rates::Fixed(rates) if rates.is_empty() => Cow::Borrowed(&self.windows.of_list[list]),
+            rates => Cow::Owned(
+                self.windows
+                    .at_rates(self.program(), &self.states, list, rates),
+            ),
+        }
     }
 
     pub(super) fn actions(&self, id: LocationId) -> &[Action] {
@@ -235,6 +276,12 @@ impl Automaton {
         self.states.get(id)
     }
 
+    /// The liveness facts of a location.
+    pub(super) fn facts(&mut self, id: LocationId) -> u64 {
+        let node = self.states.get_from(self.spare.take(), id);
+        self.product.facts(&self.spare.insert((id, node)).1)
+    }
+
     pub(super) fn timers(&self, id: LocationId) -> &[Timer] {
         self.states.listed_timers(self.locations[id].timers)
     }
@@ -282,23 +329,34 @@ impl Automaton {
 
     /// The edges of an action. One that is a model error leads to a location without actions.
     pub(super) fn edges_of(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
+        if let Some(edges) = self.locations[from]
+            .results
+            .get(action)
+            .and_then(Executed::edges)
+        {
+            return edges;
+        }
         let actions = Rc::clone(self.listed(from, None));
         let results = &mut self.locations[from].results;
         if results.is_empty() {
             *results = actions.all.iter().map(|_| Executed::default()).collect();
         }
-        if let Some(edges) = &results[action].edges {
-            return edges.clone();
-        }
+
         let first = self.edges.len();
-        let findings = Some(self.execute(from, &actions.all[action]));
-        let edges = Some(first..self.edges.len());
-        self.locations[from].results[action] = Executed { edges, findings };
+        let findings = self.execute(from, &actions.all[action]);
+        let findings = (!findings.is_empty()).then(|| Box::new(findings));
+        let edges = [first, self.edges.len() - first]
+            .map(|it| u32::try_from(it).expect("memory runs out first"));
+        self.locations[from].results[action] = Executed {
+            edges: Some(edges.into()),
+            is_taken: false,
+            findings,
+        };
         first..self.edges.len()
     }
 
     /// Appends the edges of an action.
-    fn execute(&mut self, from: LocationId, action: &Action) -> Box<Findings> {
+    fn execute(&mut self, from: LocationId, action: &Action) -> Findings {
         let (source, highest) = match self.source.take() {
             Some((at, node, highest)) if at == from => (node, highest),
             other => {
@@ -308,7 +366,7 @@ impl Automaton {
             }
         };
         self.workspace.copy = Some(self.states.get_from(self.spare.take(), from).state);
-        let mut findings = Box::<Findings>::default();
+        let mut findings = Findings::default();
         let (product, cutoffs) = (&self.product, &findings.cutoffs);
         let wakes = source.state.woken_by(self.program(), &action.event);
         let is_postponed = action
@@ -318,13 +376,15 @@ impl Automaton {
         for (event, result) in
             product.outcomes_in(workspace, &source, &highest, &action.event, cutoffs)
         {
-            match (&result, wakes.filter(|_| is_postponed)) {
-                (Ok(step), Some(thread)) if wakeups::has_woken(step, thread) => {
-                    let all =
-                        wakeups::continuations(product, workspace, step, thread, &highest, cutoffs);
+            match (result, wakes.filter(|_| is_postponed)) {
+                (Ok(step), Some(thread)) if wakeups::has_woken(&step, thread) => {
+                    let all = wakeups::continuations(
+                        product, workspace, &step, thread, &highest, cutoffs,
+                    );
                     outcomes.extend(all.into_iter().map(|it| (event.clone(), Some(it.0), it.1)));
+                    workspace.recycle(step.node.state);
                 }
-                _ => outcomes.push((event, None, result)),
+                (result, _) => outcomes.push((event, None, result)),
             }
         }
         for (event, then, result) in outcomes {
@@ -352,7 +412,9 @@ impl Automaton {
             if faults == 0 {
                 self.listed(to, Some(&node));
             }
-            self.spare = Some((to, node));
+            if let Some((_, old)) = self.spare.replace((to, node)) {
+                self.workspace.recycle(old.state);
+            }
             self.add_edge(from, to, effect);
         }
         self.source = Some((from, source, highest));
@@ -371,8 +433,11 @@ impl Automaton {
             error.is_mistake = true;
             return (error, 0, 0);
         };
-        findings.executed.lines.extend(step.lines);
-        findings.executed.branches.extend(step.branches);
+        // Most edges execute nothing new, and so need no memory for it.
+        if !has_noted(&self.coverage, &step.lines, &step.branches) {
+            findings.executed.lines.extend(step.lines);
+            findings.executed.branches.extend(step.branches);
+        }
         findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
         if self.is_relaxed {
             step.node.state.skip_empty_waits(self.program());
@@ -395,13 +460,15 @@ impl Automaton {
     /// The edges of an action, if a search has taken it.
     pub(super) fn taken_edges(&self, from: LocationId, action: usize) -> Option<Range<EdgeId>> {
         let result = self.locations[from].results.get(action)?;
-        result.edges.clone().filter(|_| result.findings.is_none())
+        result.edges().filter(|_| result.is_taken)
     }
 
     /// As [`Automaton::edges_of`], and records the action's coverage and cutoffs.
     pub(super) fn take(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
         let edges = self.edges_of(from, action);
-        if let Some(findings) = self.locations[from].results[action].findings.take() {
+        let result = &mut self.locations[from].results[action];
+        result.is_taken = true;
+        if let Some(findings) = result.findings.take() {
             let actions = Rc::clone(self.listed(from, None));
             self.product.cutoffs.merge(findings.cutoffs.bits());
             self.coverage.note(

@@ -4,19 +4,40 @@
 //! often. If nothing is left, the property holds. What is left need not contain such a run.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
+use std::ops::Index;
 
-use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::marks;
 use foldhash::fast::FixedState;
 use petgraph::graph::DiGraph;
 
 use super::automaton::Automaton;
+use super::conditions::Condition;
 use super::edge::{EdgeId, LocationId};
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 
 /// What is known of each reachable location.
-pub(super) type Facts = HashMap<LocationId, Known, FixedState>;
+#[derive(Default)]
+pub(super) struct Facts(Vec<Option<Known>>);
+
+impl Facts {
+    pub(super) fn get(&self, at: LocationId) -> Option<&Known> {
+        self.0.get(at)?.as_ref()
+    }
+
+    pub(super) fn insert(&mut self, at: LocationId, known: Known) {
+        self.0.resize_with(self.0.len().max(at + 1), || None);
+        self.0[at] = Some(known);
+    }
+}
+
+impl Index<LocationId> for Facts {
+    type Output = Known;
+
+    fn index(&self, at: LocationId) -> &Known {
+        self.get(at).expect("the location is reachable")
+    }
+}
 
 pub(super) struct Known {
     /// Its liveness facts, one bit each.
@@ -35,22 +56,21 @@ pub(super) struct Component {
 /// An acceptance condition, applied to the automaton.
 #[derive(Clone, Copy)]
 pub(super) struct Acceptance<'a> {
-    pub(super) condition: &'a AcceptanceCondition,
+    pub(super) condition: &'a Condition,
     pub(super) facts: &'a Facts,
 }
 
 impl Acceptance<'_> {
     fn allows_location(&self, at: LocationId) -> bool {
-        let AcceptanceCondition { with, without, .. } = *self.condition;
         self.facts
-            .get(&at)
-            .is_some_and(|it| it.facts & with == with && it.facts & without == 0)
+            .get(at)
+            .is_some_and(|it| self.condition.allows(it.facts))
     }
 
     fn allows_edge(&self, automaton: &Automaton, edge: EdgeId) -> bool {
         let edge = &automaton.edges[edge];
         edge.faults == 0
-            && edge.marks & self.condition.never == 0
+            && edge.marks & self.condition.rest.never == 0
             && self.allows_location(edge.from)
             && self.allows_location(edge.to)
     }
@@ -65,12 +85,13 @@ impl Acceptance<'_> {
             };
         let required = self
             .condition
+            .rest
             .each
             .iter()
             .map(|it| (*it, 0))
-            .chain(self.condition.fair.iter().copied());
+            .chain(self.condition.rest.fair.iter().copied());
         required.fold(0, |unmet, it| {
-            unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[&at].facts == 0)
+            unmet << 1 | u128::from(it.0 & marks == 0 && it.1 & self.facts[at].facts == 0)
         })
     }
 

@@ -4,6 +4,7 @@
 
 use std::borrow::Cow;
 
+use fencepost_language::program::ThreadId;
 use fencepost_language::program::timing::Nanos;
 
 /// An upper bound: `2c` for `< c`, and `2c + 1` for `≤ c`.
@@ -21,7 +22,7 @@ fn add(a: Bound, b: Bound) -> Bound {
 }
 
 /// The constraints that the future puts on a clock.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Window {
     /// The largest value that it must reach.
     pub(super) min: Nanos,
@@ -29,6 +30,21 @@ pub(super) struct Window {
     pub(super) is_awaited: bool,
     /// The value that it must not exceed.
     pub(super) max: Option<Nanos>,
+    pub(super) kind: Kind,
+}
+
+/// What a search must know of a clock's timer. This saves it from reading the timer itself, which is much larger.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// It includes the deadline of a thread's step, which a busy loop lifts.
+    Step(ThreadId),
+    /// The deadline of a handler.
+    Handler,
+    /// It ends only after its time has been exceeded.
+    Response,
+    /// It ends before all other events of the same instant.
+    HalfOpen,
+    Other,
 }
 
 impl Window {
@@ -38,6 +54,7 @@ impl Window {
             min,
             is_awaited: true,
             max: None,
+            kind: Kind::Other,
         }
     }
 }
@@ -109,12 +126,12 @@ impl Zone {
         }
         if bound < zone.at(i, j) {
             let zone = zone.to_mut();
-            for from in 0..zone.size {
-                let to_j = add(zone.at(from, i), bound);
-                if to_j < zone.at(from, j) {
-                    for to in 0..zone.size {
-                        zone.bounds[from * zone.size + to] =
-                            zone.at(from, to).min(add(to_j, zone.at(j, to)));
+            let from_j = smallvec::SmallVec::<[Bound; 24]>::from_slice(zone.row(j));
+            for row in zone.bounds.chunks_exact_mut(zone.size) {
+                let to_j = add(row[i], bound);
+                if to_j < row[j] {
+                    for (own, onward) in row.iter_mut().zip(&from_j) {
+                        *own = (*own).min(add(to_j, *onward));
                     }
                 }
             }
@@ -177,16 +194,69 @@ impl Zone {
     /// Whether every behaviour from `other` is possible from this zone. This is the LU-simulation test of Herbreteau,
     /// Srivathsan and Walukiewicz, "Better abstractions for timed automata", for clocks within their upper bounds.
     pub(super) fn subsumes(&self, other: &Zone, windows: &[Window]) -> bool {
-        let lowest = other.row(0);
-        (0..self.size).all(|y| {
-            let min = y.checked_sub(1).map_or(0, |it| windows[it].min);
+        self.difference(other, windows).is_none()
+    }
+
+    /// An entry because of which this zone does not subsume `other`.
+    fn difference(&self, other: &Zone, windows: &[Window]) -> Option<(usize, usize)> {
+        let mut rows = (0..self.size).filter(|y| *y == 0 || windows[y - 1].is_awaited);
+        rows.find_map(|y| {
             let mut pairs = self.row(y).iter().zip(other.row(y)).enumerate();
-            y > 0 && !windows[y - 1].is_awaited
-                || pairs.all(|(x, (own, other))| {
-                    own >= other
-                        || x > 0 && windows[x - 1].max.is_none()
-                        || add(*own, -2 * min) >= lowest[x]
-                })
+            let found = pairs
+                .find(|(x, (own, theirs))| own < theirs && self.excludes(other, windows, (y, *x)));
+            found.map(|(x, _)| (y, x))
         })
+    }
+
+    /// Whether an entry in the row of an awaited clock, or in row 0, excludes some behaviour of `other`.
+    #[inline]
+    fn excludes(&self, other: &Zone, windows: &[Window], (y, x): (usize, usize)) -> bool {
+        let min = y.checked_sub(1).map_or(0, |it| windows[it].min);
+        self.at(y, x) < other.at(y, x)
+            && (x == 0 || windows[x - 1].max.is_some())
+            && add(self.at(y, x), -2 * min) < other.at(0, x)
+    }
+}
+
+/// [`Zone::subsumes`] for many pairs of one location. It first tries the entry in which the last pair differed.
+pub(super) fn subsumption(windows: &[Window]) -> impl FnMut(&Zone, &Zone) -> bool {
+    let mut last = (0, 0);
+    move |one, other| {
+        !one.excludes(other, windows, last)
+            && one
+                .difference(other, windows)
+                .inspect(|it| last = *it)
+                .is_none()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_difference_changes_no_result() {
+        let windows = [2, 5].map(|min| Window {
+            max: Some(6),
+            ..Window::until(min)
+        });
+        let zone = |number: Nanos| {
+            let mut zone = Zone::zero(2);
+            zone.delay(&[Some(number % 3)]);
+            zone.reset(1, number / 3 % 3);
+            zone.delay(&[Some(2 + number / 9), Some(6)]);
+            zone
+        };
+        let (zones, mut subsumes) = (Vec::from_iter((0..36).map(zone)), subsumption(&windows));
+        let mut counts = [0; 2];
+        for (one, other) in zones
+            .iter()
+            .flat_map(|one| zones.iter().map(move |it| (one, it)))
+        {
+            let expected = one.subsumes(other, &windows);
+            assert_eq!(subsumes(one, other), expected);
+            counts[usize::from(expected)] += 1;
+        }
+        assert!(counts.iter().all(|it| *it > zones.len()), "{counts:?}");
     }
 }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, HashMap};
 
 use super::automaton::{Automaton, INITIAL};
-use super::dbm::Zone;
+use super::dbm::{Zone, subsumption};
 use super::edge::{EdgeId, LocationId};
 use super::paths::{Link, Paths};
 use super::successor::Abstraction;
@@ -131,14 +131,15 @@ impl<'a> Guided<'a> {
             self.stored.entry(at).or_default(),
             self.abstraction.windows(automaton, at),
         );
+        let mut subsumes = subsumption(&windows);
         if stored
             .iter()
             .rev()
-            .any(|it| (is_greedy || it.1.0 <= cost.0) && it.2.subsumes(&zone, &windows))
+            .any(|it| (is_greedy || it.1.0 <= cost.0) && subsumes(&it.2, &zone))
         {
             return;
         }
-        stored.retain(|it| !((is_greedy || cost <= it.1) && zone.subsumes(&it.2, &windows)));
+        stored.retain(|it| !((is_greedy || cost <= it.1) && subsumes(&zone, &it.2)));
         let node = self.paths.add(link);
         stored.push((node, cost, zone));
         self.waiting.insert((estimate, left.1, node), at);

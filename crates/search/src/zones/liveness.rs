@@ -6,6 +6,7 @@ use fencepost_semantics::property::CheckId;
 
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component, Facts};
+use super::conditions::Condition;
 use super::edge::LocationId;
 use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
@@ -54,9 +55,15 @@ fn attempt(
     facts: &Facts,
     attempts: &[(Loops, Join, usize)],
 ) -> Answer<Counterexample> {
-    let conditions = automaton.product.acceptance();
+    let conditions = match automaton.renames_clients() {
+        true => Condition::symmetric(&automaton.product, property),
+        false => Some(Condition::exact(&automaton.product, property)),
+    };
+    let Some(conditions) = conditions else {
+        return Answer::Undecided;
+    };
     let mut candidates = Vec::new();
-    for condition in conditions.iter().filter(|it| it.property == property) {
+    for condition in &conditions {
         let acceptance = Acceptance { condition, facts };
         candidates.extend(
             acceptance
@@ -86,6 +93,10 @@ fn attempt(
         }
         if candidates.is_empty() {
             return Answer::Impossible;
+        }
+        // The exact conditions cost less than the next attempt.
+        if automaton.renames_clients() {
+            return Answer::Undecided;
         }
         if only_proves {
             // The next attempt would cost more than the lasso that the full automaton probably has.
@@ -141,7 +152,7 @@ fn find_lasso(
     for candidate in candidates {
         for at in &candidate.1.locations {
             by_location.entry(*at).or_default().push(candidate);
-            min = min.min(candidate.0.facts[at].faults);
+            min = min.min(candidate.0.facts[*at].faults);
         }
     }
     let distances = Distances::to(

@@ -23,6 +23,9 @@ use crate::hints::{LongestPause, Loops, PauseRange, Sketch};
 /// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
 const EXCESSES: [Nanos; 3] = [1, 8, 64];
 
+/// The first estimate is too long anyway, so it is narrowed only to this fraction of itself.
+const ROUGHNESS: Nanos = 512;
+
 /// The longest pause of a timed program, if it has one rule for pauses.
 #[must_use]
 pub fn pause_length(program: &Program) -> Option<Nanos> {
@@ -46,6 +49,8 @@ struct Search<'a> {
     /// Its locations in which a pause lasts.
     paused: Vec<LocationId>,
     delivers_first: bool,
+    /// Whether trials collect many suspects breadth first, which a counterexample may need, instead of finding a few soon.
+    is_thorough: bool,
 }
 
 /// Continues `base`, a complete search for violations of safety; `None` if that has reached any. Also returns a
@@ -116,6 +121,7 @@ impl<'a> Search<'a> {
             base: Rc::new(base),
             // Pauses far beyond the edge can add very many locations, so a search like the scout's comes first.
             delivers_first: true,
+            is_thorough: false,
             automaton,
         })
     }
@@ -128,6 +134,7 @@ impl<'a> Search<'a> {
         let sources = self.paused.iter().copied().filter(|it| contains(*it));
         let mut reach = Reach::resumed(self.automaton, &self.base, sources);
         reach.abstraction.delivers_first = self.delivers_first;
+        reach.prefers_few_timers = within.is_none() && !self.is_thorough;
         let (mut suspects, mut steps, mut budget) = (Vec::new(), 0, usize::MAX);
         while steps < budget
             && let Some(at) = reach.pop()
@@ -139,7 +146,7 @@ impl<'a> Search<'a> {
                 budget = budget.min(if within.is_some() {
                     0
                 } else {
-                    steps + steps / 2
+                    steps + steps / if self.is_thorough { 2 } else { 8 }
                 });
             } else {
                 reach.explore(self.automaton, at, &|_, edge| contains(edge.to));
@@ -159,8 +166,8 @@ impl<'a> Search<'a> {
             edges,
             suspects,
         } = trial;
-        let within = Distances::to(self.automaton, edges.into_iter(), &suspects);
-        // The first trial usually comes close to the edge, so later ones descend in growing strides.
+        let mut within = Distances::to(self.automaton, edges.into_iter(), &suspects);
+        // Later trials are often close to the edge, so they descend in growing strides.
         let mut stride = if self.delivers_first {
             Nanos::MAX
         } else {
@@ -168,14 +175,18 @@ impl<'a> Search<'a> {
         };
         loop {
             let next = (safe / resolution + 1) * resolution;
-            if next >= length {
+            if next >= length || self.delivers_first && length - safe < length / ROUGHNESS {
                 return length;
             }
             let target = safe.midpoint(length).max(length - stride);
             let target = next.max(target - target % resolution);
             stride = stride.saturating_mul(8);
             match self.run(target, Some(&within)) {
-                Some(_) => length = target,
+                Some(trial) => {
+                    length = target;
+                    within =
+                        Distances::to(self.automaton, trial.edges.into_iter(), &trial.suspects);
+                }
                 None => safe = target,
             }
         }
@@ -183,6 +194,7 @@ impl<'a> Search<'a> {
 
     fn refute(&mut self, length: Nanos) -> Option<Sketch> {
         // The trials of `shorten` end at their first suspect, which can need more faults than others.
+        self.is_thorough = true;
         let trial = self.run(length, None)?;
         let states = &self.automaton.states;
         let violated = |at: LocationId| states.remainder(at).violated.checks();

@@ -11,8 +11,11 @@ use fencepost_semantics::interpreter::Event;
 use fencepost_semantics::interpreter::timed::Site;
 use smallvec::SmallVec;
 
+use super::acceleration::Looping;
 use super::automaton::Automaton;
+use super::dbm::Kind;
 use super::edge::{EdgeId, LocationId};
+use super::rates::Rates;
 use crate::hints::Loops;
 
 /// The most locations that the search for one loop visits.
@@ -21,28 +24,38 @@ const MAX_VISITED: usize = 48;
 impl Automaton {
     /// Whether a timer is a deadline that the search ignores. Once it is, it stays so.
     pub(super) fn is_lifted(&mut self, at: LocationId, timer: usize, loops: Loops) -> bool {
-        let timer = &self.timers(at)[timer];
-        let thread = match timer.site {
-            // No round of a loop lets time pass at a label that takes none.
-            Site::Step(thread) if timer.most > 0 && loops != Loops::None => thread,
-            Site::Wait(thread) | Site::Message(thread)
-                if timer.slack > 0 && loops != Loops::None =>
-            {
-                thread
+        self.lifts(at, self.windows(at, &Rates::Any)[timer].kind, loops)
+    }
+
+    /// The same, given the timer's kind.
+    #[inline]
+    pub(super) fn lifts(&mut self, at: LocationId, kind: Kind, loops: Loops) -> bool {
+        match kind {
+            Kind::Step(thread) if loops != Loops::None => {
+                self.is_busy(at, thread, self.level(thread, loops))
             }
-            Site::Handler(..) => return self.is_relaxed,
-            _ => return false,
-        };
-        let loops = self.level(thread, loops);
-        let mut known = self.loop_cache(at).iter();
-        if let Some(it) = known.find(|it| (it.0, it.1) == (thread, loops)) {
-            return it.2;
+            Kind::Handler => self.is_relaxed,
+            _ => false,
         }
-        let statement = (
-            self.program().threads[usize::from(thread)].code,
-            self.states.thread(at, thread.into()).pc,
-            loops,
-        );
+    }
+
+    fn is_busy(&mut self, at: LocationId, thread: ThreadId, loops: Loops) -> bool {
+        let known = self
+            .loop_cache(at)
+            .iter()
+            .position(|it| (it.0, it.1) == (thread, loops));
+        let entry = known.unwrap_or_else(|| {
+            let code = self.program().threads[usize::from(thread)].code;
+            let pc = self.states.thread(at, thread.into()).pc;
+            let statement = self.loop_history.number((code, pc, loops));
+            self.loop_cache(at)
+                .push((thread, loops, Looping::Unsearched(statement)));
+            self.loop_cache(at).len() - 1
+        });
+        let statement = match self.loop_cache(at)[entry].2 {
+            Looping::Known(is_busy) => return is_busy,
+            Looping::Unsearched(statement) => statement,
+        };
         if !self.loop_history.is_promising(statement) {
             return false;
         }
@@ -50,7 +63,7 @@ impl Automaton {
         if is_busy {
             self.loop_history.note_loop(statement);
         }
-        self.loop_cache(at).push((thread, loops, is_busy));
+        self.loop_cache(at)[entry].2 = Looping::Known(is_busy);
         is_busy
     }
 

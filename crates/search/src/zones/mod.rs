@@ -9,6 +9,7 @@ mod automaton;
 mod busy_waits;
 mod completion;
 mod components;
+mod conditions;
 mod cycles;
 mod dbm;
 mod edge;

@@ -5,11 +5,11 @@ use std::rc::Rc;
 use fencepost_language::program::Program;
 use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::timing::Nanos;
-use fencepost_semantics::interpreter::timed::{Timer, true_time};
+use fencepost_semantics::interpreter::timed::{Site, Timer, true_time};
 
-use super::dbm::Window;
+use super::dbm::{Kind, Window};
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub(super) enum Rates {
     /// Each timer runs at any rate in its clock's range.
     Any,
@@ -36,6 +36,7 @@ impl Rates {
                 min,
                 is_awaited: min > 0 || timer.site.is_ghost(),
                 max: Some(max),
+                kind: Kind::of(timer),
             }
         };
         timers.iter().map(window).collect()
@@ -62,6 +63,20 @@ impl Rates {
                 timer.bounds(rates).0,
                 true_time(own.1, rates[usize::from(clock)]).1 + timer.slack,
             ),
+        }
+    }
+}
+
+impl Kind {
+    fn of(timer: &Timer) -> Kind {
+        match timer.site {
+            // No round of a loop lets time pass at a label that takes none.
+            Site::Step(thread) if timer.most > 0 => Kind::Step(thread),
+            Site::Wait(thread) | Site::Message(thread) if timer.slack > 0 => Kind::Step(thread),
+            Site::Handler(..) => Kind::Handler,
+            Site::Response(_) => Kind::Response,
+            site if site.is_half_open() => Kind::HalfOpen,
+            _ => Kind::Other,
         }
     }
 }

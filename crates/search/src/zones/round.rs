@@ -1,6 +1,5 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
 
-use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -14,6 +13,7 @@ use fencepost_semantics::trap;
 
 use super::automaton::Automaton;
 use super::components::{Facts, Known};
+use super::conditions::Condition;
 use super::edge::LocationId;
 use super::error::is_error;
 use super::guided::Distances;
@@ -44,8 +44,8 @@ const LARGE: usize = 8_000;
 pub(super) struct Strategy {
     /// What symmetry reduction may rename.
     symmetric: Interchangeable,
-    /// Whether the automaton is reduced, by symmetry and by merging wake-ups with steps.
-    reduces: bool,
+    /// Whether wake-ups are merged with steps.
+    merges_wakeups: bool,
     /// The properties that each relaxation has failed on.
     failures: BTreeMap<Relaxation, CheckSet>,
     /// Whether a round has left out executions with too many messages in flight.
@@ -60,9 +60,15 @@ pub(super) struct Strategy {
 
 impl Strategy {
     pub(super) fn new(pass: &Pass) -> Strategy {
+        let reduces = pass.program.properties.selected.is_none();
+        let mut symmetric = match reduces {
+            true => symmetry::interchangeable(&pass.program),
+            false => Interchangeable::default(),
+        };
+        symmetric.clients.retain(|_| pass.renames_clients);
         Strategy {
-            symmetric: symmetry::interchangeable(&pass.program),
-            reduces: pass.program.properties.selected.is_none(),
+            symmetric,
+            merges_wakeups: reduces,
             fills_links: false,
             needs_one: pass.until == Until::AnyViolated,
             sketch: pass.hints.sketch.clone(),
@@ -73,12 +79,6 @@ impl Strategy {
                 .is_some_and(|it| it.is_from_large_search),
             failures: BTreeMap::new(),
         }
-    }
-
-    /// What symmetry reduction renames in the current round.
-    fn renamed(&self) -> Interchangeable {
-        let symmetric = self.reduces.then(|| self.symmetric.clone());
-        symmetric.unwrap_or_default()
     }
 }
 
@@ -102,8 +102,12 @@ impl<'a> Round<'a> {
         strategy: &'a mut Strategy,
         findings: &'a mut Findings,
     ) -> Self {
-        let mut automaton = Automaton::new(product, &strategy.renamed());
-        automaton.merges_wakeups = strategy.reduces;
+        let mut liveness = product.asked.checks().iter().filter(|it| it.is_liveness());
+        if liveness.any(|it| Condition::symmetric(&product, it).is_none()) {
+            strategy.symmetric.clients.clear();
+        }
+        let mut automaton = Automaton::new(product, &strategy.symmetric);
+        automaton.merges_wakeups = strategy.merges_wakeups;
         Round {
             automaton,
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
@@ -128,12 +132,36 @@ impl<'a> Round<'a> {
         }
         self.is_complete = true;
         if !self.decide()? {
-            self.strategy.reduces = false;
+            self.reduce_less();
             return Ok(());
         }
         self.record_coverage();
         self.findings.complete(CheckSet::EMPTY);
         Ok(())
+    }
+
+    /// Prepares another round, after the reductions have left a property undecided. Progress gives up one at a time.
+    fn reduce_less(&mut self) {
+        let has_liveness = self
+            .automaton
+            .product
+            .asked
+            .checks()
+            .iter()
+            .any(CheckId::is_liveness);
+        let Strategy {
+            symmetric,
+            merges_wakeups,
+            ..
+        } = self.strategy;
+        if !(has_liveness && *merges_wakeups && self.automaton.symmetry.is_some()) {
+            (*symmetric, *merges_wakeups) = (Interchangeable::default(), false);
+        } else if symmetric.services.is_empty() {
+            symmetric.clients.clear();
+        } else {
+            // With several servers, symmetry saves more than merging does.
+            *merges_wakeups = false;
+        }
     }
 
     /// Records what the complete over-approximation has executed.
@@ -143,7 +171,7 @@ impl<'a> Round<'a> {
         } = &self.automaton;
         let subjects = product.monitors().subjects();
         self.findings.coverage = Some(Coverage::of(self.automaton.program(), coverage));
-        self.findings.without_subject = subjects.absent(&self.strategy.renamed().clients);
+        self.findings.without_subject = subjects.absent(&self.strategy.symmetric.clients);
     }
 
     /// The properties of this round that have a counterexample.
@@ -224,7 +252,7 @@ impl<'a> Round<'a> {
                     }
                 }
                 Answer::Undecided if self.automaton.is_reduced() => {
-                    self.strategy.reduces = false;
+                    self.reduce_less();
                     return Break(());
                 }
                 Answer::Undecided | Answer::Impossible => {}
@@ -287,7 +315,7 @@ impl<'a> Round<'a> {
         };
         // With bounded pauses, the automaton with merged wake-ups is the smaller one.
         let unpaced = (is_pace_free && is_settled).then_some(usize::MAX);
-        let renamed = self.strategy.renamed();
+        let renamed = self.strategy.symmetric.clone();
         for (relaxation, budget) in [
             (Relaxation::Untimed, untimed),
             (Relaxation::Unpaced, unpaced),
@@ -369,8 +397,8 @@ impl<'a> Round<'a> {
         Ok(Continue(()))
     }
 
-    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round without
-    /// reductions.
+    /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round with
+    /// fewer reductions.
     fn decide(&mut self) -> Result<bool, Failure> {
         let asked = self.automaton.product.asked.checks();
         for property in Vec::from_iter(self.suspects.keys().copied()) {
@@ -413,15 +441,15 @@ impl<'a> Round<'a> {
 
     /// Records the facts and violations of a location, the first time that it is reached.
     fn examine(&mut self, at: LocationId, faults: u32) {
-        let Entry::Vacant(entry) = self.facts.entry(at) else {
+        if self.facts.get(at).is_some() {
             return;
-        };
+        }
         let product = &self.automaton.product;
         let facts = match product.asked.checks().iter().any(CheckId::is_liveness) {
-            true => product.facts(&self.automaton.state(at)),
+            true => self.automaton.facts(at),
             false => 0,
         };
-        entry.insert(Known { facts, faults });
+        self.facts.insert(at, Known { facts, faults });
         let violated = self.automaton.states.remainder(at).violated.checks();
         for property in violated
             .iter()
@@ -458,7 +486,7 @@ impl<'a> Round<'a> {
                 )
             },
             distances: Distances::to(&self.automaton, self.reach.taken(), suspects),
-            faults: self.facts[&suspects[0]].faults,
+            faults: self.facts[suspects[0]].faults,
         };
         match (
             search(&goal, &mut self.automaton, &mut self.reach),

@@ -5,7 +5,7 @@ use std::mem::take;
 
 use fencepost_semantics::interpreter::timed::Timer;
 use fencepost_semantics::interpreter::{
-    ClientState, Message, ProductState, ServiceState, ThreadState,
+    ClientState, Message, ProductState, ServiceState, State, ThreadState,
 };
 use smallvec::SmallVec;
 
@@ -26,6 +26,32 @@ pub(super) struct States {
     services: Parts<ServiceState>,
     clients: Parts<ClientState>,
     links: Parts<Vec<Message>>,
+}
+
+/// The lists of a state that its remainder lacks.
+struct Lists {
+    timers: Vec<Timer>,
+    threads: Vec<ThreadState>,
+    services: Vec<ServiceState>,
+    clients: Vec<ClientState>,
+    links: Vec<Vec<Message>>,
+}
+
+impl Lists {
+    fn take(state: &mut State) -> Lists {
+        Lists {
+            timers: take(&mut state.timers),
+            threads: take(&mut state.threads),
+            services: take(&mut state.services),
+            clients: take(&mut state.clients),
+            links: take(&mut state.letters),
+        }
+    }
+
+    fn restore(self, state: &mut State) {
+        (state.timers, state.threads, state.services) = (self.timers, self.threads, self.services);
+        (state.clients, state.letters) = (self.clients, self.links);
+    }
 }
 
 /// A table for a list that has the same length in all states.
@@ -85,22 +111,17 @@ impl States {
     /// state resembles the one with the number `similar`.
     pub(super) fn insert(&mut self, node: &mut ProductState, similar: Option<usize>) -> usize {
         let similar = similar.map_or(&[][..], |it| &self.keys[it]);
-        let state = &mut node.state;
-        let (timers, memory) = (take(&mut state.timers), take(&mut node.memory));
-        let (threads, services) = (take(&mut state.threads), take(&mut state.services));
-        let (clients, links) = (take(&mut state.clients), take(&mut state.letters));
+        let (lists, memory) = (Lists::take(&mut node.state), take(&mut node.memory));
         let mut key = Key::new();
         key.push(number(&mut self.remainders, node, similar.first()));
-        key.push(number(&mut self.timers, &timers, None));
+        key.push(number(&mut self.timers, &lists.timers, None));
         key.push(number(&mut self.memories, &memory, similar.get(2)));
-        self.threads.insert(&threads, &mut key, similar);
-        self.services.insert(&services, &mut key, similar);
-        self.clients.insert(&clients, &mut key, similar);
-        self.links.insert(&links, &mut key, similar);
-        let state = &mut node.state;
-        (state.timers, node.memory) = (timers, memory);
-        (state.threads, state.services) = (threads, services);
-        (state.clients, state.letters) = (clients, links);
+        self.threads.insert(&lists.threads, &mut key, similar);
+        self.services.insert(&lists.services, &mut key, similar);
+        self.clients.insert(&lists.clients, &mut key, similar);
+        self.links.insert(&lists.links, &mut key, similar);
+        lists.restore(&mut node.state);
+        node.memory = memory;
         let known = self.keys.get_index_of(&key[..]);
         known.unwrap_or_else(|| self.keys.insert_full(key[..].into()).0)
     }
@@ -120,10 +141,23 @@ impl States {
     /// As [`States::get`], but reuses the parts that another state of the set has in common with it.
     pub(super) fn get_from(&self, other: Option<(usize, ProductState)>, id: usize) -> ProductState {
         let key = &self.keys[id];
-        let Some((other, mut node)) = other.filter(|it| self.keys[it.0][0] == key[0]) else {
+        let Some((other, mut node)) = other else {
             return self.get(id);
         };
-        let (old, state) = (&self.keys[other], &mut node.state);
+        let old = &self.keys[other];
+        if old[0] != key[0] {
+            let ProductState {
+                state,
+                memory: _,
+                violated,
+                is_mistake,
+            } = self.remainder(id);
+            let lists = Lists::take(&mut node.state);
+            node.state.clone_from(state);
+            lists.restore(&mut node.state);
+            (node.violated, node.is_mistake) = (*violated, *is_mistake);
+        }
+        let state = &mut node.state;
         if old[1] != key[1] {
             state.timers.clone_from(&self.timers[key[1] as usize]);
         }

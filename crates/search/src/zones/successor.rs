@@ -4,11 +4,11 @@ use std::borrow::Cow;
 use std::rc::Rc;
 
 use fencepost_semantics::interpreter::Event;
-use fencepost_semantics::interpreter::timed::Site;
+
 use smallvec::SmallVec;
 
 use super::automaton::{Action, Automaton, INITIAL};
-use super::dbm::{Window, Zone};
+use super::dbm::{Kind, Window, Zone};
 use super::edge::{Edge, EdgeId, LocationId};
 use super::rates::Rates;
 use crate::hints::Loops;
@@ -39,11 +39,7 @@ impl Abstraction {
     }
 
     pub(super) fn windows(&self, automaton: &Automaton, at: LocationId) -> Rc<[Window]> {
-        match &self.rates {
-            Rates::Any => Rc::clone(automaton.windows(at)),
-            Rates::Fixed(rates) if rates.is_empty() => Rc::clone(automaton.windows(at)),
-            rates => rates.windows(automaton.program(), automaton.timers(at)),
-        }
+        automaton.windows(at, &self.rates).into_owned()
     }
 
     /// The initial zone. It has `extra` clocks after the timers, which are never reset.
@@ -65,27 +61,27 @@ impl Abstraction {
         guard: Option<usize>,
         zone: &'a Zone,
     ) -> Option<Cow<'a, Zone>> {
-        let (timers, windows) = (automaton.timers(at), self.windows(automaton, at));
+        let windows = automaton.windows(at, &self.rates);
         let mut zone = Cow::Borrowed(zone);
         if let Some(guard) = guard {
-            if let Site::Response(_) = timers[guard].site {
+            if windows[guard].kind == Kind::Response {
                 zone = Zone::above(zone, guard, windows[guard].min)?;
             }
             zone = Zone::at_least(zone, guard, windows[guard].min)?;
-            if timers[guard].site.is_half_open() {
+            if windows[guard].kind == Kind::HalfOpen {
                 return Some(zone);
             }
         }
-        let mut leases = timers
-            .iter()
-            .enumerate()
-            .filter(|it| it.1.site.is_half_open());
-        leases.try_fold(zone, |zone, (clock, timer)| {
+        let mut leases = (0..windows.len()).filter(|it| windows[*it].kind == Kind::HalfOpen);
+        leases.try_fold(zone, |zone, clock| {
+            let timer = || &automaton.timers(at)[clock];
             let end = match &self.rates {
                 // A lease that a whole jump has overtaken expires before anything else happens.
-                Rates::Fixed(rates) => timer.bounds(rates).1,
+                Rates::Fixed(rates) => timer().bounds(rates).1,
                 // An event at a whole nanosecond before the rounded end is before the exact end too.
-                Rates::RelativeTo(own) if timer.clock == Some(*own) => timer.most + timer.back,
+                Rates::RelativeTo(own) if timer().clock == Some(*own) => {
+                    timer().most + timer().back
+                }
                 _ => windows[clock].max?,
             };
             Zone::below(zone, clock, end)
@@ -96,7 +92,7 @@ impl Abstraction {
     pub(super) fn follow(&self, automaton: &mut Automaton, edge: EdgeId, enabled: &Zone) -> Zone {
         let renamed = self.renamed(automaton, edge);
         let edge = &automaton.edges[edge];
-        let extra = automaton.timers(edge.from).len()..enabled.clocks();
+        let extra = automaton.windows(edge.from, &Rates::Any).len()..enabled.clocks();
         let (to, zone) = (
             edge.to,
             enabled.assign(edge.origins().chain(extra.map(Some))),
@@ -127,11 +123,11 @@ impl Abstraction {
         }
         let mut limits = SmallVec::<[_; 16]>::new();
         let windows = self.windows(automaton, at);
-        for (clock, window) in windows.iter().enumerate() {
+        for window in &*windows {
             limits.push(
                 window
                     .max
-                    .filter(|_| !automaton.is_lifted(at, clock, self.loops)),
+                    .filter(|_| !automaton.lifts(at, window.kind, self.loops)),
             );
         }
         zone.delay(&limits);
@@ -174,7 +170,9 @@ impl Abstraction {
             if known.is_some_and(|mut edges| !edges.any(|it| allows(it, &automaton.edges[it]))) {
                 continue;
             }
-            let zone = match guard.is_some_and(|it| automaton.timers(at)[it].site.is_half_open()) {
+            let zone = match guard
+                .is_some_and(|it| automaton.windows(at, &Rates::Any)[it].kind == Kind::HalfOpen)
+            {
                 true => Some(zone),
                 false => before_expiries.as_deref(),
             };

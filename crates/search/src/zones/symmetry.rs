@@ -69,30 +69,54 @@ mod tests {
     use fencepost_semantics::interpreter::cutoff::Cutoffs;
     use fencepost_semantics::interpreter::timed::Symmetry;
     use fencepost_semantics::interpreter::{ObservedStep, Product, ProductState};
-    use fencepost_semantics::property::Property;
+    use fencepost_semantics::property::{CheckId, CheckSet, Property};
     use fencepost_test_support::effort::{sample, scale};
     use fencepost_test_support::rng::{Rng, each_seed, seeds};
     use fencepost_test_support::{catalogue, random_model};
 
     use super::*;
+    use crate::zones::conditions::Condition;
+    use crate::{Limits, Pass, Reference, Task};
 
     /// The age of the awaited timer, the label and the target. `None` stands for a model error.
     type Step = (Option<i64>, Option<(Label, ProductState)>);
 
-    /// The faults, and for liveness the marks and the facts of the target.
-    type Label = (u32, Option<(u32, u64)>);
+    /// The faults, and the result of each test that a condition makes of the marks and of the target's facts.
+    type Label = (u32, Vec<bool>);
 
-    fn steps(product: &Product, node: &ProductState) -> (Vec<Step>, bool) {
+    fn tests(condition: &Condition, marks: u32, facts: u64) -> impl Iterator<Item = bool> {
+        let fair = condition.rest.fair.iter();
+        let fair = fair.map(move |it| it.0 & marks != 0 || it.1 & facts != 0);
+        fair.chain([condition.allows(facts), condition.rest.never & marks != 0])
+    }
+
+    fn asked(model: &fencepost_loader::Model, liveness: bool) -> CheckSet {
+        let all = Property::ALL
+            .into_iter()
+            .filter(|it| it.is_about_loops() == liveness && model.not_asked(*it).is_none());
+        all.map(CheckId::from)
+            .chain(liveness.then_some(CheckId::LeakedLock))
+            .collect()
+    }
+
+    fn steps(
+        product: &Product,
+        conditions: &[Condition],
+        node: &ProductState,
+    ) -> (Vec<Step>, bool) {
         let (events, may_wait) = product.untimed_events(node);
         let steps = events.iter().flat_map(|event| {
             let guard = node.state.awaited_timer(&product.world.program, event);
             let age = guard.map(|it| node.state.timers[it].age);
             let all = product.outcomes(node, &product.highest(node), event, &Cutoffs::default());
-            let has_liveness = product.asked.iter().any(Property::is_about_loops);
             let label = move |it: &ObservedStep| {
+                let facts = product.facts(&it.node);
                 (
                     it.faults,
-                    has_liveness.then(|| (it.marks, product.facts(&it.node))),
+                    conditions
+                        .iter()
+                        .flat_map(|one| tests(one, it.marks, facts))
+                        .collect(),
                 )
             };
             all.into_iter()
@@ -103,19 +127,31 @@ mod tests {
 
     /// Checks on a random walk that renaming commutes with every event. Returns whether there is any symmetry.
     fn commutes(model: &fencepost_loader::Model, seed: u64) -> Result<bool, String> {
-        Ok(commutes_for(model, seed, false)? | commutes_for(model, seed, true)?)
+        Ok(commutes_for(model, seed, false, true)?
+            | commutes_for(model, seed, true, false)?
+            | commutes_for(model, seed, true, true)?)
     }
 
     fn commutes_for(
         model: &fencepost_loader::Model,
         seed: u64,
         liveness: bool,
+        renames_clients: bool,
     ) -> Result<bool, String> {
-        let asked = Property::ALL
-            .into_iter()
-            .filter(|it| it.is_about_loops() == liveness && model.not_asked(*it).is_none());
-        let product = Product::new(&model.program, asked.collect());
-        let Some(symmetry) = Symmetry::new(&product, &interchangeable(&model.program)) else {
+        let product = Product::new(&model.program, asked(model, liveness).into());
+        let each = product
+            .asked
+            .checks()
+            .filter(CheckId::is_liveness)
+            .iter()
+            .map(|it| match renames_clients {
+                true => Condition::symmetric(&product, it),
+                false => Some(Condition::exact(&product, it)),
+            });
+        let conditions = Vec::from_iter(each.flatten().flatten());
+        let mut alike = interchangeable(&model.program);
+        alike.clients.retain(|_| renames_clients);
+        let Some(symmetry) = Symmetry::new(&product, &alike) else {
             return Ok(false);
         };
         let (mut rng, mut node) = (Rng::new(seed), product.initial());
@@ -123,13 +159,13 @@ mod tests {
             (1..)
                 .zip(&mut node.state.timers)
                 .for_each(|(age, it)| it.age = age);
-            let (own, may_wait) = steps(&product, &node);
+            let (own, may_wait) = steps(&product, &conditions, &node);
             for permutation in symmetry.generators().filter(|_| node != product.initial()) {
                 let (mut renamed, mut expected) = (node.clone(), own.clone());
                 symmetry.apply(&permutation, &mut renamed);
                 let targets = expected.iter_mut().filter_map(|it| it.1.as_mut());
                 targets.for_each(|it| symmetry.apply(&permutation, &mut it.1));
-                let (found, waits) = steps(&product, &renamed);
+                let (found, waits) = steps(&product, &conditions, &renamed);
                 let [expected, found]: [HashSet<_>; 2] = [expected, found].map(HashSet::from_iter);
                 if (&expected, may_wait) != (&found, waits) {
                     let difference: Vec<_> = expected.symmetric_difference(&found).collect();
@@ -143,6 +179,45 @@ mod tests {
             };
         }
         Ok(true)
+    }
+
+    #[test]
+    #[ignore = "exhaustive"]
+    fn client_symmetry_changes_no_verdict_on_progress() {
+        let limits = Limits {
+            states: Some(500),
+            ..Limits::default()
+        };
+        let compared = each_seed(seeds(40, 400), |seed| {
+            let text = random_model::timed(seed);
+            let model = ModelFile::parse("random", &text).and_then(|it| it.model(None, &[]));
+            let model = model.expect(&text);
+            let task = Task {
+                asked: asked(&model, true).into(),
+                program: model.program,
+            };
+            let search = |renames_clients| {
+                let pass = Pass {
+                    renames_clients,
+                    ..Pass::new(&task)
+                };
+                let found = crate::driver::run_pass(&Reference, &pass, &limits).ok()?;
+                (found.limit().is_none() && found.undecided.is_empty()).then_some(found.unviolated)
+            };
+            let is_symmetric = !interchangeable(&task.program).clients.is_empty();
+            match is_symmetric
+                .then(|| Some((search(false)?, search(true)?)))
+                .flatten()
+            {
+                Some((exact, reduced)) if exact != reduced => {
+                    Err(format!("{exact:?}, {reduced:?}\n{text}"))
+                }
+                both => Ok(both.is_some()),
+            }
+        });
+        let count = compared.iter().filter(|it| **it).count();
+        println!("{count} of {} programs are compared", compared.len());
+        assert!(40 * count >= compared.len());
     }
 
     #[test]

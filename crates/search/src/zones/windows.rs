@@ -1,5 +1,6 @@
 //! The windows of an automaton's timers in true time, in which pauses can have another length than the program's.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -12,19 +13,26 @@ use super::dbm::Window;
 use super::rates::Rates;
 use super::states::States;
 
+/// The windows are kept for this many choices of rates.
+const MAX_RATES: usize = 8;
+
+type ByList = Vec<Option<Rc<[Window]>>>;
+
 #[derive(Default)]
 pub(super) struct Windows {
     /// For each list of timers, their windows at any rates.
     pub(super) of_list: Vec<Rc<[Window]>>,
     /// The deadline of all pauses, unless that is the program's.
     pub(super) pause_length: Option<Nanos>,
+    /// The windows of some lists at other rates, the latest rates last.
+    at_rates: RefCell<Vec<(Rates, ByList)>>,
 }
 
 impl Windows {
     pub(super) fn new(program: &Program, states: &States, pause_length: Option<Nanos>) -> Windows {
         let mut windows = Windows {
-            of_list: Vec::new(),
             pause_length,
+            ..Windows::default()
         };
         windows.extend(program, states);
         windows
@@ -42,6 +50,33 @@ impl Windows {
             }
             self.of_list.push(windows);
         }
+    }
+
+    /// [`Rates::windows`] of a list of timers, which takes several divisions for each.
+    pub(super) fn at_rates(
+        &self,
+        program: &Program,
+        states: &States,
+        list: usize,
+        rates: &Rates,
+    ) -> Rc<[Window]> {
+        let mut all = self.at_rates.borrow_mut();
+        let at = all
+            .iter()
+            .rposition(|it| it.0 == *rates)
+            .unwrap_or_else(|| {
+                if all.len() == MAX_RATES {
+                    all.remove(0);
+                }
+                all.push((rates.clone(), Vec::new()));
+                all.len() - 1
+            });
+        let known = &mut all[at].1;
+        known.resize(states.timer_lists(), None);
+        let compute = || rates.windows(program, states.listed_timers(list));
+        let windows = known[list].get_or_insert_with(compute);
+        debug_assert_eq!(*windows, compute());
+        Rc::clone(windows)
     }
 
     /// The product whose pauses have this length. `None` if its program has no room for another duration.

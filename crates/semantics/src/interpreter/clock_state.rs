@@ -3,7 +3,7 @@
 use fencepost_language::program::{Bound, Program};
 
 /// The state of all clocks.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ClocksState {
     /// One entry per clock.
     pub all: Vec<ClockState>,

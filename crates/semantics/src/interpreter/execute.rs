@@ -2,8 +2,10 @@
 
 use std::borrow::Cow;
 use std::mem::take;
+use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{DeadVariables, Program};
+use fencepost_language::transform::notifications::NotificationQueue;
 
 use super::cutoff::Cutoffs;
 use super::enabled::pause_rule;
@@ -18,12 +20,19 @@ use crate::cancel;
 /// The result of an event, and its signals with the number of observations before each.
 pub(super) type Executed = (Successor, Vec<(usize, Signal)>);
 
+/// Few events have more outcomes.
+const MAX_SPARES: usize = 8;
+
 /// What a caller that executes many events of one program keeps between them, to save work.
 #[derive(Debug, Default)]
 pub struct Workspace {
     /// A copy of the state in which the next event begins.
     pub copy: Option<State>,
+    /// States whose memory further copies reuse.
+    spares: Vec<State>,
+    observations: Vec<Observation>,
     dead_when_stopped: Vec<DeadVariables>,
+    notice_queues: Vec<OnceLock<Arc<NotificationQueue>>>,
 }
 
 impl Workspace {
@@ -32,8 +41,18 @@ impl Workspace {
     pub fn new(program: &Program) -> Workspace {
         let threads = (0..).take(program.threads.len());
         Workspace {
-            copy: None,
             dead_when_stopped: threads.map(|it| program.forget_when_stopped(it)).collect(),
+            notice_queues: (0..program.clients.len() * program.notices.len())
+                .map(|_| OnceLock::new())
+                .collect(),
+            ..Workspace::default()
+        }
+    }
+
+    /// Takes a state that is no longer needed.
+    pub fn recycle(&mut self, state: State) {
+        if self.spares.len() < MAX_SPARES {
+            self.spares.push(state);
         }
     }
 }
@@ -57,8 +76,15 @@ impl Interpreter {
             if let Some(copy) = workspace.copy.take() {
                 debug_assert_eq!(copy, *state);
                 run.state.0 = Cow::Owned(copy);
+            } else if let Some(mut spare) = workspace.spares.pop() {
+                spare.clone_from(state);
+                debug_assert_eq!(spare, *state);
+                run.state.0 = Cow::Owned(spare);
             }
             run.dead_when_stopped = &workspace.dead_when_stopped;
+            run.notice_queues = &workspace.notice_queues;
+            run.output.observations = take(&mut workspace.observations);
+            run.output.observations.clear();
             run.output.observations.reserve(16);
             let result = run.dispatch(event);
             if let Some(cutoff) = run.output.cutoff {
@@ -74,6 +100,7 @@ impl Interpreter {
                     result.map(|()| run.finish()),
                     &seen,
                 );
+                workspace.observations = seen;
             }
         }
         is_cut

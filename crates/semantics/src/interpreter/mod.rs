@@ -39,6 +39,7 @@ mod partition;
 mod product;
 mod readings;
 mod recording;
+mod reuse;
 mod run;
 mod server_messages;
 pub mod signal;

@@ -5,11 +5,13 @@
 
 use std::borrow::Cow;
 use std::ops::{Deref, DerefMut};
+use std::sync::{Arc, OnceLock};
 
 use fencepost_language::program::{
     ClassId, CodeId, DataId, DeadVariables, LockId, Pc, Program, ThreadId,
 };
 use fencepost_language::syntax::ast::Span;
+use fencepost_language::transform::notifications::NotificationQueue;
 
 use super::chooser::Chooser;
 use super::cutoff::Cutoff;
@@ -88,6 +90,8 @@ pub(super) struct Run<'a> {
     pub(super) keeps_everything: bool,
     /// A cache of [`Program::forget_when_stopped`] for each thread, or empty.
     pub(super) dead_when_stopped: &'a [DeadVariables],
+    /// A cache of [`Program::notice_queue`] for each client and notice, or empty.
+    pub(super) notice_queues: &'a [OnceLock<Arc<NotificationQueue>>],
     /// The state when the event began.
     pub(super) before: &'a State,
     /// The highest counter of each class when the event began.
@@ -180,6 +184,7 @@ impl<'a> Run<'a> {
             chooser: Chooser::default(),
             highest: &[],
             dead_when_stopped: &[],
+            notice_queues: &[],
             output: Output::default(),
             scratch: Scratch::default(),
         }
@@ -187,6 +192,14 @@ impl<'a> Run<'a> {
 
     pub(super) fn program(&self) -> &'a Program {
         self.program
+    }
+
+    pub(super) fn notice_queue(&self, client: u8, notice: u8) -> Arc<NotificationQueue> {
+        let compute = || Arc::new(self.program.notice_queue(client, notice));
+        let at = usize::from(client) * self.program.notices.len() + usize::from(notice);
+        self.notice_queues
+            .get(at)
+            .map_or_else(compute, |it| Arc::clone(it.get_or_init(compute)))
     }
 
     /// Chooses among at most 255 alternatives.
@@ -234,6 +247,9 @@ impl<'a> Run<'a> {
     /// Records that an instruction is about to execute. Fails if the step seems not to end.
     pub(super) fn note_line(&mut self, code: CodeId, pc: Pc) -> Fallible<()> {
         self.scratch.at = Some((code, pc));
+        if self.output.executed.lines.is_empty() {
+            self.output.executed.lines.reserve(32);
+        }
         self.output.executed.lines.push((code, pc));
         if self.output.executed.lines.len() > MAX_INSTRUCTIONS {
             return Err(self.error(format!(

@@ -12,7 +12,7 @@ use fencepost_language::program::{
 use super::clock_state::ClocksState;
 
 /// The global state of a model.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct State {
     /// The services, in the order of the program.
     pub services: Vec<ServiceState>,
@@ -47,7 +47,7 @@ pub struct State {
 }
 
 /// The state of a service.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ServiceState {
     /// The variables of each server.
     pub servers: Vec<Vec<Value>>,
@@ -61,7 +61,7 @@ pub struct ServiceState {
 }
 
 /// The state of a client, excluding its threads.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ClientState {
     /// Its variables.
     pub state: Vec<Value>,
@@ -92,7 +92,7 @@ pub struct TimedBelief {
 }
 
 /// The state of a thread.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct ThreadState {
     /// Whether it runs; otherwise it is stopped.
     pub running: bool,
@@ -200,7 +200,7 @@ pub struct Partition {
 }
 
 /// A run-time value.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Value {
     /// `none`, `nobody`.
     None,

@@ -238,7 +238,7 @@ impl Run<'_> {
             return None;
         }
         let client = self.program().threads[usize::from(id)].client;
-        let queue = self.program().notice_queue(client, notice);
+        let queue = self.notice_queue(client, notice);
         let notices = &mut self.state.clients[usize::from(client)].notices;
         let taken = notices[usize::from(notice)].take();
         for pair in queue.places.windows(2) {

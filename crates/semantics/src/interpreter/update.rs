@@ -362,7 +362,7 @@ impl Run<'_> {
         let node = |client: u8| Machine::Node(self.program().clients[usize::from(client)].node);
         if let Some(client) = client.filter(|client| self.arrives(from, node(*client))) {
             let late = (within > 0).then_some(within);
-            let queue = self.program().notice_queue(client, notice);
+            let queue = self.notice_queue(client, notice);
             let super::ClientState {
                 state,
                 notices: waiting,

@@ -9,7 +9,6 @@ use super::signature::{Signatures, signatures};
 use super::transposition::{Pair, Transposition, places};
 use crate::interpreter::{Product, ProductState};
 use crate::next_state::Owner;
-use crate::property::Property;
 
 /// The clients and servers that a program's code and faults treat alike.
 #[derive(Clone, Debug, Default)]
@@ -42,17 +41,14 @@ struct Class {
 }
 
 impl Symmetry {
-    /// `None` if nothing can be renamed.
+    /// `None` if nothing can be renamed. Liveness marks and facts name clients, so renaming those changes them.
     pub fn new(product: &Product, alike: &Interchangeable) -> Option<Symmetry> {
         let program = &*product.world.program;
         // User properties and the sides of a partition have no renaming.
         if program.properties.selected.is_some() || program.adversary.partitions().is_some() {
             return None;
         }
-        // Liveness conditions name clients, but no server.
-        let names_clients = product.asked.iter().any(Property::is_about_loops);
-        let clients = alike.clients.iter().filter(|_| !names_clients);
-        let clients = clients.map(|it| (Domain::Client, it.clone()));
+        let clients = alike.clients.iter().map(|it| (Domain::Client, it.clone()));
         let servers = alike.services.iter().map(|it| {
             let servers = program.services[usize::from(*it)].servers;
             (Domain::Server(*it), (0..servers).collect())
@@ -81,6 +77,11 @@ impl Symmetry {
             transpositions,
             slots: places(product.monitors().slots()),
         })
+    }
+
+    /// Whether it renames any client.
+    pub fn renames_clients(&self) -> bool {
+        self.classes.iter().any(|it| it.domain == Domain::Client)
     }
 
     /// Permutations from which all others can be composed.

@@ -1,0 +1,43 @@
+//! [`Family`]: acceptance conditions whose union can be checked under client symmetry.
+
+use fencepost_semantics::next_state::AcceptanceCondition;
+use fencepost_semantics::property::CheckId;
+
+/// Loops that differ only in `with` and in the contents of their `fair` entries.
+#[derive(Debug)]
+pub(crate) struct Family<'a>(pub(crate) Vec<&'a AcceptanceCondition>);
+
+impl<'a> Family<'a> {
+    /// Groups conditions into families. Those that allow every state come first, as they take
+    /// longest.
+    pub(crate) fn all(loops: &'a [AcceptanceCondition]) -> Vec<Family<'a>> {
+        let key = |it: &'a AcceptanceCondition| {
+            (it.property, it.without, it.never, &it.each, it.fair.len())
+        };
+        let mut families: Vec<Family<'a>> = Vec::new();
+        for condition in loops {
+            let is_like = |family: &&mut Family<'a>| key(family.0[0]) == key(condition);
+            match families.iter_mut().find(is_like) {
+                Some(family) => family.0.push(condition),
+                None => families.push(Family(vec![condition])),
+            }
+        }
+        families.sort_by_key(|family| family.0[0].needs_facts());
+        families
+    }
+
+    pub(crate) fn property(&self) -> CheckId {
+        self.0[0].property
+    }
+
+    /// The first member, with each `fair` entry widened to the union over all members.
+    pub(crate) fn union(&self) -> AcceptanceCondition {
+        let mut union = self.0[0].clone();
+        for member in &self.0 {
+            for (all, (marks, facts)) in union.fair.iter_mut().zip(&member.fair) {
+                *all = (all.0 | marks, all.1 | facts);
+            }
+        }
+        union
+    }
+}

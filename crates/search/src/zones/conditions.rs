@@ -1,0 +1,57 @@
+//! The acceptance conditions that are checked on an automaton, with and without client symmetry.
+
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::next_state::AcceptanceCondition;
+use fencepost_semantics::property::CheckId;
+
+use crate::family::Family;
+
+/// An acceptance condition, or the union of a [`Family`].
+pub(super) struct Condition {
+    /// Its `with` does not count.
+    pub(super) rest: AcceptanceCondition,
+    /// An allowed location has all facts of one of these masks.
+    withs: Vec<u64>,
+}
+
+impl Condition {
+    /// A run violates the property exactly if it meets one of these.
+    pub(super) fn exact(product: &Product, property: CheckId) -> Vec<Condition> {
+        let own = product
+            .acceptance()
+            .into_iter()
+            .filter(|it| it.property == property);
+        own.map(|rest| Condition {
+            withs: vec![rest.with],
+            rest,
+        })
+        .collect()
+    }
+
+    /// Conditions that tell no clients apart, and of which each violation meets one. `None` if the property has none.
+    pub(super) fn symmetric(product: &Product, property: CheckId) -> Option<Vec<Condition>> {
+        let monitors = product.monitors();
+        // Each thread at any pace has a fairness condition of its own.
+        let has_fairness = product.world.program.kinds.iter().any(|it| it.any_pace);
+        if property.is_user() || monitors.names_clients() || has_fairness {
+            return None;
+        }
+        let [relaxed, exact] = [monitors.relaxed_acceptance(), monitors.acceptance()]
+            .map(|all| Vec::from_iter(all.into_iter().filter(|it| it.property == property)));
+        let members = match relaxed.is_empty() {
+            // A renaming may swap two entries of one condition, which a union does not cover.
+            true => exact.iter().all(|it| it.fair.len() <= 1).then_some(exact)?,
+            false => relaxed,
+        };
+        let union = |family: &Family<'_>| Condition {
+            rest: family.union(),
+            withs: family.0.iter().map(|it| it.with).collect(),
+        };
+        Some(Family::all(&members).iter().map(union).collect())
+    }
+
+    /// Whether a cycle may pass a location with these facts.
+    pub(super) fn allows(&self, facts: u64) -> bool {
+        facts & self.rest.without == 0 && self.withs.iter().any(|it| it & !facts == 0)
+    }
+}
