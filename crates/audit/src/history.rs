@@ -95,6 +95,8 @@ pub struct History {
     pub(crate) has_assumed_unit: bool,
     /// Whether a profile has read it from logs of holds, which leave out the calls.
     pub(crate) logs_only_holds: bool,
+    /// Whether a profile has assigned all lines of such logs to one client.
+    pub(crate) has_one_client: bool,
     /// The step to which its times are rounded, if the user has given it.
     pub(crate) precision: Option<Nanos>,
     pub(crate) default_skew: Option<Nanos>,

@@ -20,11 +20,12 @@ mod versions;
 use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Id, Name};
-use crate::report::Report;
+use crate::property::Property;
+use crate::report::{Report, Verdict};
 use crate::time::Nanos;
 
 use clocks::Timeline;
-use collector::Collector;
+use collector::{Collector, Evidence};
 use lock::Lock;
 use versions::Versions;
 
@@ -77,6 +78,16 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);
         stale_overwrite::find(&lock, &versions, tokens_rise, &mut found);
+    }
+    if history.has_one_client && !history.is_empty() {
+        found.add(Property::BeliefOverlap, Verdict::Possible, 0, || Evidence {
+   message: format!(
+                "All lines count for one client, {}, so no overlap can show. Give a file for each process, or a field that tells them apart with `--map client=NAME`",
+                timeline.client(0)
+            ),
+            events: Vec::new(),
+            skew: None,
+        });
     }
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));

@@ -176,14 +176,14 @@ impl Events {
     ) -> Result<(), BadLine> {
         let has_events = self.has_lines() || is_jepsen;
         (self.has_events, self.is_lossy) = (false, false);
-        let is_imported = self.import.has_lines();
+        let is_recognised = self.import.has_lines() && dialect.profile.is_none();
         self.import.end_file(name, &mut self.history)?;
         let other = std::mem::take(&mut self.other);
         let broken =
             |line| format!("lines that are not valid JSON are skipped, first at {name}:{line}");
         self.history.warnings.extend(other.first_broken.map(broken));
-        // Most lines of a library's log are about other things.
-        let Some(first) = other.first.filter(|_| !is_imported) else {
+        // Most lines of a library's log are about other things, but the rules of a given profile may be too narrow.
+        let Some(first) = other.first.filter(|_| !is_recognised) else {
             return Ok(());
         };
         let words = other.words.titled("; their events").unwrap_or_default();

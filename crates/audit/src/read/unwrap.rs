@@ -14,9 +14,10 @@ use super::syntax::{self, Values};
 use super::{BadLine, logfmt};
 
 /// The fields in which collectors and loggers keep the text of a line.
-pub(super) const MESSAGES: [&str; 9] = [
+pub(super) const MESSAGES: [&str; 10] = [
     "log",
     "message",
+    "short_message",
     "msg",
     "line",
     "content",

@@ -61,7 +61,7 @@ fn client_go_shows_a_paused_leader_but_not_a_killed_one() {
     ];
     for [attempt, acquired, failed] in [[ATTEMPT, ACQUIRED, FAILED], newer] {
         let other = [acquired, failed].map(|it| it.replace("job", "other"));
-        let cases: [(Log<'_>, _); 8] = [
+        let cases: [(Log<'_>, _); 9] = [
             (&[(0, attempt), (1, acquired), (30, failed)], Violated),
             (&[(30, failed), (1, acquired), (0, attempt)], Violated),
             (&[(1, acquired), (15, failed)], NotSeen),
@@ -70,6 +70,10 @@ fn client_go_shows_a_paused_leader_but_not_a_killed_one() {
             (&[(1, acquired), (40, acquired), (50, failed)], NotSeen),
             (&[(1, &other[0]), (30, &other[1])], NotSeen),
             (&[(30, failed)], Possible),
+            (
+                &[(1, acquired), (30, "vault: failed to renew lease: denied")],
+                NotSeen,
+            ),
         ];
         for (log, expected) in cases {
             let history = two_logs(klog, log, &[(2, ATTEMPT), (20, ACQUIRED)]);
@@ -197,7 +201,9 @@ fn a_collector_names_the_clients_of_a_mixed_log() {
             "{layout}"
         );
     }
-    assert!(report(&read(mixed("LINE")).unwrap()).warnings[0].contains("no overlap can show"));
+    let unnamed = read(mixed("LINE")).unwrap();
+    assert_eq!(verdict(&unnamed), Possible);
+    assert!(finding(&unnamed).contains("no overlap can show"));
 }
 
 #[test]
@@ -226,7 +232,7 @@ fn patroni_leads_until_its_demotion() {
         "no action. I am (pg1) the leader with the lock",
         "no action. I am (pg1), the leader with the lock",
     ] {
-        let cases: [(Log<'_>, _); 6] = [
+        let cases: [(Log<'_>, _); 7] = [
             (
                 &[(
                     30,
@@ -239,6 +245,7 @@ fn patroni_leads_until_its_demotion() {
                 true,
             ),
             (&[(30, leads)], true),
+            (&[(30, "updated leader lock during restart")], true),
             (&[(30, "starting as a secondary"), (50, leads)], false),
             (
                 &[
@@ -316,7 +323,7 @@ fn the_audit_log_of_leases_shows_an_early_takeover() {
         json!({
             "verb": "update", "objectRef": {"resource": "leases", "namespace": "ns", "name": "job"},
             "requestReceivedTimestamp": time, "stageTimestamp": time, "responseStatus": {"code": 200},
-            "requestObject": {"spec": {"holderIdentity": holder, "leaseDurationSeconds": 15}},
+            "requestObject": {"spec": {"holderIdentity": holder, "leaseDurationSeconds": 15, "renewTime": time}},
         })
     };
     let release_with = |key: &str, value: Value| {
@@ -324,7 +331,33 @@ fn the_audit_log_of_leases_shows_an_early_takeover() {
         line[key] = value;
         line
     };
+    let patch = |request: Value, response: Value| {
+        let mut line = release_with("requestObject", request);
+        (line["verb"], line["responseObject"]) = ("patch".into(), response);
+        line
+    };
+    let json_patch = json!([{"op": "replace", "path": "/spec/renewTime", "value": "now"}]);
     for (between, takeover, expected) in [
+        (
+            patch(json_patch.clone(), update(4, "a")["requestObject"].take()),
+            18,
+            Violated,
+        ),
+        (
+            patch(json!({"spec": {"renewTime": "now"}}), Value::Null),
+            18,
+            Violated,
+        ),
+        (
+            release_with("requestObject", update(0, "a")["requestObject"].take()),
+            18,
+            NotSeen,
+        ),
+        (
+            release_with("user", json!({"username": "admin"})),
+            5,
+            Violated,
+        ),
         (update(4, ""), 5, NotSeen),
         (
             release_with("requestObject", json!({"spec": {}})),
@@ -342,7 +375,7 @@ fn the_audit_log_of_leases_shows_an_early_takeover() {
             Violated,
         ),
         (release_with("responseStatus", Value::Null), 5, Violated),
-        (release_with("verb", "delete".into()), 5, Violated),
+        (release_with("verb", "delete".into()), 5, NotSeen),
         (update(4, "a"), 18, Violated),
         (update(4, "a"), 20, NotSeen),
     ] {
@@ -365,6 +398,12 @@ fn the_audit_log_of_leases_shows_an_early_takeover() {
             ),
             (3, NotSeen)
         );
+    }
+    let mut bodiless = release_with("requestObject", Value::Null);
+    bodiless["level"] = "Metadata".into();
+    for line in [bodiless, patch(json_patch, Value::Null)] {
+        let error = read(line.to_string()).unwrap_err();
+        assert!(error.message.contains("log Leases at the level"), "{error}");
     }
     let broken = read(format!("{}\n{{\"verb\":NaN}}", update(0, "a"))).unwrap();
     assert!(report(&broken).warnings[0].ends_with("not valid JSON are skipped, first at log:2"));
@@ -394,6 +433,7 @@ ttl = "{seconds}s"
     .unwrap();
     let expected = read("op=acquire result=ok client=é start=5 end=5 ttl=3s").unwrap();
     assert_eq!((history.len(), history.event(0)), (1, expected.event(0)));
+    assert!(report(&history).warnings[0].starts_with("lines about other things: 1"));
     for (right, wrong, message) in [
         ("when", "if", "1: unknown key `if`"),
         ("\"info|warn\"", "200", "1: expected a string"),
@@ -417,5 +457,37 @@ ttl = "{seconds}s"
             .unwrap_err()
             .to_string();
         assert!(error.starts_with(&format!("own.toml:{message}")), "{error}");
+    }
+}
+
+#[test]
+fn a_merged_log_needs_a_client_on_each_event() {
+    let lines = [
+        "Lock owner: a; I am a",
+        "Lock owner: a; I am b",
+        "demoting self",
+    ];
+    let error = read(lines.map(|it| python(0, it)).join("\n"))
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.starts_with("log:3: the line names no client"),
+        "{error}"
+    );
+}
+
+#[test]
+fn a_dated_file_is_from_the_same_process() {
+    for (earlier, expected) in [
+        ("a-2026-03-04.0.log", Violated),
+        ("a-2026-03-04T10-00-10.000.log", Violated),
+        ("a-2.log", Possible),
+    ] {
+        let history = files(&[
+            (earlier, &klog(0, ACQUIRED)),
+            ("b.log", &klog(20, ACQUIRED)),
+            ("a.log", &klog(30, FAILED)),
+        ]);
+        assert_eq!(verdict(&history), expected, "{earlier}");
     }
 }

@@ -79,7 +79,7 @@ fn rule(table: &Value<'_>) -> Parsed<Rule> {
     let Some(entries) = table
         .get_ref()
         .as_table()
-        .filter(|it| it.contains_key("op"))
+        .filter(|it| it.contains_key("op") || it.contains_key("error"))
     else {
         return wrong(table, "a `[[rule]]` needs an `op`, such as \"hold\"");
     };
@@ -87,8 +87,9 @@ fn rule(table: &Value<'_>) -> Parsed<Rule> {
     for (key, value) in entries {
         match &**key.get_ref() {
             "match" => rule.pattern = Some(pattern(value, string(value)?)?),
+            "error" => rule.error = Some(string(value)?.to_owned()),
             "op" => rule.meaning = meaning(value)?,
-            key => add_key(&mut rule, key, value, "match, op")?,
+            key => add_key(&mut rule, key, value, "match, op, error")?,
         }
     }
     for group in rule.pattern.iter().flat_map(Regex::capture_names).flatten() {
@@ -106,7 +107,7 @@ fn rule(table: &Value<'_>) -> Parsed<Rule> {
                 return wrong(
                     table,
                     &format!(
-                        "the rule does not use its group `{group}`; name it after {}",
+                        "the rule does not use its group `{group}`; write `{{{group}}}` in a field, or name it after {}",
                         fields()
                     ),
                 );

@@ -2,11 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
+use std::sync::LazyLock;
+
+use regex::Regex;
 
 use super::Meaning;
 use super::import::{Log, Mark};
 use crate::event::{Op, Outcome};
-use crate::history::{Begins, History};
+use crate::history::{Begins, History, Name};
 
 /// A line without a client or a lock gets the last that its log has named, or else the first. A log that names no client
 /// is called after its file, or after its source if files mix several.
@@ -42,26 +45,42 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log]) {
         }
     }
     clients.extend(latest.iter().map(|it| it.0));
-    if let [only] = Vec::from_iter(clients)[..] {
-        history.warnings.push(format!(
-            "all lines count for one client, `{}`, so no overlap can show; give a file for each process, or name its field with `--map client=NAME`",
-            history.text(only)
-        ));
+    history.has_one_client = clients.len() == 1;
+    if !is_mixed && !marks.iter().any(|it| it.has_client) {
+        history
+            .assumptions
+            .push("each file is from one process".to_owned());
     }
 }
 
-/// `a.log` and its rotated files, such as `a.log.1.gz`, are from the process `a`.
+/// The first line that needs a client and names none, in a log that names several.
+pub(super) fn ambiguous_line<'a>(history: &History, marks: &'a [Mark]) -> Option<&'a Mark> {
+    let mut clients: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
+    for mark in marks.iter().filter(|it| it.has_client) {
+        clients
+            .entry(mark.log)
+            .or_default()
+            .insert(history.records[mark.record].client);
+    }
+    marks
+        .iter()
+        .find(|it| !it.has_client && clients.get(&it.log).is_some_and(|it| it.len() > 1))
+}
+
+/// `a.log` and its rotated files, such as `a.log.1.gz` and `a-2026-03-04.0.log`, are from the process `a`.
 fn process_of(file: &str, has_one_directory: bool) -> &str {
+    static ROTATED: LazyLock<Regex> = LazyLock::new(|| {
+        let pattern =
+            r"^(.+?)(?:[-._]\d{4}-\d\d-\d\d(?:T[-\d]+)?(?:\.\d+)?)?\.log(?:\.INFO)?[-._\d]*$";
+        Regex::new(pattern).expect("a valid pattern")
+    });
     let name = Path::new(file).file_name().and_then(|it| it.to_str());
     let file = name
         .filter(|_| has_one_directory)
         .unwrap_or(file)
         .trim_end_matches(".gz");
-    let current = file.trim_end_matches(|it: char| it.is_ascii_digit() || ".-_".contains(it));
-    current
-        .strip_suffix(".log")
-        .filter(|it| !it.is_empty())
-        .unwrap_or(file)
+    let stem = ROTATED.captures(file).and_then(|it| it.get(1));
+    stem.map_or(file, |it| it.as_str())
 }
 
 #[derive(Clone, Copy)]
@@ -109,23 +128,46 @@ pub(super) fn follow_holds(history: &mut History, marks: &mut [Mark]) {
     }
 }
 
-/// In a server's log, an acquisition by the holder is a renewal, and a release without a client is the holder's. The
-/// marks must be sorted by time.
+/// The last successful acquisition or renewal of a lock.
+#[derive(Clone, Copy)]
+struct Grant {
+    client: Name,
+    account: Option<Name>,
+    version: Option<Name>,
+}
+
+/// In a server's log, an acquisition by the holder is a renewal, unless it repeats the last version. A line without a client
+/// is the holder's, unless another account has sent it. The marks must be sorted by time.
 pub(super) fn follow_grants(history: &mut History, marks: &mut [Mark]) {
-    let mut holders = BTreeMap::new();
+    let mut grants = BTreeMap::new();
     for mark in marks {
         let record = &mut history.records[mark.record];
-        let holder = holders.entry(record.lock).or_insert(None);
-        if !mark.has_client {
-            match *holder {
-                Some(holder) => record.client = holder,
-                None => mark.meaning = Meaning::Skip,
-            }
+        let last: &mut Option<Grant> = grants.entry(record.lock).or_default();
+        let account = record.owner.take();
+        let version = record.version.take_if(|_| record.op == Op::Acquire);
+        let own = last.filter(|it| match mark.has_client {
+            true => it.client == record.client,
+            false => it.account == account,
+        });
+        let is_repeated = record.op == Op::Acquire
+            && version.is_some()
+            && own.is_some_and(|it| it.version == version);
+        if is_repeated || own.is_none() && !mark.has_client {
+            mark.meaning = Meaning::Skip;
+            continue;
         }
+        let client = own.map_or(record.client, |it| it.client);
+        record.client = client;
         match (record.op, record.result) {
-            (Op::Acquire, Outcome::Ok) if *holder == Some(record.client) => record.op = Op::Renew,
-            (Op::Acquire, Outcome::Ok) => *holder = Some(record.client),
-            (Op::Release, Outcome::Ok | Outcome::Unknown) => *holder = None,
+            (Op::Acquire, Outcome::Ok) => {
+                record.op = own.map_or(Op::Acquire, |_| Op::Renew);
+                *last = Some(Grant {
+                    client,
+                    account,
+                    version,
+                });
+            }
+            (Op::Release, Outcome::Ok | Outcome::Unknown) => *last = None,
             _ => {}
         }
     }

@@ -102,6 +102,9 @@ impl Import {
         history: &mut History,
         dialect: &Dialect,
     ) -> Result<(), String> {
+        if let Some(error) = &found.rule.error {
+            return Err(error.clone());
+        }
         let source = found
             .line
             .source(found.prefix)
@@ -122,9 +125,9 @@ impl Import {
             Meaning::Event(op) => op,
             _ => Op::Hold,
         };
-        if profile.0.is_server && !has_client && op != Op::Release {
+        if profile.0.is_server && !has_client && !matches!(op, Op::Release | Op::Renew) {
             return Err(
-                "the line names no `client`; in a server's log, only a release can leave it out"
+                "the line names no `client`; in a server's log, only a renewal or a release can leave it out"
                     .to_owned(),
             );
         }
@@ -232,7 +235,12 @@ impl Import {
                 .zip(first_record..)
                 .for_each(|(mark, record)| mark.record = record);
         }
-        file.error.map_or(Ok(()), Err)
+        let is_server = self.profile.as_ref().is_some_and(|it| it.0.is_server);
+        let ambiguous = holders::ambiguous_line(history, marks).filter(|_| !is_server).map(|it| {
+ let message = "the line names no client, and its log has several; give a file for each process";
+ (history.place(it.record).line, message.to_owned())
+});
+        file.error.or(ambiguous).map_or(Ok(()), Err)
     }
 
     pub(in crate::read) fn finish(mut self, history: &mut History, dialect: &Dialect) {

@@ -47,6 +47,8 @@ struct Rule {
     pattern: Option<Regex>,
     conditions: Vec<(String, Regex)>,
     meaning: Meaning,
+    /// Why the line cannot be read, although it matters.
+    error: Option<String>,
     /// Each with an index into `NAMES`. A field's first template that has all its values counts.
     templates: Vec<(usize, Template)>,
 }
