@@ -60,7 +60,7 @@ impl New {
             None if self.server => (
                 SERVER_TEMPLATE.to_owned(),
                 format!(
-                    "Edit its commands, and then test a worker:  fencepost test --server {shown} -- python3 worker.py\n"
+                    "Edit its commands, and then test a worker:  fencepost test --server {shown} --workers 3 -- python3 worker.py\n"
                 ),
             ),
             None => (

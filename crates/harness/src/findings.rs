@@ -162,6 +162,13 @@ impl Traits {
     }
 }
 
+/// Why a run has ended before its horizon.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum EarlyEnd {
+    StepLimit,
+    BusyWait,
+}
+
 /// The whole run of `--schedule`.
 #[derive(Clone, Debug)]
 pub(crate) struct SingleRun {
@@ -187,10 +194,8 @@ pub(crate) struct Findings {
     pub(crate) over_budget: usize,
     /// Schedules that did not repeat the steps before their last fault.
     pub(crate) diverged: Vec<Schedule>,
-    /// Schedules that ended before their horizon, at the limit of steps or in a busy wait.
-    pub(crate) cut_short: Vec<Schedule>,
-    /// Those with a busy wait. Each takes seconds, so their kinds of fault are not tried again.
-    pub(crate) busy_waits: Vec<Schedule>,
+    /// Schedules that ended before their horizon.
+    pub(crate) cut_short: Vec<(EarlyEnd, Schedule)>,
     /// The schedules in which a worker never held and gave up without a fault of its own, each with that worker.
     pub(crate) gave_up: Vec<(usize, Schedule)>,
     /// The kinds of server with traffic that was not decoded, each with the first such schedule.

@@ -400,6 +400,7 @@ impl fmt::Display for Fault {
 pub(crate) struct Rest(u8);
 
 const REST: &str = "rest-";
+const START: &str = "start-";
 
 impl Rest {
     /// They fall between the usual periods of renewal, and after the end of a lease.
@@ -435,6 +436,8 @@ impl fmt::Display for Rest {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Schedule {
     pub(crate) workload: Workload,
+    /// When the workers start.
+    pub(crate) start: Millis,
     pub(crate) rest: Option<Rest>,
     pub(crate) faults: Vec<Fault>,
 }
@@ -455,6 +458,7 @@ impl Schedule {
     pub(crate) fn without_faults(workload: Workload) -> Schedule {
         Schedule {
             workload,
+            start: 0,
             rest: None,
             faults: Vec::new(),
         }
@@ -469,6 +473,19 @@ impl Schedule {
             rest: Some(rest),
             ..Schedule::without_faults(workload.clone())
         })
+    }
+
+    /// The schedules without faults that start later. A server that counts whole seconds then ends a lease earlier.
+    pub(crate) fn with_later_starts(workload: &Workload) -> [Schedule; 3] {
+        [300, 600, 900].map(|start| Schedule {
+            start,
+            ..Schedule::without_faults(workload.clone())
+        })
+    }
+
+    /// Whether the search adds faults to it.
+    pub(crate) fn has_default_times(&self) -> bool {
+        self.start == 0 && self.rest.is_none()
     }
 
     /// How long a worker sleeps between its rounds.
@@ -512,7 +529,7 @@ impl Schedule {
             faults.len(),
             self.workload.0.len(),
             self.workload.clone(),
-            self.rest,
+            (self.start, self.rest),
             faults,
         )
     }
@@ -531,6 +548,15 @@ impl FromStr for Schedule {
         let workload = workload.map_err(|error| {
             format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause")
         })?;
+        let start = parts
+            .next_if(|it| it.starts_with(START))
+            .map_or(Ok(0), |text| {
+                (1..1000)
+                    .find(|it| text == format!("{START}{it}ms"))
+                    .ok_or_else(|| {
+                        format!("`{text}` is not a start; write {START}1ms to {START}999ms")
+                    })
+            })?;
         let rest = parts
             .next_if(|it| it.starts_with(REST))
             .map(str::parse)
@@ -548,6 +574,7 @@ impl FromStr for Schedule {
         }
         Ok(Schedule {
             workload,
+            start,
             rest,
             faults,
         })
@@ -557,6 +584,9 @@ impl FromStr for Schedule {
 impl fmt::Display for Schedule {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}", self.workload)?;
+        if self.start > 0 {
+            write!(out, "/{START}{}ms", self.start)?;
+        }
         self.rest.map_or(Ok(()), |it| write!(out, "/{it}"))?;
         self.faults.iter().try_for_each(|it| write!(out, "/{it}"))
     }
@@ -572,7 +602,7 @@ mod tests {
             "short,short",
             "short,short/B:0:clock-ahead/A:2:yield",
             "endless,short/B:12:isolate",
-            "long,short/rest-0.4/A:1:cancel",
+            "long,short/start-300ms/rest-0.4/A:1:cancel",
             "short,short/A:3:pause-until-store-2",
             "long,short,short/A:3:pause-reply-until-hold/C:1:crash",
         ] {
@@ -586,6 +616,7 @@ mod tests {
             ("A:3:pause", "starts with its workload"),
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),
+            ("short,short/start-2s", "start-1ms to start-999ms"),
             ("short,short/rest-9", "from rest-0.0 to rest-2.5"),
             ("short,short/C:1:pause", "has no worker C"),
             ("short,short/A:1:pause-until-store-0", "not an event"),

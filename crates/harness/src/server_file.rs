@@ -58,7 +58,7 @@ pub(crate) struct ServerFile {
     pub(crate) setup: Option<String>,
     pub(crate) reset: Option<String>,
     pub(crate) protocol: Protocol,
-    ignored_requests: Vec<String>,
+    pub(crate) ignored_requests: Vec<String>,
     /// `None` leaves it to the calibration.
     pub(crate) ends_with_connection: Option<bool>,
     pub(crate) saves_data: SavesData,
@@ -134,8 +134,8 @@ impl ServerFile {
             "reset" => self.reset = Some(string(value)?),
             "protocol" => self.protocol = choice(value)?,
             "ignored-requests" => {
-                self.ignored_requests =
-                    strings(value).ok_or(r#"must be a list of strings, as in ["PING"]"#)?;
+                self.ignored_requests = strings(value)
+                    .ok_or(r#"must be a list of strings that are not empty, as in ["PING"]"#)?;
             }
             "ends-with-connection" => self.ends_with_connection = Some(flag()?),
             "saves-data" => self.saves_data = choice(value)?,

@@ -33,7 +33,7 @@ impl ServerKind {
                 return ServerKind::from_str(text, false).map_err(|_| {
                     let names: Vec<_> = names().map(|it| it.get_name().to_owned()).collect();
                     format!(
-                        "use one of {}, or a file such as `fencepost new NAME --server` writes",
+                        "use one of {}, or the path of a file, such as the NAME.toml that `fencepost new NAME --server` writes",
                         names.join(", ")
                     )
                 });

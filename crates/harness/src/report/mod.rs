@@ -17,7 +17,7 @@ use std::collections::BTreeSet;
 use self::rules::Rules;
 use self::wording::{count, joined};
 use crate::expectations::{Expectations, Expected};
-use crate::findings::{Example, Findings};
+use crate::findings::{EarlyEnd, Example, Findings};
 use crate::options::Options;
 use crate::property::Property;
 use crate::schedule::name_of;
@@ -239,11 +239,11 @@ impl Report {
             });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
-        let cut_short = findings.cut_short.first();
-        unconfirmed
-            .or(cut_short.map(|it| match findings.busy_waits.contains(it) {
-true => format!("a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"),
-false => format!("{it} reached the limit of steps before its horizon"), }))
+        let cut_short = findings.cut_short.first().map(|(why, it)| match why {
+ EarlyEnd::BusyWait => format!("a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"),
+ EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
+});
+        unconfirmed.or(cut_short)
     }
 
     fn verdict(&self, property: Property) -> Verdict {

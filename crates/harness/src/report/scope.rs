@@ -100,7 +100,12 @@ impl Report {
         let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
             "Warning: the last findings before the stop were not run a second time.".to_owned()
         });
-        [diverged, drops_late, exits, old_file, stopped]
+        let (options, needed) = (&self.options, self.options.permits() + 2);
+        let lacks_worker = options.server.file().is_some()
+            && options.schedule.is_none()
+            && options.most_workers() < needed;
+        let releases = lacks_worker.then(|| format!("Warning: without a key, a release of another's lock shows only with --workers {needed}."));
+        [diverged, releases, drops_late, exits, old_file, stopped]
             .into_iter()
             .flatten()
             .chain(undecoded)
@@ -162,8 +167,18 @@ impl Report {
             }
             false => "",
         };
+        let ignored = match options.server.file().map(|it| &it.ignored_requests[..]) {
+            None | Some([]) => String::new(),
+            Some(texts) => format!(
+                " Requests with {} got no faults.",
+                joined(
+                    texts.iter().map(|it| format!("`{}`", it.escape_debug())),
+                    " or "
+                )
+            ),
+        };
         format!(
-            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}"
+            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}{ignored}"
         )
     }
 

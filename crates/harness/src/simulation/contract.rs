@@ -6,6 +6,7 @@ use super::lane::Lane;
 use super::node::STORE;
 use super::record::Record;
 use super::worker::ending;
+use crate::findings::Action;
 use crate::schedule::worker_name;
 
 pub(super) const FLUSH: &str = "flush standard output after each line";
@@ -30,6 +31,13 @@ pub(super) fn breach(lane: &Lane<'_>, record: &Record, worker: usize) -> Option<
         format!("`{missing}` must be alone on a line of standard output, not of standard error")
     } else if is_mentioned {
         format!("`{missing}` must be alone on a line of standard output, without a prefix")
+    } else if record
+        .steps
+        .iter()
+        .rfind(|it| it.server.is_some())
+        .is_some_and(|it| it.action == Action::Request)
+    {
+        "Its last request got no answer, so check that the server works".to_owned()
     } else if conduct.exit.is_none() {
         format!("If its output is buffered, {FLUSH}")
     } else {

@@ -7,7 +7,7 @@ use std::process::ExitStatus;
 use fencepost_audit::{Event, Nanos, Op};
 
 use super::node::STORE;
-use crate::findings::{Action, Step};
+use crate::findings::{Action, EarlyEnd, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
 
@@ -226,9 +226,7 @@ pub(super) struct Record {
     pub(super) triggers: BTreeSet<Trigger>,
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(super) undecoded: BTreeSet<&'static str>,
-    pub(super) is_cut_short: bool,
-    /// Whether the reason for that is a busy wait after a fault.
-    pub(super) has_busy_wait: bool,
+    pub(super) early_end: Option<EarlyEnd>,
     hasher: DefaultHasher,
 }
 

@@ -16,7 +16,7 @@ use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
-use crate::findings::{Class, Example, Findings, SingleRun, Violation};
+use crate::findings::{Class, EarlyEnd, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
 use crate::report::rules::Rules;
 use crate::schedule::{Fault, Kind, Schedule, Trigger, worker_name};
@@ -111,10 +111,7 @@ impl Search<'_, '_> {
             .extend(outcome.has_diverged().then(|| schedule.clone()));
         findings
             .cut_short
-            .extend(record.is_cut_short.then(|| schedule.clone()));
-        findings
-            .busy_waits
-            .extend(record.has_busy_wait.then(|| schedule.clone()));
+            .extend(record.early_end.map(|why| (why, schedule.clone())));
         findings
             .applied_kinds
             .extend(record.applied.iter().map(|it| it.fault.kind));
@@ -173,11 +170,16 @@ impl Search<'_, '_> {
             .iter()
             .filter(|_| varies_rest)
             .flat_map(Schedule::with_varied_rests);
+        let starts = workloads
+            .iter()
+            .filter(|_| self.options.server.file().is_some())
+            .flat_map(Schedule::with_later_starts);
         let roots = workloads
             .iter()
             .cloned()
             .map(Schedule::without_faults)
-            .chain(rests);
+            .chain(rests)
+            .chain(starts);
         let mut pairs = self.try_with_variations(roots.map(Trial::of).collect(), usize::MAX)?;
         pairs.sort_by_cached_key(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.options.budget())
@@ -191,8 +193,11 @@ impl Search<'_, '_> {
         while budget.min(queue.len()) > 0 {
             self.pool.progress.planned = self.pool.progress.done + queue.len().min(budget);
             let mut batch = queue.take(budget.min(BATCH));
-            for busy in &self.findings.busy_waits {
-                batch.retain(|it| it.schedule.kinds() != busy.kinds());
+            // Each busy wait takes seconds, so its kinds of fault are not tried again.
+            for (why, earlier) in &self.findings.cut_short {
+                batch.retain(|it| {
+                    *why != EarlyEnd::BusyWait || it.schedule.kinds() != earlier.kinds()
+                });
             }
             budget -= batch.len();
             let outcomes = self.try_all(batch)?;
@@ -249,7 +254,7 @@ impl Search<'_, '_> {
     fn further_faults(&self, outcome: &Outcome) -> Vec<(FaultPoint, Kind)> {
         let schedule = &outcome.trial.schedule;
         let starts = (0..schedule.workload.0.len())
-            .filter(|_| schedule.faults.is_empty() && schedule.rest.is_none())
+            .filter(|_| schedule.faults.is_empty() && schedule.has_default_times())
             .map(FaultPoint::start);
         let points = starts.chain(outcome.record.points.iter().copied());
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));

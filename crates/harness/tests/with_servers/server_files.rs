@@ -1,4 +1,4 @@
-//! Servers that a file describes: the shipped files, one for NATS, and files with mistakes.
+//! Servers that a file describes: the shipped files, those for NATS and memcached, and files with mistakes.
 
 use fencepost_harness::{Report, Result, SERVER_TEMPLATE, Status};
 
@@ -7,7 +7,7 @@ use crate::common::{findings, json, run, supported, verdict, worker};
 fn test(server: &str, options: &str, defect: &str) -> Report {
     let argument = match server {
         "consul" => "consul --lease 10s".to_owned(),
-        "nats" => worker("server_files/nats.toml"),
+        "nats" | "memcached" => worker(&format!("server_files/{server}.toml")),
         _ => server.to_owned(),
     };
     supported(
@@ -184,6 +184,10 @@ fn a_failing_server_file_is_explained_and_leaves_nothing() {
             redis("reset = 'echo oh; false'"),
             "output of `reset`:\n  | oh",
         ),
+        (
+            REDIS.replace("yes'", "yes & sleep 9; kill -9 $!; sleep 999'"),
+            "the server no longer listens",
+        ),
         (redis("setup = 'sleep 100'"), "`setup` did not end"),
         (redis("reset = 'true'"), "`reset` leaves the lock held"),
     ] {
@@ -207,4 +211,34 @@ fn a_failing_server_file_is_explained_and_leaves_nothing() {
             );
         }
     }
+}
+
+#[test]
+#[ignore = "needs redis-server"]
+fn ignored_requests_are_reported_and_must_not_hide_the_acquisition() {
+    let file = |texts: &str| format!("{REDIS}ignored-requests = [{texts}]");
+    let report = with_file(&file("'PING'"), "short,short").unwrap();
+    assert!(report.text().contains("`PING`"), "{}", report.text());
+    let any = String::from_iter(('!'..='~').map(|it| format!("{:?},", it.to_string())));
+    let error = with_file(&file(&any), "short,short")
+        .unwrap_err()
+        .to_string();
+    assert!(error.contains("must match only handshakes"), "{error}");
+}
+
+#[test]
+#[ignore = "needs memcached"]
+fn a_later_start_shows_a_lease_in_whole_seconds() {
+    let options = "--workload long --faults 0 --yields 0";
+    let report = test("memcached", options, "exact-ttl");
+    assert_eq!(report.status(), Status::Failed, "{}", report.text());
+    assert!(
+        report.text().contains("long,short/start-"),
+        "{}",
+        report.text()
+    );
+    assert_eq!(
+        test("memcached", options, "correct").status(),
+        Status::Passed
+    );
 }

@@ -110,7 +110,7 @@ pub(super) struct Judge<'a> {
 impl Judge<'_> {
     pub(super) fn violations(&self) -> Result<Vec<Violation>> {
         let mut found = self.safety_violations()?;
-        if !self.record.is_cut_short {
+        if self.record.early_end.is_none() {
             found.extend(self.progress_violations());
         }
         found.retain(|it| self.traits.obstacle(it.property).is_none());

@@ -124,7 +124,8 @@ impl Run<'_, '_> {
             return Ok(());
         };
         // Otherwise the harness's own question could overtake a request on a connection that is not yet accepted.
-        if connection.connect(server.port)? {
+        let is_new = connection.connect(server.port);
+        if is_new.map_err(|why| server.error(&format!("the server no longer listens: {why}")))? {
             server.settle()?;
         }
         let watched = self

@@ -186,7 +186,7 @@ impl Run<'_, '_> {
         if !is_after_faults
             || record.workers[worker].exit.is_some()
             || is_last_use
-            || self.schedule.rest.is_some()
+            || !self.schedule.has_default_times()
         {
             return;
         }

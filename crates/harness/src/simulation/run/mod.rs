@@ -22,6 +22,7 @@ use super::proxy::Connection;
 use super::record::Record;
 use super::worker::Worker;
 use crate::error::Result;
+use crate::findings::EarlyEnd;
 use crate::schedule::{MOST_WORKERS, Millis, Schedule};
 
 const MOST_STEPS: usize = 100_000;
@@ -117,12 +118,13 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         record: Record::default(),
         lane,
     };
+    run.wait_for_start()?;
     run.inject_at_start()?;
     run.start_workers()?;
     match run.take_steps() {
         // One fault must not keep a search from trying the others.
         Err(_) if run.is_busy_after_fault() && run.lane.options.schedule.is_none() => {
-            (run.record.is_cut_short, run.record.has_busy_wait) = (true, true);
+            run.record.early_end = Some(EarlyEnd::BusyWait);
             run.end_holds();
         }
         result => {
@@ -165,8 +167,8 @@ impl Run<'_, '_> {
             if self.faults.expire(&mut self.record) {
                 self.update_refusals()?;
             }
-            self.record.is_cut_short = steps == MOST_STEPS;
-            if self.record.is_cut_short
+            self.record.early_end = (steps == MOST_STEPS).then_some(EarlyEnd::StepLimit);
+            if self.record.early_end.is_some()
                 || !(self.deliver()?
                     || self.expire_timer()?
                     || self.deliver_overtaken()?

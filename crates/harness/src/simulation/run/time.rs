@@ -18,6 +18,21 @@ impl Run<'_, '_> {
             .filter(|it| !self.faults.is_paused(*it))
     }
 
+    /// Lets the servers run alone until the workers start.
+    pub(super) fn wait_for_start(&mut self) -> Result<()> {
+        while self.record.now < self.schedule.start {
+            let timers = self.lane.nodes.iter().filter_map(Node::next_timer);
+            self.record.now = timers
+                .fold(self.schedule.start, Millis::min)
+                .max(self.record.now + 1);
+            self.lane.set_time(self.record.now)?;
+            for node in self.lane.nodes.hosts() {
+                self.lane.nodes[node].expire_due_timers()?;
+            }
+        }
+        Ok(())
+    }
+
     /// Ends one wait that is due. Returns false if there is none.
     pub(super) fn expire_timer(&mut self) -> Result<bool> {
         for node in self.lane.nodes.hosts() {
