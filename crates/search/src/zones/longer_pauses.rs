@@ -17,7 +17,6 @@ use super::error::is_error;
 use super::guided::Distances;
 use super::reach::Reach;
 use super::safety;
-use super::windows::Windows;
 use crate::hints::{LongestPause, Loops, PauseRange, Sketch};
 
 /// A counterexample is sought this many resolutions beyond the edge, because the first suspects can be spurious.
@@ -128,8 +127,7 @@ impl<'a> Search<'a> {
 
     /// Searches the locations that have a distance, or all of them. `None` if it reaches a fixed point without a suspect.
     fn run(&mut self, length: Nanos, within: Option<&Distances>) -> Option<Trial> {
-        let automaton = &mut *self.automaton;
-        automaton.windows = Windows::new(automaton.program(), &automaton.states, Some(length));
+        self.automaton.windows.set_pause_length(length);
         let contains = |at| within.is_none_or(|it| it.is_finite(at));
         let sources = self.paused.iter().copied().filter(|it| contains(*it));
         let mut reach = Reach::resumed(self.automaton, &self.base, sources);

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::rc::Rc;
 
 use fencepost_semantics::interpreter::Event;
-
 use smallvec::SmallVec;
 
 use super::automaton::{Action, Automaton, INITIAL};

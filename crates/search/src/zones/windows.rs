@@ -24,18 +24,19 @@ pub(super) struct Windows {
     pub(super) of_list: Vec<Rc<[Window]>>,
     /// The deadline of all pauses, unless that is the program's.
     pub(super) pause_length: Option<Nanos>,
+    /// The list and the position of each pause.
+    pauses: Vec<(usize, usize)>,
     /// The windows of some lists at other rates, the latest rates last.
     at_rates: RefCell<Vec<(Rates, ByList)>>,
 }
 
 impl Windows {
-    pub(super) fn new(program: &Program, states: &States, pause_length: Option<Nanos>) -> Windows {
-        let mut windows = Windows {
-            pause_length,
-            ..Windows::default()
-        };
-        windows.extend(program, states);
-        windows
+    /// Gives all pauses this deadline.
+    pub(super) fn set_pause_length(&mut self, length: Nanos) {
+        self.pause_length = Some(length);
+        for &(list, timer) in &self.pauses {
+            Rc::make_mut(&mut self.of_list[list])[timer].max = Some(length);
+        }
     }
 
     /// Adds the lists of timers that are new.
@@ -43,10 +44,10 @@ impl Windows {
         for list in self.of_list.len()..states.timer_lists() {
             let timers = states.listed_timers(list);
             let mut windows = Rates::Any.windows(program, timers);
-            for (window, timer) in Rc::make_mut(&mut windows).iter_mut().zip(timers) {
-                if let Site::Pause(_) = timer.site {
-                    window.max = self.pause_length.or(window.max);
-                }
+            for timer in (0..timers.len()).filter(|it| matches!(timers[*it].site, Site::Pause(_))) {
+                let max = &mut Rc::make_mut(&mut windows)[timer].max;
+                *max = self.pause_length.or(*max);
+                self.pauses.push((list, timer));
             }
             self.of_list.push(windows);
         }
