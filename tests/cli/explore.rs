@@ -2,7 +2,6 @@
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::time::{Duration, Instant};
 
 use crate::server::{Server, command, request};
 
@@ -154,9 +153,9 @@ fn the_start_page_opens_in_a_browser() {
     let mut command = command("study-guide", "127.0.0.1:0");
     command.arg("--open").env("PATH", directory.path());
     let server = Server::launch(command);
-    let begin = Instant::now();
+    let begin = std::time::Instant::now();
     while !url_file.exists() && begin.elapsed() < crate::process::WATCHDOG {
-        std::thread::sleep(Duration::from_millis(10));
+        std::thread::sleep(std::time::Duration::from_millis(10));
     }
     let opened = std::fs::read_to_string(url_file).unwrap();
     assert!(

@@ -164,6 +164,7 @@ fn a_signal_stops_every_subcommand_with_partial_results() {
 }
 
 /// Runs the program with its address space limited by `ulimit -v`.
+#[cfg(target_os = "linux")]
 fn limited(kib: u32, arguments: &[&str]) -> Output {
     let binary = command(&[]).get_program().to_owned();
     let mut shell = Command::new("sh");
