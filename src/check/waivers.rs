@@ -42,7 +42,7 @@ type Condition = fn(&Evidence<'_>) -> bool;
 const WAIVERS: [(Waiver, u16, Condition); 9] = [
     (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
     (Waiver::NewerProperty, 4, is_optional_leak),
-    (Waiver::MissingAnnotation, 5, only_lacks_under_at_release),
+    (Waiver::MissingAnnotation, 5, may_be_correct_watchdog),
     (Waiver::NewerProperty, 3, is_newer_property),
     (Waiver::OlderWorkDone, 2, expects_older_work_done),
     (Waiver::MissingAnnotation, 4, only_lacks_annotation),
@@ -176,12 +176,14 @@ fn only_lacks_annotation(it: &Evidence<'_>) -> bool {
     may_lack_annotation(model, it.id, it.verdict) && (is_undecided_note(it) || passes_as_assumed())
 }
 
-/// A correct watchdog cannot be told from a late one without `under`, which format 5 does not require.
-fn only_lacks_under_at_release(it: &Evidence<'_>) -> bool {
+/// A correct watchdog cannot be told from a late one, or from a job, by the annotations that format 5 requires.
+fn may_be_correct_watchdog(it: &Evidence<'_>) -> bool {
     let expected = it.plan.expectation(it.id);
     matches!(
         it.verdict,
-        Verdict::Unknown(Undecided::Cutoff(Cutoff::ReleaseWithoutGrant))
+        Verdict::Unknown(Undecided::Cutoff(
+            Cutoff::ReleaseWithoutGrant | Cutoff::PossibleSection
+        ))
     ) && expected.is_none_or(|it| it.verdict != ExpectedVerdict::Violated)
 }
 

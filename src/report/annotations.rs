@@ -77,7 +77,7 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
             .collect()
     };
     match cutoff {
-        Cutoff::EndedHold => {
+        Cutoff::EndedHold | Cutoff::PossibleSection => {
             let sections = annotations
                 .sections
                 .iter()

@@ -109,6 +109,19 @@ fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
 }
 
 #[test]
+fn a_thread_that_may_be_a_timeout_keeps_its_exit_code_but_gets_no_proof() {
+    let text = model("job-or-timeout");
+    assert_hint(&text, 0, "belief-overlap is unknown");
+    assert_hint(&text, 0, "say `hold` at the end of its work");
+    assert_hint(
+        &text.replace("wait 6", "wait 6\n  hold"),
+        1,
+        "belief-overlap",
+    );
+    assert_hint(&model("job-calls-the-lock"), 3, "a thread is still");
+}
+
+#[test]
 fn leaked_minorities_are_to_be_released() {
     assert_hint(
         &model("minority-leak"),

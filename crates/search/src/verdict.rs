@@ -105,7 +105,9 @@ impl Findings {
                 property.is_liveness() || self.unreached_trigger(property).is_some()
             }
             Cutoff::MissingWant => property.is_progress(),
-            Cutoff::InstantSection | Cutoff::EndedHold => is_in(&[Property::BeliefOverlap]),
+            Cutoff::InstantSection | Cutoff::EndedHold | Cutoff::PossibleSection => {
+                is_in(&[Property::BeliefOverlap])
+            }
             Cutoff::UnclearHolder => property.is_progress() || is_in(&[Property::BeliefOverlap]),
             Cutoff::MissingUnder | Cutoff::UnderWithoutGrant => {
                 is_in(&[Property::StaleOverwrite, Property::FalseRejection])

@@ -68,7 +68,11 @@ impl Program {
     }
 
     /// The number and the code of each thread with a `want`.
-    fn askers(&self, kind: &ClientKind, lock: LockId) -> impl Iterator<Item = (u8, CodeId)> {
+    pub(super) fn askers(
+        &self,
+        kind: &ClientKind,
+        lock: LockId,
+    ) -> impl Iterator<Item = (u8, CodeId)> {
         let threads = (0..).zip(kind.threads.iter().map(|it| it.code));
         threads.filter(move |it| self.code(it.1).has(Instruction::Want(lock)))
     }

@@ -15,19 +15,12 @@ impl Program {
     pub(crate) fn job_sections(&self) -> BTreeMap<Site, bool> {
         let mut sites = BTreeMap::new();
         for kind in &self.kinds {
-            let codes = || kind.threads.iter().map(|it| it.code);
-            let handlers = || kind.handlers.iter().map(|it| it.code);
-            let droppers =
-                |lock| codes().filter(move |it| self.code(*it).has(Instruction::Drop(lock)));
-            let has_sections = |&lock: &LockId| {
-                droppers(lock).count() > 1 && codes().any(|it| self.is_job(it, lock))
-                    || codes()
-                        .chain(handlers())
-                        .any(|it| self.interrupts_work(kind, it, lock))
-            };
-            for lock in (0..).take(self.locks.len()).filter(has_sections) {
-                for id in codes() {
-                    let section = self.own_section(id, lock);
+            for lock in (0..).take(self.locks.len()) {
+                for id in kind.threads.iter().map(|it| it.code) {
+                    let section = match self.has_known_section(kind, id, lock) {
+                        true => self.own_section(id, lock),
+                        false => self.possible_section(kind, id, lock),
+                    };
                     for (pc, line) in (0..=Pc::MAX).zip(&self.code(id).lines) {
                         if can_yield(line) && !section.is_empty() {
                             sites.insert((id, pc, lock), section.contains(&pc.into()));
@@ -39,6 +32,16 @@ impl Program {
         sites
     }
 
+    /// Whether a thread has a section that a job, or code that interrupts work, can hide.
+    fn has_known_section(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+        let threads = || kind.threads.iter().map(|it| it.code);
+        let droppers = threads().filter(|it| self.code(*it).has(Instruction::Drop(lock)));
+        let mut all = threads().chain(kind.handlers.iter().map(|it| it.code));
+        (droppers.count() > 1 && threads().any(|it| self.is_job(it, lock))
+            || all.any(|it| self.interrupts_work(kind, it, lock)))
+            && !self.own_section(id, lock).is_empty()
+    }
+
     /// Whether a routine can drop and release the lock behind a working contender, which it neither stops nor tells.
     pub(super) fn interrupts_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
         let own = self.code(id);
@@ -47,11 +50,10 @@ impl Program {
             && self.cleared_by(id).contains(&lock)
             && (!self.is_started_by_holder(kind, id, lock)
                 || self.is_started_in_section(id, lock) && self.is_unmarked_job(id, lock))
-            && (0..).zip(&kind.threads).any(|(number, it)| {
-                self.code(it.code).has(Instruction::Want(lock))
-                    && !own.has(Instruction::StopThread(number))
-                    && !self.own_section(it.code, lock).is_empty()
-                    && !self.can_tell(id, it.code, lock)
+            && self.askers(kind, lock).any(|(number, it)| {
+                !own.has(Instruction::StopThread(number))
+                    && !self.own_section(it, lock).is_empty()
+                    && !self.can_tell(id, it, lock)
             })
     }
 
@@ -88,7 +90,7 @@ impl Program {
     }
 
     /// Whether a thread has no annotation but `drop`, and works and releases the lock.
-    /// Unlike a watchdog, it asks the lock's service nothing else.
+    /// Unlike a watchdog, it neither polls the lock's service nor uses an answer of it.
     fn is_unmarked_job(&self, id: CodeId, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
 
@@ -98,17 +100,22 @@ impl Program {
                 || self.is_under(id, at, lock)
         };
         let work = || {
-            lines
-                .iter()
-                .filter(|it| is_work(it) && !self.releases(it, lock))
+            (0..lines.len()).filter(|at| is_work(&lines[*at]) && !self.releases(&lines[*at], lock))
+        };
+        let watches = |at: usize| {
+            let later = reach_from(lines, successors(lines, at), &|it| {
+                lines[it] == Instruction::Drop(lock)
+            });
+            self.is_about_lock(&lines[at], lock)
+                && (later[at] || lines[at].written_places().next().is_some())
         };
         !(0..lines.len()).any(is_marked)
             && self.cleared_by(id).contains(&lock)
-            && work().next().is_some()
-            && !work().any(|it| self.is_about_lock(it, lock))
+            && work().any(|at| !self.is_about_lock(&lines[at], lock))
+            && !work().any(watches)
     }
 
-    fn is_started_in_section(&self, id: CodeId, lock: LockId) -> bool {
+    pub(super) fn is_started_in_section(&self, id: CodeId, lock: LockId) -> bool {
         let closes = |it: &Instruction| *it == Instruction::Drop(lock);
         self.kinds
             .iter()
@@ -121,7 +128,7 @@ impl Program {
     }
 
     /// Whether a line calls the lock's service, and accesses no data.
-    fn is_about_lock(&self, line: &Instruction, lock: LockId) -> bool {
+    pub(super) fn is_about_lock(&self, line: &Instruction, lock: LockId) -> bool {
         line.request().is_some_and(|it| {
             it.service == self.locks[usize::from(lock)].service
                 && self.callee(it).can_write.is_empty()
@@ -150,7 +157,7 @@ impl Program {
     }
 
     /// The yield points between the beginning of a thread's section and its own `drop`. Empty if it does no work there.
-    fn own_section(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
+    pub(super) fn own_section(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
         let (code, lines) = (self.code(id), &self.code(id).lines);
         let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
         if !lines.contains(&drop) {
@@ -187,9 +194,13 @@ impl Program {
             });
             lines.iter().zip(later).any(|it| it == (&drop, true))
         };
-        let section: BTreeSet<usize> = (0..lines.len())
+        let mut section: BTreeSet<usize> = (0..lines.len())
             .filter(|&at| is_entered[at] && can_yield(&lines[at]) && !closes(at) && can_drop(at))
             .collect();
+        // At the label of its `drop`, a thread has finished its work.
+        if section.iter().any(|at| lines[*at].can_wait()) {
+            section.retain(|&at| lines[at] != Instruction::Step || lines[at + 1] != drop);
+        }
 
         // A contender may only wait for its jobs, and another thread may only renew or watch the lease.
         let polls_lock = |at: usize| {
@@ -227,12 +238,18 @@ pub fn has_interrupting_handler(program: &Program, thread: ThreadId, lock: LockI
         .any(|it| program.interrupts_work(kind, it.code, lock))
 }
 
+/// Whether a thread's section follows from its code. Otherwise it is only possible.
+pub fn has_known_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
+    let id = program.threads[usize::from(thread)].code;
+    program.has_known_section(program.kind_of_thread(thread), id, lock)
+}
+
 /// Whether a thread enters its section without a `hold` or `under`.
 pub fn has_unmarked_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
     program.has_unmarked_section(program.threads[usize::from(thread)].code, lock)
 }
 
-fn is_work(line: &Instruction) -> bool {
+pub(super) fn is_work(line: &Instruction) -> bool {
     matches!(line, Instruction::Wait { .. } | Instruction::Call(_))
 }
 

@@ -11,6 +11,7 @@ pub(crate) mod instant_flow;
 pub mod jobs;
 pub mod live_variables;
 pub mod missing_annotations;
+mod possible_sections;
 mod protected_values;
 pub mod queries;
 mod reachable;

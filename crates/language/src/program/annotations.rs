@@ -17,7 +17,7 @@ pub struct Annotations {
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
     /// Where a thread relies on a hold that another thread can end.
     pub shared_work: BTreeSet<(CodeId, Pc, LockId)>,
-    /// In a client with a [job](crate::analysis::jobs), the yield points of the threads that have a section, and whether
+    /// The yield points of the threads whose [section](crate::analysis::jobs) other code can hide, and whether
     /// each is inside it.
     pub sections: BTreeMap<(CodeId, Pc, LockId), bool>,
     /// The releases of [callbacks](crate::analysis::callbacks).

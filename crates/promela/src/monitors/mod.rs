@@ -24,7 +24,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::SlotType;
-use fencepost_semantics::property::{CheckId, Property, Uses};
+use fencepost_semantics::property::{CheckId, Property, Sections, Uses};
 
 use self::attempts::Attempts;
 use self::beliefs::Beliefs;
@@ -196,7 +196,11 @@ impl<'a> Monitors<'a> {
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
             Event::Signal(ref signal) => {
-                let mut block = self.check_sections(signal);
+                let mut block = Block::from_iter(
+                    Sections::CUTOFFS
+                        .into_iter()
+                        .flat_map(|it| self.check_sections(signal, it)),
+                );
                 block.extend(self.reads.signal(cx, signal, |client, lock| {
                     self.lock(lock).beliefs.holds(client)
                 }));
@@ -342,7 +346,7 @@ impl<'a> Monitors<'a> {
     }
 
     /// Reports too many holders as *unknown*, if a client with a thread in its section counts as one.
-    fn check_sections(&self, signal: &Signal) -> Block {
+    fn check_sections(&self, signal: &Signal, cutoff: Cutoff) -> Block {
         let Some((agent, lock)) = self.reads.entrant(signal) else {
             return Vec::new();
         };
@@ -350,7 +354,7 @@ impl<'a> Monitors<'a> {
         let acts = |it: &Lock, client| {
             any([
                 it.beliefs.holds(client),
-                self.reads.is_in_section(client, it.id),
+                self.reads.is_in_section(client, it.id, cutoff),
             ])
         };
         when(
@@ -358,7 +362,7 @@ impl<'a> Monitors<'a> {
                 acts(self.lock(lock), client),
                 self.is_full(lock, client, acts),
             ]),
-            vec![crate::syntax::print("unknown", Cutoff::EndedHold.reason())],
+            vec![crate::syntax::print("unknown", cutoff.reason())],
         )
     }
 

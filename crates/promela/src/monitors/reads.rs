@@ -3,6 +3,7 @@
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 use fencepost_semantics::property::basis::{Bases, Store, Term};
@@ -125,8 +126,10 @@ impl Reads {
         self.sections.entrant(signal)
     }
 
-    pub(super) fn is_in_section(&self, client: ClientId, lock: LockId) -> String {
-        self.sections.is_open(&self.printer(), client, lock).0
+    pub(super) fn is_in_section(&self, client: ClientId, lock: LockId, cutoff: Cutoff) -> String {
+        self.sections
+            .is_open(&self.printer(), (client, lock), cutoff)
+            .0
     }
 
     pub(super) fn begin_grant(&self, client: ClientId, lock: LockId) -> Block {

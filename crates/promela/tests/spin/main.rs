@@ -174,6 +174,7 @@ fn sections_and_callbacks_are_tracked_alike() {
             "callback-tells-the-holder",
             Some(Cutoff::ReleaseWithoutGrant),
         ),
+        ("job-tests-the-lock", Some(Cutoff::PossibleSection)),
         ("job-without-hold", Some(Cutoff::EndedHold)),
     ] {
         let model = soundness_case(name);

@@ -55,13 +55,15 @@ pub enum Cutoff {
     LateCallback,
     /// Likewise, but the callback may be a watchdog that means the newest grant.
     ReleaseWithoutGrant,
+    /// A thread may still work after its client has given up the lock, unless it is a timeout or has been told to stop.
+    PossibleSection,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 25] = [
+    pub const ALL: [Cutoff; 26] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -86,6 +88,7 @@ impl Cutoff {
         Cutoff::EndedHold,
         Cutoff::LateCallback,
         Cutoff::ReleaseWithoutGrant,
+        Cutoff::PossibleSection,
         Cutoff::LiveIds,
     ];
 
@@ -175,6 +178,9 @@ impl Cutoff {
             }
             Cutoff::ReleaseWithoutGrant => {
                 "the model does not say which grant this release is meant for; put it in a thread that the holder starts for its grant, or add `under` before it if it means whichever grant is newest"
+            }
+            Cutoff::PossibleSection => {
+                "a thread may still be at work when its client has given up the lock and another holds it; if it is, say `hold` at the end of its work, and otherwise `stop` it before the release"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -205,7 +205,9 @@ impl Callbacks {
                     let callback = &own.sites[&site];
                     let is_in_use = match callback.ignores_hold {
                         true => believes(store, client, lock),
-                        false if callback.interrupts_work => sections.is_open(store, client, lock),
+                        false if callback.interrupts_work => {
+                            sections.is_open(store, (client, lock), Cutoff::EndedHold)
+                        }
                         false => Term::number(0),
                     };
                     let queues = callback.notices.iter().filter_map(|it| own.queues.get(it));

@@ -156,13 +156,14 @@ impl GhostState {
         }
     }
 
-    /// Whether there are too many holders at a signal, if a client with a thread in its section counts as one.
-    pub(crate) fn sections_overlap(&self, memory: &[u16], signal: &Signal) -> bool {
-        self.sections.entrant(signal).is_some_and(|(agent, lock)| {
-            let client = self.client_of(agent);
+    /// The cutoff for too many holders at a signal, if a client with a thread in its section counts as one.
+    pub(crate) fn section_cutoff(&self, memory: &[u16], signal: &Signal) -> Option<Cutoff> {
+        let (agent, lock) = self.sections.entrant(signal)?;
+        let client = self.client_of(agent);
+        Sections::CUTOFFS.into_iter().find(|cutoff| {
             let acts = |client, lock| {
                 self.beliefs.believes(memory, client, lock)
-                    || self.sections.is_open(memory, client, lock) == 1
+                    || self.sections.is_open(memory, (client, lock), *cutoff) == 1
             };
             acts(client, lock) && self.is_excluded(client, lock, acts)
         })
@@ -225,7 +226,9 @@ impl GhostState {
             let client = self.client_of(agent);
             for (client, lock) in self.conflicting(client, lock).chain([(client, lock)]) {
                 self.beliefs.add_reads(client, lock, footprint);
-                let sections = self.sections.is_open(footprint, client, lock);
+                let sections = self
+                    .sections
+                    .is_open(footprint, (client, lock), Cutoff::EndedHold);
                 footprint.reads.extend(sections.0);
             }
         }

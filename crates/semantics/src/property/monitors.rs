@@ -173,8 +173,10 @@ impl Monitors {
             unseen_hold: match self.relied_on(signal) {
                 Some((client, lock)) => (!self.ghost.beliefs.believes(memory, client, lock))
                     .then_some(Cutoff::EndedHold),
-                None if self.ghost.sections_overlap(memory, signal) => Some(Cutoff::EndedHold),
-                None => self.nesting(signal),
+                None => self
+                    .ghost
+                    .section_cutoff(memory, signal)
+                    .or_else(|| self.nesting(signal)),
             },
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),

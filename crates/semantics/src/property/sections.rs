@@ -4,13 +4,14 @@
 //! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
 
 use fencepost_language::analysis::jobs::{
-    has_interrupting_handler, has_unmarked_section, is_watchdog,
+    has_interrupting_handler, has_known_section, has_unmarked_section, is_watchdog,
 };
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{SlotIndex, of_lock};
 use super::{Callbacks, CheckSet, Property, Uses};
+use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -19,6 +20,10 @@ const OUTSIDE: u16 = 0;
 const OPEN: u16 = 1;
 /// A timer or another's `drop` may have ended the section, so it counts only once its client has released the lock.
 const UNCERTAIN: u16 = 2;
+/// The thread may be no job, or a watchdog may have ended its work.
+const POSSIBLE: u16 = 3;
+/// Likewise, and other code of its client has given up the lock.
+const ABANDONED: u16 = 4;
 
 /// The sections of the threads in clients with jobs.
 #[derive(Clone, Debug, Default)]
@@ -32,20 +37,21 @@ struct Section {
     client: ClientId,
     node: u8,
     lock: LockId,
-    /// [`OPEN`] or [`UNCERTAIN`].
+    /// [`OPEN`], [`UNCERTAIN`] or [`POSSIBLE`].
     begins_as: u16,
     /// Whether it begins at its first yield point, since it has no `hold` or `under`.
     is_unmarked: bool,
     /// Whether that is its first line, at which a started thread waits without a signal.
     begins_at_start: bool,
-    /// Whether the `drop` of a watchdog or handler only makes it [`UNCERTAIN`].
-    outlasts_drop: bool,
-    /// Whose `drop` ends it: its own thread, watchdogs and handlers.
-    ended_by: Vec<Agent>,
+    /// What the `drop` of another agent makes of it, unless it is [`OUTSIDE`].
+    after_drop: Vec<(Agent, u16)>,
     slot: SlotIndex,
 }
 
 impl Sections {
+    /// The cutoffs for an overlap with a section, the stronger one first.
+    pub const CUTOFFS: [Cutoff; 2] = [Cutoff::EndedHold, Cutoff::PossibleSection];
+
     /// Allocates the slots, if `belief-overlap` or the callbacks need them. They are all 0 initially.
     pub fn new(
         program: &Program,
@@ -65,18 +71,33 @@ impl Sections {
             };
             for lock in (0..).take(program.locks.len()).filter(has_section) {
                 let has_timer = uses.client_lines(client).any(|line| matches!(line, Instruction::Hold { lock: it, while_: Some(_), .. } if *it == lock));
-                let begins_as = if has_timer { UNCERTAIN } else { OPEN };
-                let ends = |agent: &Agent| {
-                    agent
+                let is_known = has_known_section(program, thread, lock);
+                let begins_as = match (is_known, has_timer) {
+                    (false, _) => POSSIBLE,
+                    (true, true) => UNCERTAIN,
+                    (true, false) => OPEN,
+                };
+                let is_unmarked = match is_known {
+                    true => has_unmarked_section(program, thread, lock),
+                    false => !program
+                        .thread_code(thread)
+                        .lines
+                        .contains(&Instruction::Want(lock)),
+                };
+                let outlasts_drop = is_unmarked || has_interrupting_handler(program, thread, lock);
+                let after_drop = |agent: Agent| match is_known {
+                    true => agent
                         .thread()
-                        .is_none_or(|it| it == thread || is_watchdog(program, it, lock))
+                        .is_none_or(|it| is_watchdog(program, it, lock))
+                        .then_some((agent, if outlasts_drop { UNCERTAIN } else { POSSIBLE })),
+                    false => is_unmarked.then_some((agent, ABANDONED)),
                 };
                 let name = format!(
                     "{} is in its section{}",
                     program.thread_name(thread),
                     of_lock(program, lock)
                 );
-                let is_unmarked = has_unmarked_section(program, thread, lock);
+
                 let first_line = program.annotations().sections.get(&(known.code, 0, lock));
                 all.push(Section {
                     thread,
@@ -86,9 +107,10 @@ impl Sections {
                     begins_as,
                     is_unmarked,
                     begins_at_start: is_unmarked && first_line == Some(&true),
-                    outlasts_drop: is_unmarked || has_interrupting_handler(program, thread, lock),
-                    ended_by: Agent::all_of(program, client).filter(ends).collect(),
-                    slot: allocate(name, UNCERTAIN, Owner::Client(client)),
+                    after_drop: Agent::all_of(program, client)
+                        .filter_map(after_drop)
+                        .collect(),
+                    slot: allocate(name, ABANDONED, Owner::Client(client)),
                 });
             }
         }
@@ -105,13 +127,23 @@ impl Sections {
         }
     }
 
-    /// Whether any thread of a client is in its section.
-    pub fn is_open<S: Store + ?Sized>(&self, store: &S, client: ClientId, lock: LockId) -> S::Term {
+    /// Whether any thread of a client is in a section that counts for one of the [`Sections::CUTOFFS`].
+    pub fn is_open<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        (client, lock): (ClientId, LockId),
+        cutoff: Cutoff,
+    ) -> S::Term {
         let own = self
             .all
             .iter()
             .filter(|it| (it.client, it.lock) == (client, lock));
-        own.map(|it| store.get(it.slot).is(OPEN))
+        let state = if cutoff == Cutoff::EndedHold {
+            OPEN
+        } else {
+            ABANDONED
+        };
+        own.map(|it| store.get(it.slot).is(state))
             .fold(Term::number(0), Term::or)
     }
 
@@ -128,13 +160,12 @@ impl Sections {
                 }
                 Observation::Cleared {
                     lock, client, by, ..
-                } if (client, lock, by) == (it.client, it.lock, ClearedBy::Client(client))
-                    && (it.begins_as == UNCERTAIN || it.outlasts_drop) =>
-                {
-                    store
-                        .get(it.slot)
-                        .is(OUTSIDE)
-                        .choose(Term::number(OUTSIDE), Term::number(OPEN))
+                } if (client, lock, by) == (it.client, it.lock, ClearedBy::Client(client)) => {
+                    let state = || store.get(it.slot);
+                    let otherwise = state()
+                        .is(POSSIBLE)
+                        .choose(Term::number(ABANDONED), state());
+                    state().is(UNCERTAIN).choose(Term::number(OPEN), otherwise)
                 }
                 _ => continue,
             };
@@ -163,14 +194,16 @@ impl Sections {
                     Term::number(it.begins_as)
                 }
                 Signal::InSection(thread, lock, false) if (thread, lock) == own => outside,
-                Signal::Drops(agent, lock) if lock == it.lock && it.ended_by.contains(&agent) => {
-                    match it.outlasts_drop && agent != Agent::Thread(it.thread) {
-                        true => store
-                            .get(it.slot)
-                            .is(OUTSIDE)
-                            .choose(outside, Term::number(UNCERTAIN)),
-                        false => outside,
-                    }
+                Signal::Drops(Agent::Thread(thread), lock) if (thread, lock) == own => outside,
+                Signal::Drops(agent, lock) if lock == it.lock => {
+                    let Some(&(_, next)) = it.after_drop.iter().find(|it| it.0 == agent) else {
+                        continue;
+                    };
+                    let state = || store.get(it.slot);
+                    state()
+                        .is(OUTSIDE)
+                        .or(state().is(ABANDONED))
+                        .choose(state(), Term::number(next))
                 }
                 _ => continue,
             };
