@@ -96,7 +96,8 @@ impl Program {
             .collect()
     }
 
-    /// Whether a thread repeats a call of the lock's service until the answer changes, and then neither works nor releases.
+    /// Whether a thread repeats a call of the lock's service until the answer changes. It neither joins the hold before
+    /// that, nor works or releases after it.
     fn only_renews(&self, id: CodeId, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
         let all = || 0..lines.len();
@@ -118,7 +119,11 @@ impl Program {
                 .filter(|at| is_work(&lines[*at]))
                 .all(|at| reach_from(lines, vec![at], &|_| false)[call])
         };
+        let is_first = |call: usize| {
+            let before = reach_from(lines, vec![0], &|it| it == call);
+            !all().any(|it| before[it] && (lines[it].holds(lock) || self.is_under(id, it, lock)))
+        };
         !self.cleared_by(id).contains(&lock)
-            && all().any(|at| is_tested(at) && is_repeated(at) && is_last(at))
+            && all().any(|at| is_tested(at) && is_first(at) && is_repeated(at) && is_last(at))
     }
 }
