@@ -105,7 +105,7 @@ impl<E> Checker for Checks<'_, E> {
             return Ok(Verdict::Safe);
         };
         let is_safe = Verdict::of(&check) == Verdict::Safe;
-        if is_extended && is_safe {
+        if is_extended && is_safe && Verdict::reported(&check) != Verdict::Unknown {
             self.extended.insert(value);
         }
         // A proof without pauses cannot be extended, but that of the shortest one can.

@@ -28,7 +28,9 @@ use fencepost_loader::{BrokenLimit, broken_limits};
 use fencepost_search::Limit;
 use indexmap::IndexSet;
 
-use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
+use crate::check::{
+    CheckPlan, CheckResult, Conclusion, PropertyResult, Status, Waiver, is_progress,
+};
 use crate::report::warning;
 pub use bisect::Range;
 use bisect::{Bisection, Verdict};
@@ -137,9 +139,15 @@ impl Verdict {
         }
     }
 
-    /// [`Verdict::of`], where an empty check is not safe.
+    /// [`Verdict::of`], where a check that passes without a proof is not safe.
     fn reported(check: &CheckResult) -> Verdict {
+        let lacks_proof = |row: &PropertyResult| {
+            row.waiver == Some(Waiver::MissingAnnotation)
+                && matches!(row.verdict, fencepost_search::Verdict::Unknown(_))
+                && !is_progress(row.id)
+        };
         match Verdict::of(check) {
+            Verdict::Safe if check.rows().any(lacks_proof) => Verdict::Unknown,
             Verdict::Safe if check.empty_check().is_some() => Verdict::Vacuous,
             verdict => verdict,
         }
@@ -187,10 +195,17 @@ impl Margin<'_> {
         } else {
             value
         };
-        let is_proved = self.extended.range(covering.clone()).next().is_some()
-            || (self.checks.range(covering)).any(|it| Verdict::reported(it.1) == Verdict::Safe);
+        let has = |verdict| {
+            let mut checks = self.checks.range(covering.clone());
+            checks
+                .any(|it| Verdict::of(it.1) == Verdict::Safe && Verdict::reported(it.1) == verdict)
+        };
+        let is_proved =
+            self.extended.range(covering.clone()).next().is_some() || has(Verdict::Safe);
         match self.points[&value] {
-            Verdict::Safe if !is_proved => Verdict::Vacuous,
+            Verdict::Safe if is_proved => Verdict::Safe,
+            Verdict::Safe if has(Verdict::Unknown) => Verdict::Unknown,
+            Verdict::Safe => Verdict::Vacuous,
             verdict => verdict,
         }
     }

@@ -1,6 +1,6 @@
 //! A hint names its line, and following it makes a correct model pass.
 
-use crate::process::{check_text, shows, stderr, words};
+use crate::process::{check_text, shows, stderr, with_file, words};
 
 fn model(name: &str) -> String {
     let path = format!("{}/tests/soundness/{name}.toml", env!("CARGO_MANIFEST_DIR"));
@@ -119,6 +119,14 @@ fn a_thread_that_may_be_a_timeout_keeps_its_exit_code_but_gets_no_proof() {
         "belief-overlap",
     );
     assert_hint(&model("job-calls-the-lock"), 3, "a thread is still");
+}
+
+#[test]
+fn a_margin_is_not_safe_where_a_warning_replaces_a_proof() {
+    let text = model("job-or-timeout").replace("wait 6", "wait work") + "[parameter]\nwork = 6\n";
+    let line = "margin model.toml work --from 5 --to 7 --property belief-overlap";
+    let output = with_file("model.toml", &text, &Vec::from_iter(line.split(' ')));
+    shows(&output, 0, &["unknown from 5"]);
 }
 
 #[test]
