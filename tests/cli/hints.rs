@@ -112,12 +112,7 @@ fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
 fn a_thread_that_may_be_a_timeout_keeps_its_exit_code_but_gets_no_proof() {
     let text = model("job-or-timeout");
     assert_hint(&text, 0, "belief-overlap is unknown");
-    assert_hint(&text, 0, "say `hold` at the end of its work");
-    assert_hint(
-        &text.replace("wait 6", "wait 6\n  hold"),
-        1,
-        "belief-overlap",
-    );
+    assert_hint(&text, 0, "wait for that thread or `stop` it");
     assert_hint(&model("job-calls-the-lock"), 3, "a thread is still");
 }
 

@@ -40,6 +40,14 @@ impl Program {
         (droppers.count() > 1 && threads().any(|it| self.is_job(it, lock))
             || all.any(|it| self.interrupts_work(kind, it, lock)))
             && !self.own_section(id, lock).is_empty()
+            && !self.holds_only_after_work(kind, id, lock)
+    }
+
+    /// Whether a thread says `hold` only when its work is over. Its section may begin earlier.
+    fn holds_only_after_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+        let (lines, marked) = (&self.code(id).lines, self.own_section(id, lock));
+        !marked.iter().any(|at| lines[*at].can_wait())
+            && !self.possible_section(kind, id, lock).is_empty()
     }
 
     /// Whether a routine can drop and release the lock behind a working contender, which it neither stops nor tells.

@@ -77,7 +77,7 @@ impl Program {
             code.between(&joins, &closes)
         };
         section.retain(|at| !closes(&code.lines[*at]));
-        if self.only_renews(id, lock) || !section.iter().any(|at| code.lines[*at].can_wait()) {
+        if self.only_polls(id, lock) || !section.iter().any(|at| code.lines[*at].can_wait()) {
             section.clear();
         }
         section
@@ -98,7 +98,7 @@ impl Program {
 
     /// Whether a thread repeats a call of the lock's service until the answer changes. It neither joins the hold before
     /// that, nor works or releases after it.
-    fn only_renews(&self, id: CodeId, lock: LockId) -> bool {
+    fn only_polls(&self, id: CodeId, lock: LockId) -> bool {
         let lines = &self.code(id).lines;
         let all = || 0..lines.len();
         let finishes =

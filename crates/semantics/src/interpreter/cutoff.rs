@@ -180,7 +180,7 @@ impl Cutoff {
                 "the model does not say which grant this release is meant for; put it in a thread that the holder starts for its grant, or add `under` before it if it means whichever grant is newest"
             }
             Cutoff::PossibleSection => {
-                "a thread may still be at work when its client has given up the lock and another holds it; if it is, say `hold` at the end of its work, and otherwise `stop` it before the release"
+                "a thread may still be at work when its client has given up the lock and another holds it; before the release, wait for that thread or `stop` it"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"
