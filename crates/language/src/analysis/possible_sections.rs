@@ -70,7 +70,7 @@ impl Program {
             (0..code.lines.len())
                 .filter(|at| is_entered[*at] && can_drop(*at))
                 .collect()
-        } else if self.guards_of_writes(id).contains(&lock) {
+        } else if self.only_writes(id, lock) {
             // Here `under` only names the grant of the writes, which the properties of data judge.
             code.between(&|at| code.lines[at].holds(lock), &closes)
         } else {
@@ -94,6 +94,25 @@ impl Program {
         (0..lines.len())
             .filter(|&at| !asks && works(&lines[at]) || at == 0 && begins_inside)
             .collect()
+    }
+
+    /// Whether a thread writes the data of a lock, and does not `wait` after its last write.
+    fn only_writes(&self, id: CodeId, lock: LockId) -> bool {
+        let lines = &self.code(id).lines;
+        let writes = |line: &Instruction| {
+            line.request()
+                .is_some_and(|it| !self.callee(it).can_write.is_empty())
+        };
+        let precedes_write = |at: usize| {
+            let later = reach_from(lines, vec![at], &|_| false);
+            lines
+                .iter()
+                .zip(later)
+                .any(|(line, is_later)| is_later && writes(line))
+        };
+        let mut waits =
+            (0..lines.len()).filter(|at| matches!(lines[*at], Instruction::Wait { .. }));
+        self.guards_of_writes(id).contains(&lock) && waits.all(precedes_write)
     }
 
     /// Whether a thread repeats a call of the lock's service until the answer changes. It neither joins the hold before
