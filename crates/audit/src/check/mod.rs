@@ -81,7 +81,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     }
     if history.has_one_client && !history.is_empty() {
         found.add(Property::BeliefOverlap, Verdict::Possible, 0, || Evidence {
-   message: format!(
+            message: format!(
                 "All lines count for one client, {}, so no overlap can show. Give a file for each process, or a field that tells them apart with `--map client=NAME`",
                 timeline.client(0)
             ),

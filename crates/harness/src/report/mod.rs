@@ -240,9 +240,11 @@ impl Report {
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         let cut_short = findings.cut_short.first().map(|(why, it)| match why {
- EarlyEnd::BusyWait => format!("a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"),
- EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
-});
+            EarlyEnd::BusyWait => format!(
+                "a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"
+            ),
+            EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
+        });
         unconfirmed.or(cut_short)
     }
 

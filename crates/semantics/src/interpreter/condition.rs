@@ -26,9 +26,11 @@ impl State {
                 .collect()
         });
         values.map_err(|error| ModelError {
-way_out: Some("a condition is evaluated in every state; guard the value, as in `x is not none and …`"),
-..error
-})
+            way_out: Some(
+                "a condition is evaluated in every state; guard the value, as in `x is not none and …`",
+            ),
+            ..error
+        })
     }
 
     /// Runs `evaluate` in a frame that has the values of a condition's probes.

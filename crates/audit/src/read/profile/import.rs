@@ -236,10 +236,11 @@ impl Import {
                 .for_each(|(mark, record)| mark.record = record);
         }
         let is_server = self.profile.as_ref().is_some_and(|it| it.0.is_server);
-        let ambiguous = holders::ambiguous_line(history, marks).filter(|_| !is_server).map(|it| {
- let message = "the line names no client, and its log has several; give a file for each process";
- (history.place(it.record).line, message.to_owned())
-});
+        let message =
+            "the line names no client, and its log has several; give a file for each process";
+        let ambiguous = holders::ambiguous_line(history, marks)
+            .filter(|_| !is_server)
+            .map(|it| (history.place(it.record).line, message.to_owned()));
         file.error.or(ambiguous).map_or(Ok(()), Err)
     }
 

@@ -215,7 +215,7 @@ impl Service for Postgres {
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '{ROLE}'; \
              DROP OWNED BY {ROLE}; ALTER ROLE {ROLE} RESET ALL; GRANT ALL ON SCHEMA public TO {ROLE}; \
              GRANT ALL ON DATABASE postgres TO {ROLE}"
-))?;
+        ))?;
         if self.is_store {
             // Not TRIGGER, by which a worker could make the superuser run its code.
             self.query(&format!(
