@@ -364,6 +364,8 @@ fn a_timed_out_check_keeps_its_state_count() {
         "check",
         "--set",
         "lock.ttl=3000",
+        "--clients",
+        "6",
         "--fencing",
         "off",
         "--timeout",
