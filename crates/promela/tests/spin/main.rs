@@ -5,6 +5,8 @@
 mod harness;
 mod names;
 
+use std::collections::BTreeSet;
+
 use fencepost_loader::{Model, ModelFile, Override};
 use fencepost_promela::{Head, promela};
 use fencepost_search::fast::Reductions;
@@ -164,26 +166,28 @@ fn cutoffs_fail_an_assertion() {
 #[test]
 #[ignore = "needs spin and cc"]
 fn sections_and_callbacks_are_tracked_alike() {
-    for (name, cutoff) in [
-        ("job-with-timer", Some(Cutoff::EndedHold)),
-        ("job-last-one-drops", None),
-        ("callback-release-delayed", Some(Cutoff::LateCallback)),
-        ("callback-on-a-timer", Some(Cutoff::LateCallback)),
-        ("callback-with-key", None),
+    for (name, cutoffs) in [
+        ("job-with-timer", vec![Cutoff::EndedHold]),
+        ("job-last-one-drops", vec![]),
+        ("callback-release-delayed", vec![Cutoff::LateCallback]),
+        ("callback-on-a-timer", vec![Cutoff::LateCallback]),
+        ("callback-with-key", vec![]),
         (
             "callback-tells-the-holder",
-            Some(Cutoff::ReleaseWithoutGrant),
+            vec![Cutoff::ReleaseWithoutGrant, Cutoff::PossibleSection],
         ),
-        ("job-tests-the-lock", Some(Cutoff::PossibleSection)),
-        ("job-without-hold", Some(Cutoff::EndedHold)),
+        ("job-tests-the-lock", vec![Cutoff::PossibleSection]),
+        ("job-without-hold", vec![Cutoff::EndedHold]),
     ] {
         let model = soundness_case(name);
         violations(name, &model, &Reference);
         let output = export(&model).verify("", 10_000);
-        let reason = output
+        let reasons: BTreeSet<_> = output
             .lines()
-            .find_map(|it| it.trim().strip_prefix("unknown: "));
-        assert_eq!(reason, cutoff.map(Cutoff::reason), "{name}");
+            .filter_map(|it| it.trim().strip_prefix("unknown: "))
+            .collect();
+        let expected = cutoffs.into_iter().map(Cutoff::reason);
+        assert_eq!(reasons, expected.collect(), "{name}");
     }
 }
 
