@@ -1,7 +1,7 @@
 //! Measures `fencepost test` on redis-py, and prints Markdown tables. Needs `redis-server`, and a `python3` with `redis`.
 //!
 //! `cargo bench --bench clients -- [template] [speed] [repeat]` selects tables; without arguments it prints these.
-//! `servers` and `repeat-servers` need all servers, and the workers that `examples/libraries/generate.py` has built.
+//! `servers` and `repeat-servers` need all servers, `psycopg2`, and the workers that `examples/libraries/generate.py` has built.
 //! `files` and `repeat-files` need the servers of the shipped server files, `pymysql` and `pymongo`.
 
 #![allow(

@@ -401,3 +401,23 @@ impl Node {
         }
     }
 }
+
+#[cfg(test)]
+mod with_servers {
+    use clap::ValueEnum;
+
+    use super::*;
+
+    /// The schedules of a test add up to hours of virtual time.
+    #[test]
+    #[ignore = "needs all built-in servers"]
+    fn servers_keep_the_idle_connections_of_the_harness() {
+        for kind in ServerKind::value_variants() {
+            let mut node = Node::start(*kind, 10_000, &Arc::default()).unwrap();
+            for hours in 1..=24 {
+                let result = node.reset(hours * 3_600_000);
+                assert!(result.is_ok(), "{kind:?} after {hours} h: {result:?}");
+            }
+        }
+    }
+}

@@ -30,13 +30,16 @@ pub(super) const PROFILE: Profile = Profile {
 const TICK: Millis = 100;
 /// Short enough to allow leases of one second.
 const ELECTION_TIMEOUT: Millis = 300;
+/// Longer than any test, because the [`Mirror`] answers no ping. With 0, gRPC uses its default of two hours.
+const PING_INTERVAL: &str = "87600h";
 
 pub(super) fn command(port: u16, peer_port: u16) -> Result<Command> {
     let [client, peer] = [port, peer_port].map(|it| format!("http://127.0.0.1:{it}"));
     let arguments = format!(
         "--data-dir data --logger zap --unsafe-no-fsync --heartbeat-interval 50 \
          --election-timeout {ELECTION_TIMEOUT} --initial-election-tick-advance=false \
-         --grpc-keepalive-interval 0 --listen-client-urls {client} --advertise-client-urls {client} \
+         --grpc-keepalive-interval {PING_INTERVAL} \
+         --listen-client-urls {client} --advertise-client-urls {client} \
          --listen-peer-urls {peer} --initial-advertise-peer-urls {peer} --initial-cluster default={peer}"
     );
     Ok(server::command(
