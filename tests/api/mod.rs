@@ -38,3 +38,5 @@ mod v0_2;
 mod v0_3;
 #[rustfmt::skip]
 mod v0_4;
+#[rustfmt::skip]
+mod v0_5;

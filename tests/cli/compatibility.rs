@@ -1,6 +1,6 @@
 //! Files, flags and JSON of earlier releases keep working.
 //!
-//! `released/` holds unmodified files of the releases that introduced formats 1 to 5. Never edit them.
+//! `released/` holds unmodified files of the releases that introduced formats 1 to 5, and of 0.5.0. Never edit them.
 
 use std::process::Output;
 
@@ -198,6 +198,29 @@ fn a_released_history_gets_its_released_report() {
 }
 
 #[test]
+fn a_released_profile_finds_the_overlap_in_its_logs() {
+    let output = command(&[
+        "audit",
+        "pod-a.log",
+        "pod-b.log",
+        "--profile=profile.toml",
+        "--format=json",
+    ])
+    .current_dir(released("0.5.0"))
+    .output()
+    .unwrap();
+    expect_exit(1, &output);
+    let report = json(&output);
+    let properties = report["properties"].as_array().unwrap().iter();
+    let violated = properties.filter(|it| it["verdict"] == "violated");
+    assert_eq!(
+        Vec::from_iter(violated.map(|it| &it["name"])),
+        ["belief-overlap"]
+    );
+    assert_eq!(report["grants"], 2);
+}
+
+#[test]
 #[ignore = "exhaustive"]
 fn a_newer_property_is_a_warning_in_every_report() {
     for (format, marker) in [
@@ -377,7 +400,7 @@ fn json_matches_the_released_schemas() {
     ];
     for (schema, options) in [("report", &["--format=json"][..]), ("trace", &trace)] {
         let output = json(&check_text(first_variant(FORMAT_1), options));
-        for release in ["format-2", "format-3", "format-4", "format-5"] {
+        for release in ["format-2", "format-3", "format-4", "format-5", "0.5.0"] {
             let schema =
                 std::fs::read(released(&format!("{release}/{schema}.schema.json"))).unwrap();
             let schema: Value = serde_json::from_slice(&schema).unwrap();
@@ -411,7 +434,7 @@ fn released_flags_still_exist() {
         ("run", &["fencing clients set property verbose"]),
         ("study", &[search]),
         ("models", &[model, "expanded slots format pages verbose"]),
-        ("new", &["worker"]),
+        ("new", &["worker server"]),
         ("fmt", &["check"]),
         (
             "export",
@@ -422,12 +445,15 @@ fn released_flags_still_exist() {
         ),
         (
             "audit",
-            &["skew ttl time-unit ttl-unit time-zone map property examples format out"],
+            &[
+                "skew ttl time-unit ttl-unit time-zone map property examples format out",
+                "precision profile max-memory",
+            ],
         ),
         (
             "test",
             &[
-                "server store nodes lock-key lease workers permits rounds workload fork seed",
+                "server store nodes replicas lock-key lease workers permits rounds workload fork seed",
                 "faults kinds yields budget horizon schedule threads timeout",
                 "accept expect save-expect history format out",
             ],

@@ -112,5 +112,10 @@ fn the_report_of_a_test_matches_its_schema() {
         .unwrap();
     let report = crate::process::stdout(&output);
     assert!(report.contains("unchecked-release") && report.contains("stalled"));
-    assert_eq!(validation_errors("test.schema.json", &[&report]), "");
+    for schema in [
+        "test.schema.json",
+        "../tests/cli/released/0.5.0/test.schema.json",
+    ] {
+        assert_eq!(validation_errors(schema, &[&report]), "");
+    }
 }

@@ -1,5 +1,6 @@
 //! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect. `format-2` has the Python
-//! template of 0.4.0, and the expectations that 0.4.0 saved for it. Never edit them.
+//! template of 0.4.0, and the expectations that 0.4.0 saved for it. `format-3` has the same of 0.5.0, with its other
+//! templates, its support files and its server file. Never edit them.
 
 use fencepost_harness::Status;
 use serde_json::Value;
@@ -36,4 +37,31 @@ fn a_released_worker_meets_its_released_expectations() {
     assert_eq!(report.status(), Status::Passed, "{}", report.text());
     assert_eq!(verdict(&report, "lost-update"), "violated");
     assert!(!report.text().contains("Warning"), "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_released_support_file_meets_its_released_expectations() {
+    let options = format!("--workload short --expect {RELEASED}/format-3/expectations.toml");
+    let report = python(
+        &options,
+        &["redis-8.2.1"],
+        "../released/format-3/worker.py",
+        &[],
+    );
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert_eq!(verdict(&report, "lost-update"), "violated");
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_released_server_file_runs() {
+    let options = format!("--server {RELEASED}/format-3/server.toml --schedule short,short");
+    let report = python(
+        &options,
+        &["redis-8.2.1"],
+        "../released/format-3/worker.py",
+        &[],
+    );
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
 }
