@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use fencepost_loader::Model;
+use fencepost_loader::{Model, threads};
 use fencepost_oracle::Witness;
 use fencepost_search::{Engine, Failure, Limits, Undecided, Verdict};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
@@ -130,6 +130,32 @@ impl Search {
             return Ok(None);
         }
         Query::new(model, properties)
+            .search_as_written(&Local(engine), limits)
+            .map(Some)
+    }
+
+    /// Searches for the counterexamples that format 6 would give where a thread at work has prevented a proof.
+    pub(super) fn with_enforced_work(
+        &self,
+        engine: &dyn Engine,
+        limits: &Limits,
+    ) -> Result<Option<Search>, Failure> {
+        let all = [
+            (Property::ForeignRelease, Cutoff::ReleaseDuringWork),
+            (Property::BeliefOverlap, Cutoff::OverlappingWork),
+        ];
+        let met = all
+            .into_iter()
+            .filter(|(_, cutoff)| self.found.cutoffs.contains(cutoff));
+        let mut properties: Vec<PropertyId> = met.map(|(it, _)| it.into()).collect();
+        properties.retain(|id| {
+            self.query.properties.contains(id)
+                && matches!(self.verdict(*id), Verdict::Unknown(Undecided::Cutoff(_)))
+        });
+        if properties.is_empty() {
+            return Ok(None);
+        }
+        Query::new(threads::enforced(&self.query.model), properties)
             .search_as_written(&Local(engine), limits)
             .map(Some)
     }

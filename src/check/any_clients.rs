@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use fencepost_search::views;
-use fencepost_search::{Limit, Undecided, Verdict};
+use fencepost_search::{Limit, Undecided, Verdict, missing_background};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckSet, PropertyId};
 use indexmap::{IndexMap, IndexSet};
 
@@ -33,7 +34,11 @@ struct Open {
     failure: Option<AbstractionFailure>,
     /// Whether the failure is one that fails only format 5, and no search has met a model error.
     passes_in_older_file: bool,
+    /// In an older file, the warning that stands in for a proof in some search. More clients can still refute the property.
+    warning: Option<Cutoff>,
     proved: Vec<usize>,
+    /// The numbers of clients with that warning.
+    warned: Vec<usize>,
     /// Whether searches with more clients are pointless.
     is_finished: bool,
     stopped: Option<(usize, String)>,
@@ -68,9 +73,10 @@ pub(super) fn extend<E>(
         }
     }
     // The proof of a goal is a failure, which stands whatever more clients reach.
-    let proofs = check
-        .rows()
-        .filter(|it| it.verdict.is_proof() && !it.info().is_goal());
+    let proofs = check.rows().filter(|it| {
+        it.verdict.is_proof() && !it.info().is_goal()
+            || it.status.passes() && missing_background(&it.verdict).is_some()
+    });
     let asked = proofs.filter(|it| plan.asked_by_name || is_covered(it.id));
     let asked: Vec<_> = asked.map(|it| it.id).collect();
     if asked.is_empty() {
@@ -104,18 +110,27 @@ pub(super) fn extend<E>(
     };
     let open = asked.into_iter().map(|id| {
         let is_in = |set: CheckSet| id.built_in().is_some_and(|it| set.contains(it));
+        let mut of_views = all.views.missing_background.iter();
+        let of_views =
+            of_views.find_map(|&(it, cutoff)| (it.built_in() == id.built_in()).then_some(cutoff));
+        let own = missing_background(&check.properties[&id].verdict);
+        let (warned, proved) = [configured].into_iter().partition(|_| own.is_some());
         let open = Open {
+            warning: own.or(of_views),
+            warned,
             is_vacuous: check.properties[&id].vacuity().is_some(),
             failure: match is_covered(id) {
-                true if is_in(all.views.proved) && scaled.is_none() => None,
+                true if (is_in(all.views.proved) || of_views.is_some()) && scaled.is_none() => None,
                 true => Some(failure.clone()),
                 false => Some(AbstractionFailure::Unsupported(
                     "this property".to_owned(),
                     None,
                 )),
             },
-            passes_in_older_file: !is_covered(id) || is_in(all.views.proved_if_time_passes),
-            proved: vec![configured],
+            passes_in_older_file: !is_covered(id)
+                || is_in(all.views.proved_if_time_passes)
+                || of_views.is_some(),
+            proved,
             is_finished: false,
             stopped: None,
             bounds: all.views.bounds.iter().map(ToString::to_string).collect(),
@@ -226,6 +241,10 @@ fn search_with<E>(
                     check.properties[&id].search = row.search;
                 }
             }
+            Verdict::Unknown(Undecided::Cutoff(it)) if it.may_lack_background() => {
+                open[&id].warning.get_or_insert(*it);
+                open[&id].warned.push(count);
+            }
             Verdict::Unknown(why) => open[&id].stop(count, why.to_string()),
             Verdict::Violated(_) | Verdict::Reached(_) => {
                 open.shift_remove(&id);
@@ -240,17 +259,21 @@ fn search_with<E>(
 /// A proof for any number needs the abstraction's, and an ordinary one for each smaller number.
 fn conclude(row: &mut PropertyResult, mut open: Open, all: &mut AnyClients) {
     open.bounds.extend(row.search.bounds());
-    if !open.bounds.is_empty() {
+    if let Some(cutoff) = open.warning {
+        row.verdict = Verdict::Unknown(Undecided::Cutoff(cutoff));
+    } else if !open.bounds.is_empty() {
         row.verdict = Verdict::ProvedWithin(open.bounds.iter().cloned().collect());
     }
     all.bounds.extend(open.bounds);
     (row.status, row.waiver) = row.evidence().decide();
-    if open.failure.is_none() && (1..all.views.from).all(|it| open.proved.contains(&it)) {
+    if open.failure.is_none()
+        && (1..all.views.from).all(|it| open.proved.contains(&it) || open.warned.contains(&it))
+    {
         row.clients = Some(ClientScope::Any);
         return;
     }
     row.verdict = Verdict::Unknown(all.limit.map_or(Undecided::AnyClients, Undecided::Limit));
-    let has_older_proof = row.status == Status::Good
+    let has_older_proof = (row.status == Status::Good || open.warning.is_some())
         && open.passes_in_older_file
         && open.failure.is_some()
         && all.limit != Some(Limit::Interrupted);

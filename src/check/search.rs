@@ -124,7 +124,12 @@ impl Query {
         let assumed = search
             .with_assumed_annotations(engine, limits)?
             .map(Arc::new);
-        Ok(Search { assumed, ..search })
+        let enforced = search.with_enforced_work(engine, limits)?.map(Arc::new);
+        Ok(Search {
+            assumed,
+            enforced,
+            ..search
+        })
     }
 
     pub(super) fn search_as_written(
@@ -198,6 +203,8 @@ pub struct Search {
     pub(crate) earlier: Vec<Arc<Search>>,
     /// For an older file, the search with the annotations that it is assumed to mean.
     pub(crate) assumed: Option<Arc<Search>>,
+    /// For an older file, the search that finds which thread is at work without the lock. It changes no verdict.
+    pub(crate) enforced: Option<Arc<Search>>,
     /// The answer to [`Method::Views`].
     pub(super) views: Option<ViewFindings>,
 }
@@ -210,6 +217,7 @@ impl Search {
             found: findings,
             earlier: Vec::new(),
             assumed: None,
+            enforced: None,
             views: None,
         }
     }

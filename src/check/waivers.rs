@@ -1,7 +1,7 @@
 //! [`WAIVERS`]: every reason for which a verdict passes although its strict status does not.
 
 use fencepost_loader::ExpectedVerdict;
-use fencepost_search::{Undecided, Verdict};
+use fencepost_search::{Undecided, Verdict, missing_background};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{Property, PropertyId};
 
@@ -21,6 +21,8 @@ pub(crate) enum Waiver {
     OlderWorkDone,
     /// The file only lacks an annotation that its format did not need.
     MissingAnnotation,
+    /// The file expects *unknown* where the rule for threads at work gives a proof.
+    NewProof,
     /// The file expects no belief without end, and the belief that was found ends in each round.
     BeliefWithGaps,
     /// The property is unknown, but only a note.
@@ -39,10 +41,11 @@ impl Waiver {
 type Condition = fn(&Evidence<'_>) -> bool;
 
 /// Each waiver, the last model format that gets it, and its condition. The first match applies.
-const WAIVERS: [(Waiver, u16, Condition); 9] = [
+const WAIVERS: [(Waiver, u16, Condition); 10] = [
     (Waiver::LeakBesideStuckLock, 4, is_leak_beside_stuck_lock),
     (Waiver::NewerProperty, 4, is_optional_leak),
-    (Waiver::MissingAnnotation, 5, may_be_correct_watchdog),
+    (Waiver::MissingAnnotation, 5, may_lack_background),
+    (Waiver::NewProof, 5, expects_older_unknown),
     (Waiver::NewerProperty, 3, is_newer_property),
     (Waiver::OlderWorkDone, 2, expects_older_work_done),
     (Waiver::MissingAnnotation, 4, only_lacks_annotation),
@@ -176,15 +179,21 @@ fn only_lacks_annotation(it: &Evidence<'_>) -> bool {
     may_lack_annotation(model, it.id, it.verdict) && (is_undecided_note(it) || passes_as_assumed())
 }
 
-/// A correct watchdog cannot be told from a late one, or from a job, by the annotations that format 5 requires.
-fn may_be_correct_watchdog(it: &Evidence<'_>) -> bool {
+/// A correct watchdog cannot be told from a job by the annotations that format 5 requires.
+fn may_lack_background(it: &Evidence<'_>) -> bool {
     let expected = it.plan.expectation(it.id);
-    matches!(
-        it.verdict,
-        Verdict::Unknown(Undecided::Cutoff(
-            Cutoff::ReleaseWithoutGrant | Cutoff::PossibleSection
-        ))
-    ) && expected.is_none_or(|it| it.verdict != ExpectedVerdict::Violated)
+    missing_background(it.verdict).is_some()
+        && expected.is_none_or(|it| it.verdict != ExpectedVerdict::Violated)
+}
+
+fn expects_older_unknown(it: &Evidence<'_>) -> bool {
+    it.verdict.is_proof()
+        && it.plan.expected_unknown.contains(&it.id)
+        && matches!(
+            it.id.built_in(),
+            Some(Property::BeliefOverlap | Property::ForeignRelease)
+        )
+        && !it.plan.model.program.annotations().work.workers.is_empty()
 }
 
 fn expects_older_belief(it: &Evidence<'_>) -> bool {

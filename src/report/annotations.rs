@@ -3,7 +3,7 @@
 use fencepost_language::program::{CodeId, Instruction, LockId, Pc, Program};
 use fencepost_loader::Model;
 use fencepost_oracle::Witness;
-use fencepost_search::{Undecided, Verdict};
+use fencepost_search::{Undecided, Verdict, missing_background};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::{CheckId, Property};
@@ -11,17 +11,24 @@ use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
 use super::coverage::source_line;
+use super::threads;
 use crate::check::PropertyResult;
 
 const WAKEUP: &str = ". If a notice only wakes a thread, let an `on notice` handler set a variable, and `wait until` it is set";
 
 /// Why a guard prevents a proof, with the line to change if that is known.
 pub(crate) fn obstacle(row: &PropertyResult) -> Option<String> {
-    if let Some(reason) = super::clients::obstacle(row) {
+    if let Some(reason) =
+        super::clients::obstacle(row).or_else(|| Some(threads::obstacle(row)?.message))
+    {
         return Some(reason);
     }
     let (model, program) = (row.model(), &row.model().program);
-    let located = match row.search.obstacle(row.id)? {
+    let Some(obstacle) = row.search.obstacle(row.id) else {
+        // A search with another number of clients has met it.
+        return missing_background(&row.verdict).map(|it| it.reason().to_owned());
+    };
+    let located = match obstacle {
         Undecided::Cutoff(Cutoff::MissingWant) => program.missing_want().or_else(|| program.requests_without_want().pop_first()).map(|(code, pc, lock)| {
             format!(
                 "the model does not say where a client asks for the lock; add `{}` before {}",
@@ -77,22 +84,15 @@ fn candidates(program: &Program, cutoff: Cutoff) -> Vec<(CodeId, Pc)> {
             .collect()
     };
     match cutoff {
-        Cutoff::EndedHold | Cutoff::PossibleSection => {
-            let sections = annotations
-                .sections
-                .iter()
-                .filter(|it| *it.1)
-                .map(|it| it.0);
-            let mut sites: Vec<_> = annotations
+        Cutoff::EndedSharedHold => Vec::from_iter(
+            annotations
+                .guesses
                 .shared_work
-                .iter()
-                .chain(sections)
-                .map(|it| (it.0, it.1))
-                .collect();
-            sites.dedup_by_key(|it| it.0);
-            sites
-        }
-        Cutoff::LateCallback | Cutoff::ReleaseWithoutGrant => annotations
+                .first()
+                .map(|it| (it.0, it.1)),
+        ),
+        Cutoff::LateCallback => annotations
+            .guesses
             .callbacks
             .keys()
             .map(|it| (it.0, it.1))
@@ -138,7 +138,7 @@ pub(super) fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<
         .or_else(|| of_witness(model, trace, property))
 }
 
-fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
+pub(super) fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
     let events = trace.steps.iter().map(|it| it.event.clone());
     fencepost_oracle::witness(program, property, events.collect(), trace.loop_from).ok()
 }
@@ -184,6 +184,13 @@ fn shared_hold(model: &Model, trace: &Trace, property: CheckId) -> Option<String
 fn of_witness(model: &Model, trace: &Trace, property: CheckId) -> Option<String> {
     const NO_WORK: &str = "If there is rightly nothing left to write, end the client with `stop`, or leave `work-done` out of `require`";
     let program = &model.program;
+    if matches!(
+        property.built_in(),
+        Some(Property::BeliefOverlap | Property::ForeignRelease)
+    ) {
+        program.annotations().work.workers.first()?;
+        return threads::advice(model, &witness(program, trace, property)?);
+    }
     if !property.is_liveness()
         && property != Property::LostUpdate.into()
         && property != Property::FalseRejection.into()
@@ -286,7 +293,7 @@ fn late_release(row: &PropertyResult) -> Option<String> {
     ))
 }
 
-fn annotation(word: &str, program: &Program, lock: LockId) -> String {
+pub(super) fn annotation(word: &str, program: &Program, lock: LockId) -> String {
     match &program.locks[..] {
         [_] => word.to_owned(),
         locks => format!("{word} {}", locks[usize::from(lock)].name),

@@ -25,6 +25,7 @@ pub mod schedule;
 mod searches;
 mod semantic_rules;
 mod symbol_table;
+mod threads;
 pub(crate) mod trace_format;
 mod variant_table;
 mod verdict;

@@ -1,6 +1,6 @@
 //! What to write if a counterexample on several servers may only show how the model describes replication.
 
-use fencepost_language::program::{CodeId, DataId, Instruction, Pc, Program};
+use fencepost_language::program::{CodeId, DataId, Instruction, Pc, Program, Type};
 use fencepost_loader::Model;
 use fencepost_oracle::{Action, Witness};
 use fencepost_semantics::interpreter::Observation;
@@ -51,10 +51,23 @@ fn split_write(model: &Model, trace: &Trace, data: DataId, missed: &Action) -> O
         })
     };
     let is_elsewhere = |data| written(missed.step).all(|it| it != data);
-    (0..missed.issued)
-        .flat_map(written)
-        .find(|it| is_elsewhere(*it))?;
+    let first = (0..missed.issued).rfind(|it| written(*it).any(is_elsewhere))?;
     let (code, pc) = writing_call(program, trace, data, missed.issued)?;
+    let mut between = trace.steps[first + 1..missed.issued]
+        .iter()
+        .filter(|it| it.thread() == trace.steps[missed.issued].thread())
+        .flat_map(|it| &it.lines);
+    let takes_snapshot = |it: &Instruction| {
+        it.request().is_some() && it.written_places().any(|it| matches!(it.ty, Type::Copy(_)))
+    };
+    if let Some(read) = between.rfind(|it| line(program, **it).is_some_and(takes_snapshot)) {
+        return Some(format!(
+            "{} counts as a second update, on top of the value that was read back. If it only copies that value, \
+             remove {}, so that both writes get the same snapshot and count as one",
+            statement(model, code, pc),
+            statement(model, read.0, read.1)
+        ));
+    }
     Some(format!(
         "{} counts as a new write. If it only copies the previous one to another replica, make one call \
          `to all`, or pass the same snapshot to one operation that writes `from` it",

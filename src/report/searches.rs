@@ -43,6 +43,9 @@ fn add(lines: &mut Vec<String>, search: &Search, context: &str) {
             entry.time.as_secs_f64()
         ));
     }
+    if let Some(enforced) = &search.enforced {
+        add(lines, enforced, ", to find the thread at work");
+    }
     if let Some(assumed) = &search.assumed {
         add(lines, assumed, ", with assumed annotations");
     }

@@ -62,6 +62,7 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
     let rules = start_of_tick(program).into_iter().chain(rules);
     rules
         .chain(marks(model))
+        .chain(super::threads::assumption(model))
         .chain(unassigned_locals(model))
         .collect()
 }

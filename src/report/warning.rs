@@ -6,8 +6,8 @@ use fencepost_semantics::property::PropertyId;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
-use super::annotations;
 use super::options::{ReportOptions, wrapped};
+use super::{annotations, threads};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, Waiver};
 
 /// The warning for one row, without a full stop.
@@ -22,6 +22,7 @@ pub(crate) fn of_row(row: &PropertyResult) -> Option<String> {
             Some(advice) => format!("{waived}: {advice}"),
             None => format!("{waived}: end a thread that gives up its attempt with `stop`"),
         },
+        Waiver::NewProof => outdated("no thread is at work without the lock"),
         Waiver::BeliefWithGaps => {
             outdated("since format 5 it covers acting as holder again and again")
         }
@@ -73,7 +74,11 @@ pub(super) fn section(check: &CheckResult, options: &ReportOptions) -> String {
     for row in check.rows() {
         match (of_row(row), expectation(row)) {
             (Some(_), Some(line)) => lines.push(format!("      {line}\n")),
-            (Some(message), None) => text += &paragraph(&message),
+            (Some(message), None) => {
+                let (origin, line, _) =
+                    threads::place_of(row).unwrap_or((&check.plan.origin, check.plan.line, 1));
+                text += &located(origin, line, &message, options);
+            }
             (None, _) => {}
         }
     }

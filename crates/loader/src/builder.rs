@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use fencepost_language::analysis::older_files::Guesses;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
@@ -41,6 +42,7 @@ impl ModelBuilder {
             false => self.short(root)?,
         };
         model.check_marks().map_err(|error| vec![error])?;
+        super::threads::check(&model)?;
         model.with_requirements(root).map_err(|error| vec![error])
     }
 
@@ -89,6 +91,10 @@ impl ModelBuilder {
         });
         let program = program.map(|(mut program, remarks)| {
             program.sharing.fair_polling = read.fair_polling;
+            match self.format.predates_background() {
+                true => program.properties.annotations.guesses = Guesses::of(&program),
+                false => program.properties.annotations.work.is_enforced = true,
+            }
             if self.format.predates_annotations() {
                 super::older_files::assume_wants(&mut program);
             }

@@ -38,7 +38,13 @@ pub struct FileFormat {
 
 impl FileFormat {
     /// The format that `new` writes.
-    pub const CURRENT: u16 = 5;
+    pub const CURRENT: u16 = 6;
+
+    /// Whether the format is older than `background`, and than the rule for threads at work.
+    #[must_use]
+    pub fn predates_background(self) -> bool {
+        self.number < 6
+    }
 
     /// Whether the format is older than `leaked-lock`, the holds of threads, and marks that name their lock.
     #[must_use]

@@ -41,6 +41,7 @@ mod short;
 pub mod template;
 #[cfg(test)]
 mod tests;
+pub mod threads;
 mod times;
 mod tunable;
 mod variant;

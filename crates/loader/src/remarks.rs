@@ -75,14 +75,6 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Wa
             message,
         }
     };
-    let drop = program.unheeded_drop().map(|(site, worker)| {
-        let message = format!(
-            "after this `drop`, {} counts as no holder although nothing ends its work, so \
-             an overlap may go unseen; `stop` that thread here, or set a variable that it tests",
-            name(worker)
-        );
-        warn(site, message)
-    });
     let mark = program.marked_watchdog().map(|(site, worker)| {
         let message = format!(
             "this mark also excuses a lock that is renewed after {} has hung or ended, so \
@@ -91,5 +83,5 @@ pub(crate) fn about_annotations(program: &Program, sources: &[Source]) -> Vec<Wa
         );
         warn(site, message)
     });
-    drop.into_iter().chain(mark).collect()
+    Vec::from_iter(mark)
 }

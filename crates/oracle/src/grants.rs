@@ -136,7 +136,12 @@ impl<'a> Grants<'a> {
                 let is_own = by == ClearedBy::Client(client)
                     && !self.is_late(agents, lock, server, client, at);
                 if is_own && self.foreign_release.is_none() {
-                    self.foreign_release = self.rival_release(lock, server, client, at);
+                    self.foreign_release =
+                        self.rival_release(lock, server, client, at).or_else(|| {
+                            self.leases.lease(lock, server, client, at)?;
+                            let work = history.work_beside(history.issuer(at), client, lock, at)?;
+                            Some(Witness::ReleaseDuringWork(history.action(client, at), work))
+                        });
                 }
                 if is_own || by == ClearedBy::Contract {
                     self.leases.release(lock, server, client, at);

@@ -8,6 +8,7 @@ use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::witness::{Action, Claim, Conflict, Witness};
+use super::work::Interval;
 
 /// A position in [`History::records`].
 pub(super) type Position = usize;
@@ -19,7 +20,8 @@ pub(super) struct History<'a> {
     pub(super) ends: Vec<Position>,
     /// The tick at the end of the history.
     pub(super) now: u64,
-
+    /// When each thread is at work.
+    pub(super) work: Vec<Interval>,
     /// For each client and lock, where its belief begins (`true`) and ends.
     beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
 }
@@ -44,7 +46,7 @@ impl<'a> History<'a> {
             records: Vec::new(),
             ends: Vec::new(),
             now: 0,
-
+            work: Vec::new(),
             beliefs: BTreeMap::new(),
         };
         let mut in_flight = BTreeMap::new();
@@ -71,6 +73,7 @@ impl<'a> History<'a> {
             }
             history.ends.push(history.records.len());
         }
+        history.work = history.intervals_of_work();
         history
     }
 
@@ -257,6 +260,7 @@ impl<'a> History<'a> {
             client,
             lock,
             rival: None,
+            at_work: None,
             step: self.step(at),
         }
     }

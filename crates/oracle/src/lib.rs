@@ -15,6 +15,7 @@ mod tests;
 mod user;
 mod versions;
 mod witness;
+mod work;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -50,7 +51,7 @@ fn violations<Key: Copy + Ord + Into<CheckId>>(
         Property::ForeignRelease => grants.foreign_release.clone(),
         Property::BeliefOverlap => history
             .beliefs_overlap()
-            .or_else(|| history.rivals_overlap()),
+            .or_else(|| history.threads_overlap()),
         Property::StaleOverwrite => data::stale_overwrite(history, grants),
         Property::LostUpdate => versions::lost_update(history),
         Property::StaleRead => versions::stale_read(history),

@@ -83,17 +83,23 @@ impl History<'_> {
             .then_some(thread)
     }
 
-    /// The beliefs of a client's separate threads, or else its own.
+    /// The belief of a client just before a position, or else the work of one of its threads.
+    fn acting(&self, client: ClientId, lock: LockId, at: Position) -> Option<Claim> {
+        self.belief(client, lock, at)
+            .or_else(|| self.work_beside(None, client, lock, at))
+    }
+
+    /// The claims of a client's separate threads, or else its own.
     fn holders(&self, client: ClientId, lock: LockId, at: Position) -> Vec<Claim> {
-        let Some(belief) = self.belief(client, lock, at) else {
+        let Some(belief) = self.acting(client, lock, at) else {
             return Vec::new();
         };
         let own = |thread| {
-            let role = self.role(thread, lock, at);
-            let since = role.since.filter(|_| !role.shares)?;
+            let role = Some(self.role(thread, lock, at)).filter(|it| !it.shares)?;
+            let hold = role.since.map(|it| self.claim(client, lock, it));
             Some(Claim {
                 rival: Some(thread),
-                ..self.claim(client, lock, since)
+                ..hold.or_else(|| self.own_work(thread, lock, at))?
             })
         };
         let threads: Vec<Claim> = self.program.rivals(client, lock).filter_map(own).collect();
@@ -104,14 +110,26 @@ impl History<'_> {
         }
     }
 
-    /// There are too many holders if each rival counts as one.
-    pub(super) fn rivals_overlap(&self) -> Option<Witness> {
+    /// There are too many holders if threads at work count, and each rival counts as one.
+    pub(super) fn threads_overlap(&self) -> Option<Witness> {
         let sharing = &self.program.sharing;
-        self.seen()
-            .find_map(|(at, seen)| {
-                let (client, lock, true) = belief_change(seen)? else {
-                    return None;
-                };
+        let mut begun = self.records.iter().enumerate().flat_map(|(at, record)| {
+            let belief = match record.what {
+                What::Seen(seen) => belief_change(seen),
+                What::Signal(_) => None,
+            };
+            let belief = belief.and_then(|(client, lock, now)| now.then_some((client, lock)));
+            belief
+                .into_iter()
+                .chain(self.work_begun(at))
+                .map(move |it| (at, it))
+        });
+        begun
+            .find_map(|(at, (client, lock))| {
+                let acting = |client, lock| self.acting(client, lock, at + 1);
+                if let Some(conflict) = self.conflict(acting(client, lock)?, acting) {
+                    return Some(conflict);
+                }
                 let mut others: Vec<Claim> = self
                     .clients()
                     .flat_map(|it| self.holders(it, lock, at + 1))

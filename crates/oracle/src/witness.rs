@@ -10,6 +10,8 @@ pub struct Claim {
     pub client: ClientId,
     /// The thread whose own it is, if it competes with others of its client.
     pub rival: Option<ThreadId>,
+    /// The thread whose work it is. In an overlap, there is one only if other code or a timer has ended the hold.
+    pub at_work: Option<ThreadId>,
     /// The lock.
     pub lock: LockId,
     /// The step in which it began.
@@ -134,6 +136,8 @@ pub enum Witness {
     FailingLeader(Claim),
     /// The call of a thread, and the lease of its rival that it cleared.
     RivalRelease(ThreadId, Action, Claim),
+    /// A release, and the work of another thread of its client.
+    ReleaseDuringWork(Action, Claim),
     /// Two acknowledged writes of a replicated value, in order, of which neither descends from the other.
     Diverged(DataId, [Action; 2]),
 }
@@ -145,6 +149,7 @@ impl Witness {
         match self {
             Self::TokenOrder(holds) => holds.iter().map(|it| it.0).collect(),
             Self::ForeignRelease(it, _)
+            | Self::ReleaseDuringWork(it, _)
             | Self::RivalRelease(_, it, _)
             | Self::FalseRejection(_, it)
             | Self::UnlockedWrite(_, it) => vec![*it],
@@ -166,6 +171,7 @@ impl Witness {
                 [&it.others[..], &[it.new]].concat()
             }
             Self::ForeignRelease(_, it)
+            | Self::ReleaseDuringWork(_, it)
             | Self::RivalRelease(_, _, it)
             | Self::FailingLeader(it)
             | Self::BeliefWithoutEnd(it) => vec![*it],

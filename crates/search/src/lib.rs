@@ -48,5 +48,5 @@ pub use hints::{Hints, LongestPause, PauseRange, Sketch};
 pub use limits::{Limit, Limits, Progress, ProgressHandle, SharedUsage};
 pub use reference::Reference;
 pub use stateright_bfs::StaterightBfs;
-pub use verdict::Verdict;
+pub use verdict::{Verdict, missing_background};
 pub use zones::{Constraint, pause_length};

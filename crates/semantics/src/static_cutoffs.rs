@@ -4,7 +4,7 @@ use fencepost_language::program::clocks::Rate;
 use fencepost_language::program::{CrashRule, PauseRule, Program};
 
 use crate::interpreter::cutoff::Cutoff;
-use crate::property::{CheckId, CheckSet, Monitors, Property};
+use crate::property::{CheckId, CheckSet, Monitors, Property, Workers};
 
 /// Those that apply to a check of these properties.
 pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
@@ -34,6 +34,10 @@ pub fn known_in_advance(program: &Program, asked: CheckSet) -> Vec<Cutoff> {
                 asked.contains(Property::BeliefOverlap) && program.instant_section().is_some(),
             ),
             (Cutoff::UnclearHolder, program.unclear_holder().is_some()),
+            (
+                Cutoff::UndeclaredThread,
+                Workers::are_read(asked) && !program.annotations().work.undeclared.is_empty(),
+            ),
             (Cutoff::ReplicaRead, program.reads_at_some_replicas()),
             (Cutoff::Jobs, Property::has_untracked_jobs(program)),
             (

@@ -93,7 +93,7 @@ fn place(row: &PropertyResult) -> (&str, usize, usize) {
             .trace()
             .and_then(|it| explanation::condition(row.model(), &it))
             .filter(|(origin, ..)| !is_option(origin)),
-        _ => None,
+        _ => crate::report::threads::place_of(row).filter(|(origin, ..)| !is_option(origin)),
     };
     place.unwrap_or(variant_place(plan))
 }

@@ -10,7 +10,7 @@ use fencepost_semantics::cancel;
 use fencepost_semantics::interpreter::cutoff::{Cutoff, Cutoffs};
 use fencepost_semantics::interpreter::observation::Observation;
 use fencepost_semantics::next_state::TransitionLabel;
-use fencepost_semantics::property::{CheckSet, cutoff_at};
+use fencepost_semantics::property::{CheckSet, note_cutoffs};
 
 use super::fold::selected;
 use super::{Command, Event, Expr, MAX_CHOICES, MAX_LINES, Procedure, Query, Stmt, System, Var};
@@ -335,9 +335,8 @@ impl<'a> Evaluator<'a> {
     }
 
     fn run_monitors(&mut self, observation: &Observation, is_new: bool) {
-        if let Some(cutoff) = cutoff_at(&self.system.monitors, self.monitor_state(), observation) {
-            self.findings.cutoffs.note(cutoff);
-        }
+        let (monitors, cutoffs) = (&self.system.monitors, &self.findings.cutoffs);
+        note_cutoffs(monitors, self.monitor_state(), observation, cutoffs);
         let verdict = self
             .system
             .monitors

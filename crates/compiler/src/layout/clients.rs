@@ -15,7 +15,9 @@ use super::allocator::{Allocator, to_u16};
 use super::durations::max_wait;
 use super::services::server_name;
 use super::shape::Shape;
-use super::slots::{Belief, Continuation, Mailbox, Storage, ThreadSlots, mailbox, status};
+use super::slots::{
+    Belief, Believer, Continuation, Mailbox, Storage, ThreadSlots, mailbox, status,
+};
 use super::types::lowest;
 use crate::inspect::client_lines;
 use crate::ir::TimerKind;
@@ -211,18 +213,40 @@ impl Allocator<'_> {
             }
         }
         for (lock, timers) in by_lock {
-            let contenders = program.contenders(client, lock).map(|it| Some(it.0));
-            for thread in [None].into_iter().chain(contenders) {
-                let of = thread.map(|it| format!(" in {}", program.thread_code(it).name));
+            let contenders = program
+                .contenders(client, lock)
+                .map(|it| Believer::Contender(it.0));
+            let threads = program.clients[usize::from(client)].threads.clone();
+            let workers = threads.filter(|it| {
+                let code = program.threads[usize::from(*it)].code;
+                program
+                    .annotations()
+                    .work
+                    .beliefs
+                    .contains_key(&(code, lock))
+            });
+            // In the order in which the interpreter follows them.
+            for of in workers
+                .map(Believer::Worker)
+                .chain([Believer::Client])
+                .chain(contenders)
+            {
+                let thread = match of {
+                    Believer::Client => String::new(),
+                    Believer::Contender(it) => format!(" in {}", program.thread_code(it).name),
+                    Believer::Worker(it) => {
+                        format!(" in the work of {}", program.thread_code(it).name)
+                    }
+                };
                 let name = format!(
                     "{}: belief timer for {}{}",
                     program.clients[usize::from(client)].name,
                     program.locks[usize::from(lock)].name,
-                    of.unwrap_or_default()
+                    thread
                 );
                 let slot = self.slot(name, to_u16(timers.len()), owner);
                 self.layout.beliefs.push(Belief {
-                    thread,
+                    of,
                     client,
                     lock,
                     slot,

@@ -288,10 +288,20 @@ pub(crate) mod mailbox {
     pub(crate) const IN_FLIGHT: u16 = 2;
 }
 
+/// What a timer limits.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Believer {
+    /// The hold of the client.
+    Client,
+    /// That of a contender.
+    Contender(ThreadId),
+    /// The work of a thread.
+    Worker(ThreadId),
+}
+
 /// A client's `hold … while` statements for one lock.
 pub(crate) struct Belief {
-    /// The contender whose belief it is, unless it is the client's.
-    pub(crate) thread: Option<ThreadId>,
+    pub(crate) of: Believer,
     pub(crate) client: ClientId,
     pub(crate) lock: LockId,
     /// The 1-based index of the timer that currently limits the belief, or 0.

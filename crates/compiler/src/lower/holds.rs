@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use fencepost_language::analysis::work::Change;
 use fencepost_language::program::annotations::{Contender, mode};
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Pc, Place, ThreadId};
 use fencepost_semantics::interpreter::Observation;
@@ -12,7 +13,7 @@ use fencepost_semantics::interpreter::signal::Signal;
 use super::builder::{Builder, Key, Scratch};
 use super::scope::Scope;
 use crate::ir::{Event, Expr, FALSE, TRUE};
-use crate::layout::Belief;
+use crate::layout::{Belief, Believer};
 
 impl<'a> Builder<'a> {
     fn contender(&self, scope: &Scope, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
@@ -36,7 +37,7 @@ impl<'a> Builder<'a> {
     /// Whether a contender acts as holder.
     fn acts(&self, thread: ThreadId, lock: LockId, own: &Contender) -> Expr {
         let mut beliefs = self.layout.beliefs.iter();
-        let belief = beliefs.find(|it| (it.thread, it.lock) == (Some(thread), lock));
+        let belief = beliefs.find(|it| (it.of, it.lock) == (Believer::Contender(thread), lock));
         let runs = belief.map_or(TRUE, |it| {
             let timers = it.timers.iter().map(|it| self.get(*it).gt(0));
             self.get(it.slot).select([TRUE].into_iter().chain(timers))
@@ -49,14 +50,16 @@ impl<'a> Builder<'a> {
         contenders.fold(FALSE, |any, it| any.or(self.acts(it.0, lock, it.1)))
     }
 
-    pub(super) fn want(&mut self, scope: &Scope, lock: LockId) {
-        if let Some((thread, own)) = self.contender(scope, lock) {
-            let nests = self.acts(thread, lock, own).and(own.can_nest);
-            self.set(
-                self.slot_of(thread, own.mode),
-                nests.if_else(mode::NESTING, mode::OWN),
-            );
-        }
+    pub(super) fn want(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
+        let Some((thread, own)) = self.contender(scope, lock) else {
+            return self.change_work(scope, pc, lock);
+        };
+        let nests = self.acts(thread, lock, own).and(own.can_nest);
+        self.when(nests.not(), |b| b.change_work(scope, pc, lock));
+        self.set(
+            self.slot_of(thread, own.mode),
+            nests.if_else(mode::NESTING, mode::OWN),
+        );
     }
 
     /// Lowers the `under` at an instruction, if there is one.
@@ -66,6 +69,7 @@ impl<'a> Builder<'a> {
                 self.set(self.slot_of(thread, own.mode), mode::SHARING);
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
             }
+            self.change_work(scope, pc, lock);
         }
     }
 
@@ -82,6 +86,7 @@ impl<'a> Builder<'a> {
             .map(|it| self.address(scope, it))
             .map(|it| self.cell(&it, 0));
         let runs = timer.as_ref().map_or(TRUE, |it| it.gt(0));
+        self.begin_work(scope, lock, timer.as_ref());
         let own = self.contender(scope, lock);
         if let Some((thread, own)) = own {
             self.open_section(
@@ -93,12 +98,12 @@ impl<'a> Builder<'a> {
                 b.signal(Signal::Holds(thread, lock));
             });
         }
-        self.set_belief(client, None, lock, timer.as_ref());
+        self.set_belief(client, Believer::Client, lock, timer.as_ref());
         for (thread, it) in self.program.contenders(client, lock) {
             let is_open = self.get(self.slot_of(thread, it.depth)).gt(0);
             self.when(own.map_or(is_open, |own| (own.0 == thread).into()), |b| {
-                b.set_belief(client, None, lock, None);
-                b.set_belief(client, Some(thread), lock, timer.as_ref());
+                b.set_belief(client, Believer::Client, lock, None);
+                b.set_belief(client, Believer::Contender(thread), lock, timer.as_ref());
                 b.signal_acts(thread, lock, runs.clone());
             });
         }
@@ -130,6 +135,7 @@ impl<'a> Builder<'a> {
     pub(super) fn drop_hold(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let client = self.client(scope.actor);
         let Some((thread, own)) = self.contender(scope, lock) else {
+            self.end_work(scope, lock);
             return self.drop_belief(client, lock);
         };
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
@@ -142,10 +148,14 @@ impl<'a> Builder<'a> {
         self.first_match(&cases, &mut |b, case| match case {
             Some(0) => {}
             Some(1) => b.set(depth, b.get(depth).minus(1)),
-            Some(_) => b.drop_belief(client, lock),
+            Some(_) => {
+                b.end_work(scope, lock);
+                b.drop_belief(client, lock);
+            }
             None => {
+                b.end_work(scope, lock);
                 b.close_sections(thread, lock, own);
-                b.set_belief(client, None, lock, None);
+                b.set_belief(client, Believer::Client, lock, None);
                 b.when(b.any_acts(client, lock).not(), |b| {
                     b.observe(Observation::Dropped(client, lock));
                 });
@@ -156,7 +166,12 @@ impl<'a> Builder<'a> {
 
     fn close_sections(&mut self, thread: ThreadId, lock: LockId, own: &Contender) {
         self.set(self.slot_of(thread, own.depth), 0);
-        self.set_belief(self.program.client_of(thread), Some(thread), lock, None);
+        self.set_belief(
+            self.program.client_of(thread),
+            Believer::Contender(thread),
+            lock,
+            None,
+        );
         self.signal_acts(thread, lock, FALSE);
     }
 
@@ -165,25 +180,29 @@ impl<'a> Builder<'a> {
         for (thread, it) in self.program.contenders(client, lock) {
             self.close_sections(thread, lock, it);
         }
-        self.set_belief(client, None, lock, None);
+        self.set_belief(client, Believer::Client, lock, None);
         self.observe(Observation::Dropped(client, lock));
     }
 
     /// Reports that the timer of a belief has started or stopped.
     pub(super) fn report_belief(&mut self, belief: &Belief, now: bool) {
         let (client, lock) = (belief.client, belief.lock);
-        if let Some(thread) = belief.thread {
-            self.signal_acts(thread, lock, now.into());
+        match belief.of {
+            Believer::Client => {}
+            Believer::Contender(thread) => self.signal_acts(thread, lock, now.into()),
+            Believer::Worker(thread) => {
+                return self.signal(Signal::Work(thread, lock, Change::Timer(now)));
+            }
         }
         self.when(self.any_acts(client, lock).not().or(now), |b| {
             b.observe(Observation::Believes { client, lock, now });
         });
     }
 
-    fn set_belief(
+    pub(super) fn set_belief(
         &mut self,
         client: ClientId,
-        thread: Option<ThreadId>,
+        of: Believer,
         lock: LockId,
         timer: Option<&Expr>,
     ) {
@@ -191,7 +210,7 @@ impl<'a> Builder<'a> {
             .layout
             .beliefs
             .iter()
-            .filter(|it| (it.client, it.thread, it.lock) == (client, thread, lock))
+            .filter(|it| (it.client, it.of, it.lock) == (client, of, lock))
         {
             let index = belief
                 .timers
@@ -208,23 +227,27 @@ impl<'a> Builder<'a> {
         }
     }
 
-    /// Reports the beliefs whose timer has started or stopped since `hold`, or else since the source state.
+    /// Reports the beliefs whose timer has started or stopped.
     pub(super) fn update_beliefs(&mut self) {
         self.shared(&Key::UpdateBeliefs, |b| {
-            for belief in &b.layout.beliefs {
-                let new = b.scratch(Scratch::NewBelief(belief.slot)).get();
-                for (index, timer) in belief.timers.iter().enumerate() {
-                    let running = b.get(*timer).gt(0);
-                    let is_old = new.is(0).and(b.get(belief.slot).is(index + 1));
-                    let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
-                    let since_hold = new.is(running.not().plus(1 + 2 * index));
-                    b.when(since_source.or(since_hold), |b| {
-                        b.switch(running, [false, true], |b, now| {
-                            b.report_belief(belief, now);
-                        });
-                    });
-                }
-            }
+            b.layout.beliefs.iter().for_each(|it| b.update_belief(it));
         });
+    }
+
+    /// Reports a belief if its timer has started or stopped since `hold` or the last report, or else since the source state.
+    pub(super) fn update_belief(&mut self, belief: &Belief) {
+        let new = self.scratch(Scratch::NewBelief(belief.slot));
+        for (index, timer) in belief.timers.iter().enumerate() {
+            let running = self.get(*timer).gt(0);
+            let is_old = new.get().is(0).and(self.get(belief.slot).is(index + 1));
+            let since_source = is_old.and(Expr::Changed(Arc::new(running.clone())));
+            let since_hold = new.get().is(running.not().plus(1 + 2 * index));
+            self.when(since_source.or(since_hold), |b| {
+                b.assign(new, running.plus(1 + 2 * index));
+                b.switch(running, [false, true], |b, now| {
+                    b.report_belief(belief, now)
+                });
+            });
+        }
     }
 }

@@ -30,6 +30,7 @@ mod statement;
 mod thread;
 mod time;
 mod value;
+mod work;
 
 use std::sync::Arc;
 

@@ -69,6 +69,7 @@ impl<'a> Builder<'a> {
     /// Reports that a client issues the request at a line.
     pub(super) fn signal_call(&mut self, scope: &Scope, pc: Pc) {
         if let Some(agent) = scope.actor.agent() {
+            self.follow_work_timers(agent.client(self.program));
             self.signal_all(agent.signals_of_call(self.program, scope.code, pc));
         }
     }

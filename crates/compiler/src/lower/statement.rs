@@ -197,7 +197,7 @@ impl<'a> Builder<'a> {
             }
             Instruction::Want(lock) => {
                 let client = self.client(actor);
-                self.want(scope, *lock);
+                self.want(scope, pc, *lock);
                 self.observe(Observation::Wanted(client, *lock));
                 self.signal_all(actor.agent().map(|it| Signal::Wants(it, *lock)));
             }

@@ -416,6 +416,7 @@ impl<'a> Builder<'a> {
         self.set(slots.wait, 0);
         self.reset(slots.locals.iter().flatten().flat_map(Storage::slots));
         self.reset(slots.calls.values().flatten().flat_map(Continuation::slots));
+        self.forget_work_timers(thread);
     }
 }
 

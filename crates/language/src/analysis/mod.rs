@@ -1,17 +1,15 @@
 //! Static analyses of a resolved [`Program`](crate::program::Program). Most are methods of it.
 
 mod assumptions;
-pub mod callbacks;
 pub(crate) mod capacity;
 mod comparisons;
 pub mod contenders;
 mod grants;
 mod holding;
 pub(crate) mod instant_flow;
-pub mod jobs;
 pub mod live_variables;
 pub mod missing_annotations;
-mod possible_sections;
+pub mod older_files;
 mod protected_values;
 pub mod queries;
 mod reachable;
@@ -21,3 +19,4 @@ mod sections;
 pub mod steps;
 mod threads;
 pub mod unassigned;
+pub mod work;

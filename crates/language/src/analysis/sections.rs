@@ -1,5 +1,4 @@
-//! Finds the critical sections that the annotations may hide: those that take no time, and those that other code ends
-//! or excuses.
+//! Finds the critical sections that the annotations may hide: those that take no time, and those that a mark excuses.
 
 use std::collections::BTreeSet;
 
@@ -45,41 +44,6 @@ impl Code {
 }
 
 impl Program {
-    /// Where a thread works on a hold that another thread can end: a contender between its `under` and its `drop`, and
-    /// a helper in a single wait after its `under` or `hold`.
-    pub(crate) fn shared_work(&self) -> BTreeSet<Site> {
-        let mut sites = BTreeSet::new();
-        for (thread, known) in (0..).zip(&self.threads) {
-            for lock in (0..).take(self.locks.len()) {
-                let lines = || {
-                    self.codes_of(known.client)
-                        .flat_map(|it| &self.code(it).lines)
-                };
-                // A timer ends the hold for all threads alike.
-                let has_timer = lines().any(|it| {
-                    it.holds(lock)
-                        && matches!(
-                            it,
-                            Instruction::Hold {
-                                while_: Some(_),
-                                ..
-                            }
-                        )
-                });
-                if has_timer || !lines().any(|it| it.holds(lock)) {
-                    continue;
-                }
-                let work = match self.is_rival(thread, lock) {
-                    true => self.work_of_sharer(known.code, lock),
-                    false => self.work_of_helper(known.code, lock),
-                };
-                let work = work.into_iter().flat_map(Pc::try_from);
-                sites.extend(work.map(|pc| (known.code, pc, lock)));
-            }
-        }
-        sites
-    }
-
     pub(super) fn code(&self, id: CodeId) -> &Code {
         &self.codes[usize::from(id)]
     }
@@ -88,42 +52,8 @@ impl Program {
         Pc::try_from(at).is_ok_and(|pc| self.annotations().under.contains(&(code, pc, lock)))
     }
 
-    fn work_of_sharer(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
-        let (code, lines) = (self.code(id), &self.code(id).lines);
-        let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
-        let asking = code.between(&|at| lines[at] == want, &|it| it.holds(lock));
-        let shared = code.between(&|at| self.is_under(id, at, lock), &|it| {
-            *it == want || *it == drop
-        });
-        let can_drop = |at: usize| {
-            let later = reach_from(lines, vec![at], &|it| !shared.contains(&it));
-            lines.iter().zip(later).any(|it| it == (&drop, true))
-        };
-        let work = shared.difference(&asking).copied();
-        work.filter(|at| lines[*at].ends_step() && can_drop(*at))
-            .collect()
-    }
-
-    fn work_of_helper(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
-        let (code, lines) = (self.code(id), &self.code(id).lines);
-        // The properties of data and releases judge a helper that makes requests.
-        if code.has(Instruction::Want(lock))
-            || code.has(Instruction::Drop(lock))
-            || lines.iter().any(|it| it.request().is_some())
-        {
-            return BTreeSet::new();
-        }
-        let joins = |at: usize| lines[at].holds(lock) || self.is_under(id, at, lock);
-        let mut work = code.between(&joins, &|_| false);
-        work.retain(|at| {
-            matches!(lines[*at], Instruction::Wait { .. })
-                && !reach_from(lines, successors(lines, *at), &|_| false)[*at]
-        });
-        work
-    }
-
     /// Each routine that does not ask for a lock, with a routine of its client that asks for it and drops it.
-    fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
+    pub(super) fn helpers(&self) -> BTreeSet<(CodeId, CodeId, LockId)> {
         let mut all = BTreeSet::new();
         for client in (0..).take(self.clients.len()) {
             for lock in (0..).take(self.locks.len()) {
@@ -137,22 +67,6 @@ impl Program {
             }
         }
         all
-    }
-
-    /// A helper's `drop`, with a thread that works on because the helper neither stops it nor sets a variable.
-    pub fn unheeded_drop(&self) -> Option<(Site, CodeId)> {
-        self.helpers()
-            .into_iter()
-            .find_map(|(helper, asker, lock)| {
-                let (own, worker) = (&self.code(helper).lines, self.code(asker));
-                let drop = Instruction::Drop(lock);
-                let (pc, _) = (0..).zip(own).find(|it| *it.1 == drop)?;
-                let section = worker.between(&|at| worker.lines[at].holds(lock), &|it| *it == drop);
-                let works = section
-                    .iter()
-                    .any(|at| matches!(worker.lines[*at], Instruction::Wait { .. }));
-                (works && !self.code(helper).tells_threads()).then_some(((helper, pc, lock), asker))
-            })
     }
 
     /// A mark in a thread that only renews a lock, with the unmarked thread that it renews for.

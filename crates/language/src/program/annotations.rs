@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::callbacks::Callback;
+use crate::analysis::older_files::Guesses;
+use crate::analysis::work::Work;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
@@ -15,13 +16,10 @@ pub struct Annotations {
     pub marked_locks: BTreeMap<(CodeId, Pc), Vec<Vec<LockId>>>,
     /// The threads that keep their own holds.
     pub contenders: BTreeMap<(CodeId, LockId), Contender>,
-    /// Where a thread relies on a hold that another thread can end.
-    pub shared_work: BTreeSet<(CodeId, Pc, LockId)>,
-    /// The yield points of the threads whose [section](crate::analysis::jobs) other code can hide, and whether
-    /// each is inside it.
-    pub sections: BTreeMap<(CodeId, Pc, LockId), bool>,
-    /// The releases of [callbacks](crate::analysis::callbacks).
-    pub callbacks: BTreeMap<(CodeId, Pc, LockId), Callback>,
+    /// Which threads can be at work under a lock.
+    pub work: Work,
+    /// In an older file, the code that looks like a job or a callback.
+    pub guesses: Guesses,
     /// In a thread whose writes can be repeated, a number for each write. Equal calls have the same one. It is 0 for
     /// a write that repeats no other, and for a line that changes the arguments of one.
     pub writes: BTreeMap<(CodeId, Pc), u16>,
@@ -88,18 +86,13 @@ impl Annotations {
         locks_at(&self.under, code, pc)
     }
 
-    /// The locks whose shared hold an instruction relies on.
-    pub fn shared_work_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
-        locks_at(&self.shared_work, code, pc)
-    }
-
     /// The locks that a call is assumed to ask for.
     pub fn assumed_wants_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.assumed_wants, code, pc)
     }
 }
 
-fn locks_at(
+pub(crate) fn locks_at(
     all: &BTreeSet<(CodeId, Pc, LockId)>,
     code: CodeId,
     pc: Pc,

@@ -1,7 +1,7 @@
 //! Maps the annotated lines of the source to instructions.
 
 use crate::program::annotations::Annotations;
-use crate::program::{Code, Instruction, LockId};
+use crate::program::{Code, CodeId, Instruction, LockId};
 use crate::syntax::ast::Span;
 
 /// The source index and span of each annotated line. Instructions get their positions only when a routine is finished.
@@ -11,11 +11,14 @@ pub(super) struct Sites {
     pub indefinitely: Vec<(u16, Span, Vec<Vec<LockId>>)>,
     /// Until [`Sites::locate`], each is lowered as a `want`, which names its lock in the same way.
     pub under: Vec<(u16, Span)>,
+    /// The threads that are declared `background`.
+    pub background: Vec<CodeId>,
 }
 
 impl Sites {
     pub(super) fn locate(self, codes: &mut [Code]) -> Annotations {
         let mut annotations = Annotations::default();
+        annotations.work.background.extend(self.background);
         for (id, code) in (0..).zip(codes) {
             let source = code.source;
             for ((pc, line), span) in (0..).zip(&mut code.lines).zip(&code.spans) {

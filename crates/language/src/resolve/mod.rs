@@ -138,9 +138,7 @@ fn resolve_once(
         report.unlocated(why);
     }
     program.add_contenders();
-    program.properties.annotations.shared_work = program.shared_work();
-    program.properties.annotations.sections = program.job_sections();
-    program.properties.annotations.callbacks = program.callbacks();
+    program.add_workers();
     program.number_writes();
     size::check_state(&env, &program, &mut report);
     if durations.is_some() {

@@ -444,6 +444,9 @@ impl ProgramBuilder<'_, '_, '_> {
                 lower.emit.yield_at_entry(lower.is_timed());
                 lower.export_names();
             });
+            if body.first().is_some_and(|it| it.node.is_background()) {
+                self.env.annotations.background.push(code);
+            }
             threads.push(ThreadKind {
                 name,
                 code,

@@ -26,6 +26,9 @@ impl Lower<'_, '_> {
         self.depth += 1;
         let mut marked = Vec::new();
         for statement in block {
+            if statement.node.is_background() {
+                continue;
+            }
             if let Some(locks) = annotations::as_mark(&statement.node) {
                 marked.push((&statement.span, locks));
                 continue;

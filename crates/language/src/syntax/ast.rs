@@ -88,7 +88,7 @@ pub enum Item {
         /// The body.
         body: Block,
     },
-    /// `thread heart[, stopped]`.
+    /// `thread heart[, stopped][, background]`. See [`Formula::Background`].
     Thread {
         /// Its name; `None` for the only thread of a client that names none.
         name: Option<Name>,
@@ -549,7 +549,7 @@ pub enum Expr {
     Error,
 }
 
-/// The operators of properties and assertions, the tests of a failed call, and the mark `indefinitely`.
+/// The operators of properties and assertions, the tests of a failed call, and the annotations `indefinitely` and `background`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Formula {
@@ -570,6 +570,8 @@ pub enum Formula {
     CallTimedOut,
     /// Like [`Formula::Indefinitely`], with the locks that follow the word.
     IndefinitelyFor(Vec<SpannedExpr>),
+    /// `background` in the declaration of a thread, as the operand of a [`Stmt::Do`] that begins its body.
+    Background,
 }
 
 /// A quantifier.

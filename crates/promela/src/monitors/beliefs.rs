@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::{ClientId, LockId};
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::property::{Callbacks, CheckId, Property};
+use fencepost_semantics::property::reads_beliefs;
 
 use super::shared::Context;
 use crate::syntax::{Block, any, set};
@@ -20,10 +20,7 @@ pub(super) struct Beliefs {
 impl Beliefs {
     pub(super) fn new(cx: &Context<'_>, lock: LockId, variables: &mut Variables) -> Beliefs {
         let name = &cx.program.locks[usize::from(lock)].name;
-        let is_needed = Callbacks::are_tracked(cx.program, cx.asked)
-            || cx.asked.contains(Property::BeliefOverlap)
-            || cx.asked.contains(Property::BeliefWithoutEnd)
-            || cx.asked.iter().any(CheckId::is_progress);
+        let is_needed = reads_beliefs(cx.program, cx.asked);
         let clients = cx.clients().filter(|_| is_needed);
         let flags = clients
             .map(|(id, client)| (id, variables.number(&format!("{client} holds {name}"), 1)));

@@ -24,7 +24,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::{Observation, ObservedValue};
 use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::next_state::SlotType;
-use fencepost_semantics::property::{CheckId, Property, Sections, Uses};
+use fencepost_semantics::property::{CheckId, Property, Uses};
 
 use self::attempts::Attempts;
 use self::beliefs::Beliefs;
@@ -196,14 +196,16 @@ impl<'a> Monitors<'a> {
                 ..
             } => self.effects[usize::from(effect)].for_job(cx, sort, &print(job)),
             Event::Signal(ref signal) => {
-                let mut block = Block::from_iter(
-                    Sections::CUTOFFS
-                        .into_iter()
-                        .flat_map(|it| self.check_sections(signal, it)),
-                );
-                block.extend(self.reads.signal(cx, signal, |client, lock| {
+                let mut block = self.reads.signal(cx, signal, |client, lock| {
                     self.lock(lock).beliefs.holds(client)
-                }));
+                });
+                for (thread, client, lock) in self.reads.workers.begun_by(signal) {
+                    block.extend(self.check_work(
+                        lock,
+                        client,
+                        &self.reads.is_at_work(thread, lock),
+                    ));
+                }
                 block.extend(match *signal {
                     Signal::Answered(agent, true) => {
                         self.get_by_answer(agent.client(cx.program), agent.thread())
@@ -212,14 +214,6 @@ impl<'a> Monitors<'a> {
                         &self.gets_by_timer(lock, cx.program.client_of(thread)),
                         self.lock(lock).attempts.end_own(thread),
                     ),
-                    Signal::ReliesOnHold(client, lock)
-                        if cx.asked.contains(Property::BeliefOverlap) =>
-                    {
-                        when(
-                            &not(&self.lock(lock).beliefs.holds(client)),
-                            vec![crate::syntax::print("unknown", Cutoff::EndedHold.reason())],
-                        )
-                    }
                     Signal::NestsTooDeep => {
                         vec![crate::syntax::print("unknown", Cutoff::Nesting.reason())]
                     }
@@ -276,10 +270,19 @@ impl<'a> Monitors<'a> {
                 ..
             } => {
                 let is_live = self.lock(lock).leases.is_live(Some(server), client);
-                cx.violate(
-                    Property::ForeignRelease,
-                    &all([self.reads.is_foreign(seen), is_live]),
-                )
+                let interrupts = all([self.reads.interrupts_work(seen), is_live.clone()]);
+                [
+                    cx.violate(
+                        Property::ForeignRelease,
+                        &all([self.reads.is_foreign(seen), is_live]),
+                    ),
+                    self.report_work(
+                        Property::ForeignRelease,
+                        Cutoff::ReleaseDuringWork,
+                        &interrupts,
+                    ),
+                ]
+                .concat()
             }
             Observation::Wanted(client, lock) if self.lock(lock).grants.forgets_at_want(client) => {
                 when(
@@ -345,62 +348,75 @@ impl<'a> Monitors<'a> {
         any(reasons)
     }
 
-    /// Reports too many holders as *unknown*, if a client with a thread in its section counts as one.
-    fn check_sections(&self, signal: &Signal, cutoff: Cutoff) -> Block {
-        let Some((agent, lock)) = self.reads.entrant(signal) else {
-            return Vec::new();
-        };
-        let client = agent.client(self.cx.program);
-        let acts = |it: &Lock, client| {
-            any([
-                it.beliefs.holds(client),
-                self.reads.is_in_section(client, it.id, cutoff),
-            ])
-        };
-        when(
-            &all([
-                acts(self.lock(lock), client),
-                self.is_full(lock, client, acts),
-            ]),
-            vec![crate::syntax::print("unknown", cutoff.reason())],
-        )
+    /// Reports work without the lock: as a violation or, in an older file, as *unknown*.
+    fn report_work(&self, property: Property, cutoff: Cutoff, condition: &str) -> Block {
+        let work = &self.cx.program.annotations().work;
+        if work.workers.is_empty() || !self.cx.asked.contains(property) {
+            Vec::new()
+        } else if work.is_enforced {
+            self.cx.violate(property, condition)
+        } else {
+            when(
+                condition,
+                vec![crate::syntax::print("unknown", cutoff.reason())],
+            )
+        }
+    }
+
+    fn check_work(&self, lock: LockId, client: ClientId, acts: &str) -> Block {
+        let overlaps = all([acts.to_owned(), self.overlaps(lock, client, true)]);
+        self.report_work(Property::BeliefOverlap, Cutoff::OverlappingWork, &overlaps)
     }
 
     fn check_belief(&self, lock: LockId, client: ClientId, believes: &str) -> Block {
-        let overlaps = self.is_full(lock, client, |it, other| it.beliefs.holds(other));
-        let overlaps = any([overlaps, self.rivals_overlap(lock, client)]);
-        self.cx.violate(
-            Property::BeliefOverlap,
-            &all([believes.to_owned(), overlaps]),
-        )
+        let overlaps = self.overlaps(lock, client, false);
+        let is_alone = all([believes.to_owned(), not(&overlaps)]);
+        [
+            self.cx.violate(
+                Property::BeliefOverlap,
+                &all([believes.to_owned(), overlaps]),
+            ),
+            self.check_work(lock, client, &is_alone),
+        ]
+        .concat()
+    }
+
+    /// Whether a client holds or, `with_work`, has a thread at work.
+    fn acts(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
+        let works = with_work.then(|| self.reads.any_at_work(client, lock));
+        any(works
+            .into_iter()
+            .chain([self.lock(lock).beliefs.holds(client)]))
+    }
+
+    /// Whether a client that acts as holder is one too many.
+    fn overlaps(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
+        any([
+            self.is_full(lock, client, |it, other| self.acts(it.id, other, with_work)),
+            self.rivals_overlap(lock, client, with_work),
+        ])
     }
 
     /// Whether there are too many holders if each rival thread counts as one.
-    fn rivals_overlap(&self, lock: LockId, client: ClientId) -> String {
-        let (sharing, own) = (&self.cx.program.sharing, self.reads.holders(client, lock));
+    fn rivals_overlap(&self, lock: LockId, client: ClientId, with_work: bool) -> String {
+        let holders = |client, lock| self.reads.holders(client, lock, with_work);
+        let (sharing, own) = (&self.cx.program.sharing, holders(client, lock));
         let mut reasons = Vec::new();
-        for (other, holds) in sharing
-            .conflicts(lock)
-            .flat_map(|it| self.reads.holders(client, it))
-        {
+        for (other, holds) in sharing.conflicts(lock).flat_map(|it| holders(client, it)) {
             reasons.extend(
                 own.iter()
                     .filter(|it| it.0 != other)
                     .map(|it| all([it.1.clone(), holds.clone()])),
             );
         }
-        if self
-            .cx
-            .clients()
-            .any(|it| !self.reads.holders(it.0, lock).is_empty())
-        {
+        if self.cx.clients().any(|it| !holders(it.0, lock).is_empty()) {
             let counts = self.cx.clients().map(|(it, _)| {
-                let threads = || self.reads.holders(it, lock).into_iter().map(|it| it.1);
+                let threads = || holders(it, lock).into_iter().map(|it| it.1);
                 let count = ternary(&any(threads()), sum(threads()), 1);
                 if it == client {
                     count
                 } else {
-                    ternary(&self.lock(lock).beliefs.holds(it), count, 0)
+                    ternary(&self.acts(lock, it, with_work), count, 0)
                 }
             });
             let permits = sharing.permits(lock).min(self.cx.program.threads.len());

@@ -1,13 +1,13 @@
-//! Checks `lost-update` and `stale-read`, and tracks rival threads, sections and callbacks.
+//! Checks `lost-update` and `stale-read`, and tracks rival threads and the threads at work.
 //!
 //! The checker's monitor for them is a sequence of assignments, and this prints it.
 
 use fencepost_language::program::{ClientId, LockId, ServerId, ThreadId};
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::observation::Observation;
-use fencepost_semantics::interpreter::signal::{Agent, Signal};
+use fencepost_semantics::interpreter::signal::Signal;
 use fencepost_semantics::property::basis::{Bases, Store, Term};
-use fencepost_semantics::property::{Callbacks, Property, Rivals, Sections};
+use fencepost_semantics::property::{OlderFiles, Property, Rivals, Workers};
 
 use super::shared::Context;
 use crate::syntax::{Block, all, any, print, set, ternary, when};
@@ -16,8 +16,8 @@ use crate::variables::Variables;
 pub(super) struct Reads {
     bases: Bases,
     rivals: Rivals,
-    sections: Sections,
-    callbacks: Callbacks,
+    pub(super) workers: Workers,
+    older: OlderFiles,
     /// The variable for each slot.
     names: Vec<String>,
 }
@@ -85,8 +85,8 @@ impl Reads {
         Reads {
             bases,
             rivals,
-            sections: Sections::new(cx.program, &cx.uses, cx.asked, &mut allocate),
-            callbacks: Callbacks::new(cx.program, &cx.uses, cx.asked, &mut allocate),
+            workers: Workers::new(cx.program, &cx.uses, cx.asked, &mut allocate),
+            older: OlderFiles::new(cx.program, &cx.uses, cx.asked, &mut allocate),
             names,
         }
     }
@@ -99,9 +99,19 @@ impl Reads {
         self.rivals.is_separate(&self.printer(), thread, lock).0
     }
 
-    pub(super) fn holders(&self, client: ClientId, lock: LockId) -> Vec<(ThreadId, String)> {
+    pub(super) fn holders(
+        &self,
+        client: ClientId,
+        lock: LockId,
+        with_work: bool,
+    ) -> Vec<(ThreadId, String)> {
         self.rivals
-            .holders(&self.printer(), client, lock)
+            .holders(
+                &self.printer(),
+                with_work.then_some(&self.workers),
+                client,
+                lock,
+            )
             .map(|it| (it.0, it.1.0))
             .collect()
     }
@@ -122,19 +132,21 @@ impl Reads {
         printer.block
     }
 
-    pub(super) fn entrant(&self, signal: &Signal) -> Option<(Agent, LockId)> {
-        self.sections.entrant(signal)
+    pub(super) fn is_at_work(&self, thread: ThreadId, lock: LockId) -> String {
+        self.workers.is_at_work(&self.printer(), thread, lock).0
     }
 
-    pub(super) fn is_in_section(&self, client: ClientId, lock: LockId, cutoff: Cutoff) -> String {
-        self.sections
-            .is_open(&self.printer(), (client, lock), cutoff)
-            .0
+    pub(super) fn any_at_work(&self, client: ClientId, lock: LockId) -> String {
+        self.workers.any_at_work(&self.printer(), client, lock).0
+    }
+
+    pub(super) fn interrupts_work(&self, seen: &Observation) -> String {
+        self.workers.interrupts(&self.printer(), seen).0
     }
 
     pub(super) fn begin_grant(&self, client: ClientId, lock: LockId) -> Block {
         let mut printer = self.printer();
-        self.callbacks.begin_grant(&mut printer, client, lock);
+        self.older.callbacks.begin_grant(&mut printer, client, lock);
         printer.block
     }
 
@@ -152,13 +164,11 @@ impl Reads {
         };
         let mut printer = self.printer();
         printer.block = cx.violate(property, &self.bases.is_outdated(&printer, seen).0);
-        for (cutoff, is_raised) in self.callbacks.cutoffs(&printer, seen) {
-            printer
-                .block
-                .extend(when(&is_raised.0, vec![print("unknown", cutoff.reason())]));
-        }
-        self.callbacks.record(&mut printer, seen);
-        self.sections.record(&mut printer, seen);
+        let is_late = self.older.callbacks.is_late(&printer, seen).0;
+        let unknown = print("unknown", Cutoff::LateCallback.reason());
+        printer.block.extend(when(&is_late, vec![unknown]));
+        self.workers.record(&mut printer, seen);
+        self.older.record(&mut printer, seen);
         self.bases.record(&mut printer, seen);
         self.rivals.record(&mut printer, seen);
         printer.block
@@ -177,11 +187,10 @@ impl Reads {
         );
         self.bases.signal(&mut printer, signal);
         self.rivals.signal(&mut printer, signal);
-        self.sections.signal(&mut printer, signal);
-        self.callbacks
-            .signal(&mut printer, signal, &self.sections, |_, client, lock| {
-                Expression(believes(client, lock))
-            });
+        let believes = |_: &Printer<'_>, client, lock| Expression(believes(client, lock));
+        self.workers.signal(&mut printer, signal, believes);
+        self.older
+            .signal(&mut printer, signal, &self.workers, believes);
         printer.block
     }
 }

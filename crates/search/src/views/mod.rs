@@ -37,7 +37,7 @@ use std::time::Instant;
 use fencepost_language::program::Program;
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
-use fencepost_semantics::property::{CheckSet, Property};
+use fencepost_semantics::property::{CheckId, CheckSet, Property};
 use fencepost_semantics::static_cutoffs::known_in_advance;
 
 use self::closure::Closure;
@@ -83,6 +83,8 @@ pub struct ViewFindings {
     pub limit: Option<Limit>,
     /// The ways in which executions were left out, or not judged.
     pub cutoffs: BTreeSet<Cutoff>,
+    /// In an older file, the properties that only a thread without `background` keeps from being proved.
+    pub missing_background: Vec<(CheckId, Cutoff)>,
     /// The bounds of the proofs, beyond those of the model.
     pub bounds: Vec<Bound>,
     /// What the proofs assume, to be printed with them: "`line` has room for every client".
@@ -242,8 +244,10 @@ fn search(
                 .iter()
                 .filter(|it| findings.verdict(*it, &[]).is_proof());
             result.proved_if_time_passes = proved.collect();
-            result.cutoffs.extend(findings.cutoffs);
+            result.cutoffs.extend(&findings.cutoffs);
             traps::exclude(closure.candidates)?;
+            let cutoff = |it| Some((it, crate::missing_background(&findings.verdict(it, &[]))?));
+            result.missing_background = asked.iter().filter_map(cutoff).collect();
             result.proved = result.proved_if_time_passes;
             let queue = given.scope.queue.iter();
             result.assumptions = queue

@@ -49,21 +49,26 @@ pub enum Cutoff {
     UnclearHolder,
     /// A thread writes guarded data although its `under` has found no grant.
     UnderWithoutGrant,
-    /// A thread works on a shared hold that has ended.
+    /// In an older file, a thread that looks like a job works while another client holds.
     EndedHold,
-    /// A callback releases a grant that it may not be meant for.
+    /// In an older file, a thread works on a shared hold that has ended. It counts only beside one of
+    /// [`Cutoff::OverlappingWork`] and [`Cutoff::ReleaseDuringWork`].
+    EndedSharedHold,
+    /// In an older file, a callback releases a grant that it may not be meant for.
     LateCallback,
-    /// Likewise, but the callback may be a watchdog that means the newest grant.
-    ReleaseWithoutGrant,
-    /// A thread may still work after its client has given up the lock, unless it is a timeout or has been told to stop.
-    PossibleSection,
+    /// In an older file, a client releases its lock while another of its threads is at work.
+    ReleaseDuringWork,
+    /// In an older file, there are too many holders if the threads at work count.
+    OverlappingWork,
+    /// In an older file, a thread does not say whether it works under the lock.
+    UndeclaredThread,
     /// A limit of the compiled model only. The search is repeated with the interpreter.
     LiveIds,
 }
 
 impl Cutoff {
     /// Every cutoff.
-    pub const ALL: [Cutoff; 26] = [
+    pub const ALL: [Cutoff; 28] = [
         Cutoff::CounterBound,
         Cutoff::InFlightBound,
         Cutoff::InstantRange,
@@ -86,9 +91,11 @@ impl Cutoff {
         Cutoff::UnclearHolder,
         Cutoff::UnderWithoutGrant,
         Cutoff::EndedHold,
+        Cutoff::EndedSharedHold,
         Cutoff::LateCallback,
-        Cutoff::ReleaseWithoutGrant,
-        Cutoff::PossibleSection,
+        Cutoff::ReleaseDuringWork,
+        Cutoff::OverlappingWork,
+        Cutoff::UndeclaredThread,
         Cutoff::LiveIds,
     ];
 
@@ -100,7 +107,16 @@ impl Cutoff {
                 | Cutoff::UnclearHolder
                 | Cutoff::UnderWithoutGrant
                 | Cutoff::EndedHold
+                | Cutoff::EndedSharedHold
                 | Cutoff::LateCallback
+        )
+    }
+
+    /// Whether it may only ask for `background`, which formats before 6 did not need.
+    pub fn may_lack_background(self) -> bool {
+        matches!(
+            self,
+            Cutoff::ReleaseDuringWork | Cutoff::OverlappingWork | Cutoff::UndeclaredThread
         )
     }
 
@@ -171,16 +187,22 @@ impl Cutoff {
                 "a thread writes although its `under` finds no grant on its node; make the writer a thread of the holder, or put it on the holder's node"
             }
             Cutoff::EndedHold => {
-                "a thread is still in a shared section when its client does not act as holder; let only the last thread `drop`, and say `hold` at the end of each thread's work to see what an early unlock does"
+                "a thread is still in its section when another client holds; before the release, wait for that thread or `stop` it"
+            }
+            Cutoff::EndedSharedHold => {
+                "a thread is still in a shared section when its client does not act as holder; let only the last thread release"
             }
             Cutoff::LateCallback => {
                 "a callback releases a grant that is newer than its notice or still in use; make the release match a key of its own grant, or add `under` before it if it means the newest grant"
             }
-            Cutoff::ReleaseWithoutGrant => {
-                "the model does not say which grant this release is meant for; put it in a thread that the holder starts for its grant, or add `under` before it if it means whichever grant is newest"
+            Cutoff::ReleaseDuringWork => {
+                "a thread is still at work when its client releases the lock; `stop` it first, or declare it `background` if it does no work under the lock"
             }
-            Cutoff::PossibleSection => {
-                "a thread may still be at work when its client has given up the lock and another holds it; before the release, wait for that thread or `stop` it"
+            Cutoff::OverlappingWork => {
+                "a thread is still at work when another holds the lock; `stop` it in time, or declare it `background` if it does no work under the lock"
+            }
+            Cutoff::UndeclaredThread => {
+                "a thread does not say whether it works under the lock; add `under` where its work begins, or declare it `background`"
             }
             Cutoff::LiveIds => {
                 "too many ids or counter values are in use at once; use `--engine plain`"

@@ -3,6 +3,7 @@
 //! A [`Contender`] has holds of its own, and its client acts as holder while any of them does. Other code acts for the
 //! client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
 
+use fencepost_language::analysis::work::Change;
 use fencepost_language::program::annotations::{Contender, mode};
 use fencepost_language::program::{
     Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Place, ThreadId,
@@ -28,7 +29,7 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn belief(&mut self, client: ClientId, index: usize) -> &mut Option<TimedBelief> {
+    pub(super) fn belief(&mut self, client: ClientId, index: usize) -> &mut Option<TimedBelief> {
         &mut self.state.clients[usize::from(client)].holds[index]
     }
 
@@ -38,23 +39,34 @@ impl<'a> Run<'a> {
         }
     }
 
-    pub(super) fn want(&mut self, frame: &Frame, client: ClientId, lock: LockId) -> Fallible<()> {
+    pub(super) fn want(
+        &mut self,
+        frame: &Frame,
+        pc: Pc,
+        client: ClientId,
+        lock: LockId,
+    ) -> Fallible<()> {
         if let Some((_, own)) = self.contender(frame, lock) {
             let nests = own.can_nest && self.acts(Some(frame), client, own)?;
             *self.variable_of(client, own.mode) = if nests { mode::NESTING } else { mode::OWN };
+            if nests {
+                return Ok(());
+            }
         }
-        Ok(())
+        self.change_work(frame, pc, lock)
     }
 
     /// Executes the `under` at an instruction, if there is one.
-    pub(super) fn share_holds(&mut self, thread: ThreadId, code: CodeId, pc: Pc) {
+    pub(super) fn share_holds(&mut self, thread: ThreadId, frame: &Frame, pc: Pc) -> Fallible<()> {
         let program = self.program();
-        for lock in program.annotations().under_at(code, pc) {
+        for lock in program.annotations().under_at(frame.code, pc) {
             if let Some(own) = program.contender(thread, lock) {
                 *self.variable_of(program.client_of(thread), own.mode) = mode::SHARING;
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
             }
+            self.change_work(frame, pc, lock)?;
         }
+        Ok(())
     }
 
     pub(super) fn hold(
@@ -84,6 +96,7 @@ impl<'a> Run<'a> {
             held = Some(TimedBelief { thread, at, runs });
         }
         let runs = held.as_ref().is_none_or(|held| held.runs);
+        self.set_work(frame, lock, Change::Holds(runs), held);
         let own = self.contender(frame, lock);
         if let Some((thread, own)) = own {
             self.open_section(
@@ -140,6 +153,7 @@ impl<'a> Run<'a> {
             }
             only = (mode != mode::SHARING).then_some(thread);
         }
+        self.set_work(frame, lock, Change::Ends, None);
         for (thread, it) in program.contenders(client, lock) {
             if only.is_none_or(|only| only == thread) {
                 *self.variable_of(client, it.depth) = 0;
@@ -183,6 +197,7 @@ impl<'a> Run<'a> {
     /// Updates each `hold while` belief from its timer.
     pub(super) fn follow_timers(&mut self) -> Fallible<()> {
         for client in (0..).take(self.state.clients.len()) {
+            self.follow_work_timers(None, client)?;
             for lock in self.locks() {
                 let contenders = self.program().contenders(client, lock);
                 for own in [None].into_iter().chain(contenders.map(Some)) {
@@ -234,7 +249,11 @@ impl<'a> Run<'a> {
         (thread, first.unwrap_or(at))
     }
 
-    fn timer_runs(&mut self, running: Option<&Frame>, held: TimedBelief) -> Fallible<bool> {
+    pub(super) fn timer_runs(
+        &mut self,
+        running: Option<&Frame>,
+        held: TimedBelief,
+    ) -> Fallible<bool> {
         let (code, pc) = held.at;
         let line = &self.program().codes[usize::from(code)].lines[usize::from(pc)];
         let Instruction::Hold {

@@ -51,6 +51,7 @@ mod time;
 pub mod timed;
 mod update;
 mod user_monitor;
+mod work;
 mod zeno;
 
 pub use clock_state::{ClockState, ClocksState};

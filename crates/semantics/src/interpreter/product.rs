@@ -13,7 +13,7 @@ use super::user_monitor::UserMonitor;
 use super::{Event, Interpreter, ModelError, Observation, State};
 use crate::next_state::{AcceptanceCondition, IDS_PER_POOL, SlotType};
 use crate::property::{
-    CheckId, Monitors, Property, PropertySet, carrier, cutoff_at, marks, response_conditions,
+    CheckId, Monitors, Property, PropertySet, carrier, marks, note_cutoffs, response_conditions,
 };
 
 /// An interpreter composed with the monitors of some properties.
@@ -314,9 +314,7 @@ impl Product {
             let Some(observation) = seen.get(at) else {
                 break;
             };
-            if let Some(cutoff) = cutoff_at(&self.monitors, &memory, observation) {
-                self.cutoffs.note(cutoff);
-            }
+            note_cutoffs(&self.monitors, &memory, observation, &self.cutoffs);
             let output = self.monitors.observe_with(&mut memory, observation, is_new);
             violated = violated.union(output.violated);
             marks |= output.marks;

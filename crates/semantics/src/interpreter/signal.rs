@@ -1,5 +1,6 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
+use fencepost_language::analysis::work::Change;
 use fencepost_language::program::{
     Call, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ServiceId, ThreadId,
 };
@@ -59,11 +60,13 @@ pub enum Signal {
     Holds(ThreadId, LockId),
     /// Such a thread executes `under`.
     Shares(ThreadId, LockId),
-    /// A thread is at a line that relies on its client's hold.
+    /// Whether a thread is at work may change. What that means for the hold of its client is observed next.
+    Work(ThreadId, LockId, Change),
+    /// In an older file, a thread is at a line that relies on its client's hold.
     ReliesOnHold(ClientId, LockId),
-    /// A thread is at a yield point inside or outside its [section](fencepost_language::analysis::jobs).
+    /// A thread is at a yield point inside or outside its [section](fencepost_language::analysis::older_files::jobs).
     InSection(ThreadId, LockId, bool),
-    /// The request that a client is about to issue is this release of a [callback](fencepost_language::analysis::callbacks).
+    /// The request that a client is about to issue is this release of a [callback](fencepost_language::analysis::older_files::callbacks).
     CallbackReleases(ClientId, (CodeId, Pc, LockId)),
     /// A thread opens more holds than are counted.
     NestsTooDeep,
@@ -206,9 +209,11 @@ impl Agent {
             .under_at(code, pc)
             .map(move |lock| Signal::TakesGrant(self, lock));
         let relies = annotations
+            .guesses
             .shared_work_at(code, pc)
             .map(move |lock| Signal::ReliesOnHold(self.client(program), lock));
         let sections = annotations
+            .guesses
             .sections
             .range((code, pc, 0)..=(code, pc, LockId::MAX))
             .filter_map(move |(site, is_inside)| {
@@ -233,6 +238,7 @@ impl Agent {
         let call = program.codes[usize::from(code)].lines[usize::from(pc)].request();
         let releases = program
             .annotations()
+            .guesses
             .callbacks
             .range((code, pc, 0)..=(code, pc, LockId::MAX))
             .map(move |it| Signal::CallbackReleases(self.client(program), *it.0));

@@ -351,7 +351,12 @@ impl ClientState {
         ClientState {
             state: initials(program, &program.kinds[usize::from(client.kind)].state),
             notices: vec![None; program.notices.len()],
-            holds: vec![None; program.locks.len() + program.annotations().contenders.len()],
+            holds: vec![
+                None;
+                program.locks.len()
+                    + program.annotations().contenders.len()
+                    + program.annotations().work.beliefs.len()
+            ],
         }
     }
 }

@@ -36,7 +36,7 @@ impl Run<'_> {
         loop {
             self.note_line(code, pc)?;
             self.signal_all(Agent::Thread(id).signals_at(self.program(), code, pc));
-            self.share_holds(id, code, pc);
+            self.share_holds(id, &frame, pc)?;
             let next = self.line(id, &mut frame, pc, is_leaving, &mut progress)?;
             is_leaving = false;
             self.outdate_locals(&mut frame);
@@ -152,7 +152,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Call(call) => {
-                self.signal_call(frame, pc);
+                self.signal_call(frame, pc)?;
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 if self.is_delayed(call) && !servers.is_empty() {
@@ -176,7 +176,7 @@ impl Run<'_> {
                 Next::Line(pc + 1)
             }
             Instruction::Send(call) => {
-                self.signal_call(frame, pc);
+                self.signal_call(frame, pc)?;
                 let args = self.arguments(frame, call)?;
                 let servers = self.targets(frame, call)?;
                 self.send_from(id, call, &args, &servers)?;
@@ -198,10 +198,12 @@ impl Run<'_> {
         within.map_or(Ok(0), |it| self.ticks(frame, it))
     }
 
-    fn signal_call(&mut self, frame: &Frame, pc: Pc) {
+    fn signal_call(&mut self, frame: &Frame, pc: Pc) -> Fallible<()> {
         if let Some(agent) = self.agent(frame) {
+            self.follow_work_timers(Some(frame), agent.client(self.program()))?;
             self.signal_all(agent.signals_of_call(self.program(), frame.code, pc));
         }
+        Ok(())
     }
 
     fn signal_giving_up(&mut self, thread: ThreadId, code: CodeId, pc: Pc) {
@@ -300,7 +302,7 @@ impl Run<'_> {
                 }
                 Instruction::Either(targets) => targets[self.choose(targets.len())?],
                 Instruction::Send(call) => {
-                    self.signal_call(&frame, pc);
+                    self.signal_call(&frame, pc)?;
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     self.send_from(thread, call, &args, &servers)?;
@@ -308,7 +310,7 @@ impl Run<'_> {
                     pc + 1
                 }
                 Instruction::Call(call) => {
-                    self.signal_call(&frame, pc);
+                    self.signal_call(&frame, pc)?;
                     let args = self.arguments(&mut frame, call)?;
                     let servers = self.targets(&mut frame, call)?;
                     let outcomes = self.at_servers(

@@ -64,7 +64,7 @@ impl Run<'_> {
             }
             Instruction::Want(lock) => {
                 if let Some(client) = self.client_of(frame.executor) {
-                    self.want(frame, client, *lock)?;
+                    self.want(frame, pc, client, *lock)?;
                     self.emit(Observation::Wanted(client, *lock));
                     self.signal_all(self.agent(frame).map(|it| Signal::Wants(it, *lock)));
                 }
@@ -436,6 +436,7 @@ impl Run<'_> {
         (thread.pc, thread.left, thread.call) = (0, 0, None);
         thread.locals = super::state::initials(program, locals);
         self.abandon_calls(id);
+        self.forget_work_timers(id);
         self.emit(Observation::Stopped(id));
         if self.wants(id) {
             self.emit(Observation::Rests(program.client_of(id)));

@@ -1,6 +1,7 @@
 //! Static applicability of properties: one that nothing in a program could violate is reported as
 //! *not asked*, with a reason, instead of *proved*.
 
+use fencepost_language::analysis::work::{can_release_beside, workers};
 use fencepost_language::program::{
     Basis, ClientId, DataId, Expr, Instruction, LockId, PathStep, Place, Program, Type,
 };
@@ -160,8 +161,10 @@ impl Applicability<'_> {
                 let mut locks = self.locks();
                 locks.any(|lock| late_calls::any_can_be_late(self.program, &self.uses, lock))
             };
+            let interrupts_work = self.program.annotations().work.is_enforced
+                && workers(self.program).any(|it| can_release_beside(self.program, it));
             because(
-                !is_foreign && !is_late(),
+                !is_foreign && !interrupts_work && !is_late(),
                 "every operation that clears a lock checks that its caller has it, and no release can be late",
             )
         })

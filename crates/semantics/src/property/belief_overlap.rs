@@ -6,56 +6,92 @@ use super::beliefs::belief_change;
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::{Monitor, MonitorResult, Workers};
+use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::Signal;
 
 /// Stateless: checks the other clients' beliefs when one begins.
 #[derive(Debug)]
 pub(super) struct BeliefOverlap;
 
 /// The client that begins to act as holder of a lock.
-fn begins(input: &Input<'_>) -> Option<(ClientId, LockId)> {
-    belief_change(input.seen)
+fn begins(seen: &Observation) -> Option<(ClientId, LockId)> {
+    belief_change(seen)
         .filter(|(_, _, now)| *now)
         .map(|(client, lock, _)| (client, lock))
 }
 
+/// Whether a client that acts as holder is one too many. Without `workers`, only the holds count.
+fn overlaps(
+    ghost: &GhostState,
+    memory: &[u16],
+    workers: Option<&Workers>,
+    (client, lock): (ClientId, LockId),
+) -> bool {
+    let threads = |client, lock| {
+        let all = ghost.rivals.holders(memory, workers, client, lock);
+        all.filter_map(|(thread, holds)| (holds == 1).then_some(thread))
+    };
+    let count = |client| threads(client, lock).count().max(1);
+    let others = || {
+        ghost.conflicting(client, lock).filter(|&(other, lock)| {
+            ghost.beliefs.believes(memory, other, lock)
+                || workers.is_some_and(|it| it.any_at_work(memory, other, lock) == 1)
+        })
+    };
+    let mut siblings = ghost
+        .sharing
+        .conflicts(lock)
+        .flat_map(|it| threads(client, it));
+    others().any(|it| it.1 != lock)
+        || count(client) + others().map(|it| count(it.0)).sum::<usize>()
+            > ghost.sharing.permits(lock)
+        || siblings.any(|other| threads(client, lock).any(|it| it != other))
+}
+
+/// Adds what [`overlaps`] reads.
+pub(super) fn add_reads(
+    ghost: &GhostState,
+    (client, lock): (ClientId, LockId),
+    footprint: &mut Footprint,
+) {
+    for (other, lock) in ghost.conflicting(client, lock) {
+        ghost.beliefs.add_reads(other, lock, footprint);
+    }
+    let own = ghost.sharing.family(lock).map(|it| (client, it));
+    for (client, lock) in ghost.conflicting(client, lock).chain(own) {
+        ghost.rivals.add_reads(client, lock, footprint);
+        ghost.workers.add_reads(client, lock, footprint);
+    }
+}
+
+/// Whether an observation begins an overlap only because a thread is at work.
+pub(super) fn meets_work(ghost: &GhostState, memory: &[u16], seen: &Observation) -> bool {
+    begins(seen).is_some_and(|it| {
+        overlaps(ghost, memory, Some(&ghost.workers), it) && !overlaps(ghost, memory, None, it)
+    })
+}
+
+/// Whether the work that a signal has begun overlaps another holder.
+pub(super) fn work_overlaps(ghost: &GhostState, memory: &[u16], signal: &Signal) -> bool {
+    let workers = &ghost.workers;
+    workers.begun_by(signal).any(|(thread, client, lock)| {
+        workers.is_at_work(memory, thread, lock) == 1
+            && overlaps(ghost, memory, Some(workers), (client, lock))
+    })
+}
+
 impl Monitor for BeliefOverlap {
     fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult {
-        let overlaps = begins(input).is_some_and(|(client, lock)| {
-            let threads = |client, lock| {
-                ghost
-                    .rivals
-                    .holders(&*memory, client, lock)
-                    .filter(|it| it.1 == 1)
-                    .map(|it| it.0)
-            };
-            let count = |client| threads(client, lock).count().max(1);
-            let others = || {
-                ghost
-                    .conflicting(client, lock)
-                    .filter(|it| ghost.beliefs.believes(memory, it.0, it.1))
-            };
-            let mut siblings = ghost
-                .sharing
-                .conflicts(lock)
-                .flat_map(|it| threads(client, it));
-            others().any(|it| it.1 != lock)
-                || count(client) + others().map(|it| count(it.0)).sum::<usize>()
-                    > ghost.sharing.permits(lock)
-                || siblings.any(|other| threads(client, lock).any(|it| it != other))
-        });
-        overlaps.into()
+        let workers = ghost.enforces_work.then_some(&ghost.workers);
+        begins(input.seen)
+            .is_some_and(|it| overlaps(ghost, memory, workers, it))
+            .into()
     }
 
     fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint) {
-        if let Some((client, lock)) = begins(input) {
-            for (other, lock) in ghost.conflicting(client, lock) {
-                ghost.beliefs.add_reads(other, lock, footprint);
-                ghost.rivals.add_reads(other, lock, footprint);
-            }
-            for lock in ghost.sharing.family(lock) {
-                ghost.rivals.add_reads(client, lock, footprint);
-            }
+        if let Some(holder) = begins(input.seen) {
+            add_reads(ghost, holder, footprint);
         }
     }
 }

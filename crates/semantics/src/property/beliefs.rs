@@ -2,10 +2,11 @@
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
-use super::callbacks::Callbacks;
+use super::basis::{Store, Term};
 use super::client_flags::ClientFlags;
 use super::context::Input;
 use super::layout::{Footprint, Layout};
+use super::older_files::Callbacks;
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Property};
 use crate::interpreter::observation::Observation;
@@ -21,10 +22,7 @@ impl Beliefs {
         uses: &Uses<'_>,
         asked: CheckSet,
     ) -> Beliefs {
-        let is_read = asked.contains(Property::BeliefOverlap)
-            || asked.contains(Property::BeliefWithoutEnd)
-            || Callbacks::are_tracked(program, asked)
-            || asked.iter().any(CheckId::is_progress);
+        let is_read = reads_beliefs(program, asked);
         let can_be = |client, lock| is_read && uses.can_hold(client, lock);
         Beliefs(ClientFlags::new(
             layout,
@@ -40,6 +38,18 @@ impl Beliefs {
 
     pub(crate) fn believes(&self, memory: &[u16], client: ClientId, lock: LockId) -> bool {
         self.0.is_set(memory, client, lock)
+    }
+
+    /// [`Beliefs::believes`], for the ghost state without branches.
+    pub(crate) fn term<S: Store + ?Sized>(
+        &self,
+        store: &S,
+        client: ClientId,
+        lock: LockId,
+    ) -> S::Term {
+        self.0
+            .at(client, lock)
+            .map_or(Term::number(0), |it| store.get(it))
     }
 
     pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
@@ -69,4 +79,14 @@ pub fn belief_change(seen: &Observation) -> Option<(ClientId, LockId, bool)> {
         Observation::Dropped(client, lock) => Some((client, lock, false)),
         _ => None,
     }
+}
+
+/// Whether one of these properties depends on which clients hold.
+pub fn reads_beliefs(program: &Program, asked: CheckSet) -> bool {
+    asked.contains(Property::BeliefOverlap)
+        || asked.contains(Property::BeliefWithoutEnd)
+        || asked.contains(Property::ForeignRelease)
+            && !program.annotations().work.workers.is_empty()
+        || Callbacks::are_tracked(program, asked)
+        || asked.iter().any(CheckId::is_progress)
 }

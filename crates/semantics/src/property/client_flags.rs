@@ -55,7 +55,7 @@ impl ClientFlags {
             .for_each(|at| footprint.write(at));
     }
 
-    fn at(&self, client: ClientId, lock: LockId) -> Option<SlotIndex> {
+    pub(crate) fn at(&self, client: ClientId, lock: LockId) -> Option<SlotIndex> {
         let mut bits = self.bits.iter();
         bits.find(|bit| (bit.0, bit.1) == (client, lock))
             .map(|bit| bit.2)

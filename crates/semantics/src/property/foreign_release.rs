@@ -1,5 +1,5 @@
 //! `foreign-release`: a live lease is cleared by another client's call, by a late call of its
-//! own, or by a rival of the thread that has it.
+//! own, by a rival of the thread that has it, or while another thread is at work.
 
 use super::context::Input;
 use super::ghost_state::GhostState;
@@ -25,7 +25,8 @@ impl Monitor for ForeignRelease {
         };
         let is_foreign = by != client
             || ghost.ledger.is_late(memory, lock, thread)
-            || ghost.rivals.is_foreign(memory, input.seen) == 1;
+            || ghost.rivals.is_foreign(memory, input.seen) == 1
+            || ghost.enforces_work && ghost.workers.interrupts(memory, input.seen) == 1;
         (is_foreign && ghost.ledger.runs(memory, lock, server, client)).into()
     }
 
@@ -40,7 +41,8 @@ impl Monitor for ForeignRelease {
         else {
             return;
         };
-        let claims = ghost.rivals.is_foreign(footprint, input.seen).0;
+        let mut claims = ghost.rivals.is_foreign(footprint, input.seen).0;
+        claims.extend(ghost.workers.interrupts(footprint, input.seen).0);
         footprint.reads.extend(&claims);
         // The ledger itself reads whether the call is late.
         if by != client || ghost.ledger.can_be_late(lock, thread) || !claims.is_empty() {

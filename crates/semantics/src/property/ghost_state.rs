@@ -4,18 +4,15 @@
 use fencepost_language::program::{ClientId, DataId, LockId, Program, Sharing, ThreadId};
 
 use super::attempts::Attempts;
-use super::basis::{Bases, Term};
+use super::basis::{Bases, Store, Term};
 use super::beliefs::Beliefs;
-use super::callbacks::Callbacks;
 use super::context::Input;
 use super::count::count;
 use super::layout::{Footprint, Layout, set};
 use super::ledger::Ledger;
 use super::rivals::Rivals;
-use super::sections::Sections;
 use super::uses::Uses;
-use super::{CheckId, CheckSet};
-use crate::interpreter::cutoff::Cutoff;
+use super::{CheckId, CheckSet, OlderFiles, Workers};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
 
@@ -34,8 +31,10 @@ pub(crate) struct GhostState {
     pub(crate) attempts: Attempts,
     pub(crate) bases: Bases,
     pub(crate) rivals: Rivals,
-    sections: Sections,
-    callbacks: Callbacks,
+    pub(crate) workers: Workers,
+    /// See [`Work::is_enforced`](fencepost_language::analysis::work::Work::is_enforced).
+    pub(crate) enforces_work: bool,
+    pub(crate) older: OlderFiles,
 }
 
 impl GhostState {
@@ -75,8 +74,9 @@ impl GhostState {
             attempts,
             rivals: Rivals::new(program, uses, asked, allocate),
             bases: Bases::new(program, uses, asked, allocate),
-            sections: Sections::new(program, uses, asked, allocate),
-            callbacks: Callbacks::new(program, uses, asked, allocate),
+            workers: Workers::new(program, uses, asked, allocate),
+            enforces_work: program.annotations().work.is_enforced,
+            older: OlderFiles::new(program, uses, asked, allocate),
         }
     }
 
@@ -149,30 +149,21 @@ impl GhostState {
             .ended_by(input.seen)
             .for_each(|it| set(memory, it, 0));
         self.bases.record(memory, input.seen);
-        self.sections.record(memory, input.seen);
-        self.callbacks.record(memory, input.seen);
+        self.record_work(memory, input);
+    }
+
+    fn record_work<S: Store + ?Sized>(&self, store: &mut S, input: &Input<'_>) {
+        self.workers.record(store, input.seen);
+        self.older.record(store, input.seen);
         if let Some((lock, client)) = input.grant {
-            self.callbacks.begin_grant(memory, client, lock);
+            self.older.callbacks.begin_grant(store, client, lock);
         }
     }
 
-    /// The cutoff for too many holders at a signal, if a client with a thread in its section counts as one.
-    pub(crate) fn section_cutoff(&self, memory: &[u16], signal: &Signal) -> Option<Cutoff> {
-        let (agent, lock) = self.sections.entrant(signal)?;
-        let client = self.client_of(agent);
-        Sections::CUTOFFS.into_iter().find(|cutoff| {
-            let acts = |client, lock| {
-                self.beliefs.believes(memory, client, lock)
-                    || self.sections.is_open(memory, (client, lock), *cutoff) == 1
-            };
-            acts(client, lock) && self.is_excluded(client, lock, acts)
-        })
-    }
-
-    /// The cutoff for a callback's release of a grant that it may not be meant for.
-    pub(crate) fn callback_cutoff(&self, memory: &[u16], seen: &Observation) -> Option<Cutoff> {
-        let mut all = self.callbacks.cutoffs(memory, seen).into_iter();
-        all.find_map(|(cutoff, is_raised)| (is_raised == 1).then_some(cutoff))
+    fn signal_work<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+        let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);
+        self.workers.signal(store, signal, believes);
+        self.older.signal(store, signal, &self.workers, believes);
     }
 
     /// Whether a signal is a request for a lock by a client that has no open attempt and is not its holder.
@@ -196,11 +187,7 @@ impl GhostState {
             .for_each(|(slot, value)| set(memory, slot, value));
         self.bases.signal(memory, signal);
         self.rivals.signal(memory, signal);
-        self.sections.signal(memory, signal);
-        self.callbacks
-            .signal(memory, signal, &self.sections, |memory, client, lock| {
-                self.beliefs.believes(memory, client, lock).into()
-            });
+        self.signal_work(memory, signal);
     }
 
     pub(crate) fn add_signal_footprint(&self, signal: &Signal, footprint: &mut Footprint) {
@@ -212,26 +199,8 @@ impl GhostState {
             .for_each(|it| footprint.write(it.0));
         self.bases.signal(footprint, signal);
         self.rivals.signal(footprint, signal);
-        self.sections.signal(footprint, signal);
-        self.callbacks.signal(
-            footprint,
-            signal,
-            &self.sections,
-            |footprint, client, lock| {
-                self.beliefs.add_reads(client, lock, footprint);
-                Term::number(0)
-            },
-        );
-        if let Some((agent, lock)) = self.sections.entrant(signal) {
-            let client = self.client_of(agent);
-            for (client, lock) in self.conflicting(client, lock).chain([(client, lock)]) {
-                self.beliefs.add_reads(client, lock, footprint);
-                let sections = self
-                    .sections
-                    .is_open(footprint, (client, lock), Cutoff::EndedHold);
-                footprint.reads.extend(sections.0);
-            }
-        }
+        self.signal_work(footprint, signal);
+        self.older.add_reads(self, signal, footprint);
         if let Some((agent, locks)) = self.attempts.request(signal) {
             let client = self.client_of(agent);
             for lock in locks {
@@ -267,13 +236,9 @@ impl GhostState {
             .ended_by(input.seen)
             .for_each(|it| footprint.write(it));
         self.bases.add_footprint(input.seen, footprint);
-        self.sections.record(footprint, input.seen);
-        for (_, is_raised) in self.callbacks.cutoffs(footprint, input.seen) {
-            footprint.reads.extend(is_raised.0);
-        }
-        self.callbacks.record(footprint, input.seen);
-        if let Some((lock, client)) = input.grant {
-            self.callbacks.begin_grant(footprint, client, lock);
-        }
+        let is_late = self.older.callbacks.is_late(footprint, input.seen);
+        let cutoffs = is_late.or(self.workers.interrupts(footprint, input.seen));
+        footprint.reads.extend(cutoffs.0);
+        self.record_work(footprint, input);
     }
 }

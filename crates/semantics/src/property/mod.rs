@@ -14,7 +14,6 @@ mod belief_overlap;
 mod applicability;
 pub mod basis;
 mod beliefs;
-mod callbacks;
 
 pub mod carrier;
 mod check;
@@ -43,10 +42,11 @@ mod lost_update;
 pub mod marks;
 mod monitors;
 pub(crate) mod name;
+mod older_files;
+mod release_tags;
 mod released;
 
 mod rivals;
-mod sections;
 mod stale_overwrite;
 mod stale_read;
 mod subjects;
@@ -56,9 +56,9 @@ mod tests;
 mod token_order;
 mod unlocked_write;
 mod uses;
+mod workers;
 
-pub use beliefs::belief_change;
-pub use callbacks::Callbacks;
+pub use beliefs::{belief_change, reads_beliefs};
 pub use carrier::PropertySet;
 pub use check::{CheckId, CheckSet};
 pub use control_flow::can_execute_twice;
@@ -70,12 +70,13 @@ pub use jobs::Jobs;
 pub use late_calls::can_be_late;
 pub use layout::Footprint;
 pub use liveness::response_conditions;
-pub use monitors::{MonitorOutput, Monitors, SignalOutput, cutoff_at};
+pub use monitors::{MonitorOutput, Monitors, SignalOutput, note_cutoffs};
 pub use name::{Level, Property};
+pub use older_files::OlderFiles;
 pub use rivals::Rivals;
-pub use sections::Sections;
 pub use subjects::Subjects;
 pub use uses::Uses;
+pub use workers::Workers;
 
 use std::fmt::Debug;
 use std::ops::Range;

@@ -10,7 +10,7 @@ use fencepost_language::program::{ClientId, LockId, Pc, Program, ServerId, Threa
 
 use super::acquisition::Acquisition;
 use super::attempts::Party;
-use super::belief_overlap::BeliefOverlap;
+use super::belief_overlap::{self, BeliefOverlap};
 use super::context::Input;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
@@ -30,7 +30,7 @@ use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
 use super::{CheckId, CheckSet, Monitor, MonitorResult, Property, PropertySet, carrier, ledger};
-use crate::interpreter::cutoff::Cutoff;
+use crate::interpreter::cutoff::{Cutoff, Cutoffs};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
 use crate::next_state::{AcceptanceCondition, Slot, TickPart};
@@ -165,19 +165,16 @@ impl Monitors {
             self.subjects.add_rival(*thread);
         }
         let diverges = self.ghost.bases.diverges(memory, signal) != 0;
-        let output = SignalOutput {
+        let mut output = SignalOutput {
             violated: diverges
                 .then_some(Property::LostUpdate)
                 .into_iter()
                 .collect(),
-            unseen_hold: match self.relied_on(signal) {
-                Some((client, lock)) => (!self.ghost.beliefs.believes(memory, client, lock))
-                    .then_some(Cutoff::EndedHold),
-                None => self
-                    .ghost
-                    .section_cutoff(memory, signal)
-                    .or_else(|| self.nesting(signal)),
-            },
+            unseen_hold: self
+                .ghost
+                .older
+                .cutoff(&self.ghost, memory, signal)
+                .or_else(|| self.nesting(signal)),
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),
             missing_want: self
@@ -192,6 +189,12 @@ impl Monitors {
                 .max(),
         };
         self.ghost.signal(memory, signal);
+        if self.checks_work() && belief_overlap::work_overlaps(&self.ghost, memory, signal) {
+            match self.ghost.enforces_work {
+                true => output.violated.insert(Property::BeliefOverlap),
+                false => output.unseen_hold = Some(Cutoff::OverlappingWork),
+            }
+        }
         output
     }
 
@@ -200,8 +203,8 @@ impl Monitors {
     pub fn signal_footprint(&self, signal: &Signal) -> Option<Footprint> {
         let mut footprint = Footprint::default();
         self.ghost.add_signal_footprint(signal, &mut footprint);
-        if let Some((client, lock)) = self.relied_on(signal) {
-            self.ghost.beliefs.add_reads(client, lock, &mut footprint);
+        for (_, client, lock) in self.ghost.workers.begun_by(signal) {
+            belief_overlap::add_reads(&self.ghost, (client, lock), &mut footprint);
         }
         let has_mark = self
             .liveness
@@ -211,14 +214,9 @@ impl Monitors {
             .then(|| footprint.finish())
     }
 
-    /// The belief that a signal relies on, if that matters to the checked properties.
-    fn relied_on(&self, signal: &Signal) -> Option<(ClientId, LockId)> {
-        match *signal {
-            Signal::ReliesOnHold(client, lock) if self.asked.contains(Property::BeliefOverlap) => {
-                Some((client, lock))
-            }
-            _ => None,
-        }
+    /// Whether a thread at work can be part of an overlap that is checked.
+    fn checks_work(&self) -> bool {
+        !self.ghost.workers.is_empty() && self.asked.contains(Property::BeliefOverlap)
     }
 
     fn nesting(&self, signal: &Signal) -> Option<Cutoff> {
@@ -481,9 +479,21 @@ impl Monitors {
     }
 }
 
-/// The cutoff that an observation raises, given the memory before it.
-pub fn cutoff_at(monitors: &Monitors, memory: &[u16], seen: &Observation) -> Option<Cutoff> {
-    monitors.ghost.callback_cutoff(memory, seen)
+/// Notes the cutoffs that an observation raises, given the memory before it. Only older files have any.
+pub fn note_cutoffs(monitors: &Monitors, memory: &[u16], seen: &Observation, cutoffs: &Cutoffs) {
+    let ghost = &monitors.ghost;
+    if ghost.enforces_work {
+        return;
+    }
+    if ghost.older.callbacks.is_late(memory, seen) == 1 {
+        cutoffs.note(Cutoff::LateCallback);
+    }
+    if ghost.workers.interrupts(memory, seen) == 1 {
+        cutoffs.note(Cutoff::ReleaseDuringWork);
+    }
+    if monitors.checks_work() && belief_overlap::meets_work(ghost, memory, seen) {
+        cutoffs.note(Cutoff::OverlappingWork);
+    }
 }
 
 /// The monitor of a safety property.

@@ -121,7 +121,7 @@ impl Property {
             Property::DoubleGrant => "two clients hold a live quorum at the same instant",
             Property::TokenOrder => "a later grant carries a token that is not higher",
             Property::ForeignRelease => {
-                "a live grant is ended by another client's call, or a late one of its own"
+                "a live grant is ended by another client's or thread's call, or by a late one"
             }
             Property::BeliefOverlap => "two clients act as holders at the same instant",
             Property::StaleOverwrite => {
@@ -160,7 +160,7 @@ impl Property {
             Property::DoubleGrant => "no two clients ever hold a live quorum at the same instant",
             Property::TokenOrder => "every later grant carries a higher token",
             Property::ForeignRelease => {
-                "no live grant is ever ended by another client's call, or a late one of its own"
+                "no live grant is ever ended by another client's or thread's call, or by a late one"
             }
             Property::BeliefOverlap => "no two clients ever act as holders at the same instant",
             Property::StaleOverwrite => {

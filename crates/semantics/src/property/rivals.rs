@@ -8,7 +8,7 @@ use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, Serv
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{Footprint, SlotIndex, get, of_lock, server_name};
-use super::{CheckSet, Property, Uses};
+use super::{CheckSet, Property, Uses, Workers};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -179,18 +179,18 @@ impl Rivals {
             .map_or(Term::number(0), |it| store.get(it.shares).is(0))
     }
 
-    /// For each rival of a client, whether it acts as a holder of its own.
+    /// For each rival of a client, whether it acts as a holder of its own. With `workers`, no other code can end that.
     pub fn holders<S: Store + ?Sized>(
         &self,
         store: &S,
+        workers: Option<&Workers>,
         client: ClientId,
         lock: LockId,
     ) -> impl Iterator<Item = (ThreadId, S::Term)> {
-        self.of(client, lock).map(|it| {
-            (
-                it.thread,
-                store.get(it.acts).and(store.get(it.shares).is(0)),
-            )
+        self.of(client, lock).map(move |it| {
+            let works = workers.map_or(Term::number(0), |all| all.holds(store, it.thread, lock));
+            let acts = store.get(it.acts).or(works);
+            (it.thread, acts.and(store.get(it.shares).is(0)))
         })
     }
 

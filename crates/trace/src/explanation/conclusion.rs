@@ -7,6 +7,7 @@ use fencepost_oracle::{Action, Claim, Conflict, Contention, OutdatedUse, Starvat
 use fencepost_semantics::interpreter::Observation;
 
 use super::context::Context;
+use super::work;
 use crate::phrase::{self, listed, plain};
 use crate::{Step, time, variables};
 
@@ -42,7 +43,12 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 )
             };
             let holders: Vec<_> = witness.claims().iter().map(acts).collect();
-            format!("Now {}{}", listed(&holders), context.permits(it))
+            format!(
+                "{}Now {}{}",
+                work::sentences(context, witness),
+                listed(&holders),
+                context.permits(it)
+            )
         }
         Witness::BeliefOverlap(it) => {
             let since = |it: &Claim| {
@@ -54,7 +60,8 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             };
             let holders: Vec<_> = witness.claims().iter().map(since).collect();
             format!(
-                "Now {} {} act as holder of {}: {}{}",
+                "{}Now {} {} act as holder of {}: {}{}",
+                work::sentences(context, witness),
                 holders.len(),
                 if witness.claims().iter().any(|it| it.rival.is_some()) {
                     "threads"
@@ -114,6 +121,13 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
                 context.loop_start()
             )
         }
+        Witness::ReleaseDuringWork(call, claim) => format!(
+            "{} frees {} at {} while {}.",
+            context.initiator(call.issued),
+            phrase::lock(program, claim.lock),
+            context.time(call.step),
+            work::clause(context, claim).unwrap_or_default()
+        ),
         Witness::RivalRelease(thread, call, lease) => format!(
             "{}'s call at {} has ended {}, which was still valid.",
             phrase::thread(program, *thread),

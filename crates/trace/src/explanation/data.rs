@@ -20,6 +20,10 @@ const MAX_RACES: usize = 2;
 const MAX_ORIGINS: usize = 3;
 
 pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party]) -> Vec<Fact> {
+    // The servers have done what the client asked, so their state explains nothing.
+    if witness.claims().iter().any(|it| it.at_work.is_some()) {
+        return Vec::new();
+    }
     let has_loss = parties.iter().any(|it| it.lost.is_some());
     let mut facts = Vec::from_iter(unreplicated(context));
     let mut races = relevant_races(context, parties);

@@ -30,6 +30,7 @@ pub(super) fn facts(context: &Context<'_>, parties: &[Party]) -> Vec<Fact> {
                 context
                     .threads(party.client)
                     .rev()
+                    .filter(|it| Some(*it) != party.at_work)
                     .filter_map(|it| delay(context, party, it, lost)),
             );
         } else {

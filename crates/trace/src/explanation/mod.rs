@@ -16,6 +16,7 @@ mod omissions;
 mod parties;
 mod user;
 mod waiting;
+mod work;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;

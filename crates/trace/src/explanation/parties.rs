@@ -22,6 +22,8 @@ pub(super) struct Party {
     pub lost: Option<usize>,
     /// Whether the violation is about what the servers have promised it, and not about what it does.
     pub is_promised: bool,
+    /// Its thread that is still at work, which the conclusion describes.
+    pub at_work: Option<ThreadId>,
 }
 
 impl Party {
@@ -71,6 +73,7 @@ impl Party {
             acquired,
             lost,
             is_promised: false,
+            at_work: None,
         }
     }
 
@@ -109,7 +112,10 @@ fn tenure(
 /// The parties of a witness. If it names none, they are the clients whose last lease ended while they acted as holder.
 pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
     let (trace, end) = (context.trace, context.slice.length);
-    let of_claim = |it: &Claim| Party::new(context, it.client, Some(it.lock), it.step, end);
+    let of_claim = |it: &Claim| Party {
+        at_work: it.at_work,
+        ..Party::new(context, it.client, Some(it.lock), it.step, end)
+    };
     let during = |it: &Action, from: usize, until: usize| {
         let up_to = |end| Party::new(context, it.client, it.grant.map(|it| it.lock), from, end);
         // A request that is sent after a loss does not belong to a grant that begins while it is in flight.
@@ -163,6 +169,7 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> Vec<Party> {
             ]
         }
         Witness::TokenOrder(_)
+        | Witness::ReleaseDuringWork(..)
         | Witness::StaleOverwrite(..)
         | Witness::Diverged(..)
         | Witness::FalseRejection(..)

@@ -70,6 +70,9 @@ impl Criteria {
         for claim in witness.claims() {
             // A lease lasts as long as its last renewal says.
             criteria.context.extend(last(&|it| grants(it, &claim)));
+            criteria
+                .context
+                .extend(claim.at_work.and_then(|it| last(&acts(it))));
             if let Witness::BeliefOverlap(_) | Witness::BeliefWithoutEnd(_) = witness {
                 // These steps could have ended the belief.
                 let thread = trace.steps[claim.step].thread();

@@ -1,9 +1,11 @@
 //! The bars of a diagram: pauses, downtime, beliefs and leases.
 
 use fencepost_language::program::Machine;
+use fencepost_semantics::property::Property;
 
 use super::elements::{Actor, Condition};
 use super::rows::{Moment, Rows};
+use crate::witness::witness;
 use crate::{Frame, LeaseEnd, LeaseInterval};
 
 /// A period in which a condition holds.
@@ -42,9 +44,21 @@ pub(super) fn of(rows: &Rows<'_>, actor: Actor) -> Vec<Span> {
             let machine = Machine::Node(program.clients[usize::from(client)].node);
             add(Condition::Paused, &|_, now| now.is_paused(program, client));
             add(Condition::Down, &|_, now| !now.node.state.is_up(machine));
+            // A thread at work makes its client a holder beyond the end of the hold.
+            let overlap = Property::BeliefOverlap;
+            let last = trace
+                .violation(overlap)
+                .filter(|_| !program.annotations().work.workers.is_empty());
+            let claims = last
+                .and_then(|_| witness(trace, overlap.into()).ok())
+                .map_or_else(Vec::new, |it| it.claims());
             for (lock, _) in locks {
-                add(Condition::Holder(client, lock), &|_, now| {
+                let work = claims
+                    .iter()
+                    .find(|it| (it.client, it.lock) == (client, lock) && it.at_work.is_some());
+                add(Condition::Holder(client, lock), &|at, now| {
                     now.believes[usize::from(client)][usize::from(lock)]
+                        || work.is_some_and(|it| it.step <= at && Some(at) <= last)
                 });
             }
         }

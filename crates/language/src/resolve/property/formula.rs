@@ -47,7 +47,7 @@ impl Lower<'_, '_> {
             }
             Formula::Holds(client, lock) => self.holds(client, lock.as_ref(), span),
             Formula::At(client, label) => self.is_at(client, label),
-            Formula::Indefinitely | Formula::IndefinitelyFor(_) => {
+            Formula::Indefinitely | Formula::IndefinitelyFor(_) | Formula::Background => {
                 unreachable!("`Lower::block` takes the marks")
             }
         };

@@ -1,4 +1,4 @@
-//! Lowers the annotations `indefinitely` and `under`, which end up in the program's `Annotations`.
+//! Lowers the annotations `indefinitely`, `under` and `background`, which end up in the program's `Annotations`.
 
 use crate::program::Instruction;
 use crate::resolve::annotation_sites::is_marked_by;
@@ -18,6 +18,13 @@ pub(super) fn as_mark(statement: &Stmt) -> Option<&[SpannedExpr]> {
         Formula::Indefinitely => Some(&[]),
         Formula::IndefinitelyFor(locks) => Some(locks),
         _ => None,
+    }
+}
+
+impl Stmt {
+    /// Whether it stands for the word `background` in the declaration of its thread.
+    pub(in crate::resolve) fn is_background(&self) -> bool {
+        matches!(self, Stmt::Do(it) if it.node == ast::Expr::Formula(Formula::Background.into()))
     }
 }
 

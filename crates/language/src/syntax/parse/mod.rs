@@ -21,7 +21,9 @@ use self::cursor::{Cursor, ParseResult};
 use self::expr::at;
 use self::stmt::Parser;
 use self::token::{Line, Token};
-use crate::syntax::ast::{Binder, Code, Declaration, Domain, Item, Name, Spanned, StateKind};
+use crate::syntax::ast::{
+    Binder, Code, Declaration, Domain, Expr, Formula, Item, Name, Spanned, StateKind, Stmt,
+};
 use crate::syntax::diagnostic::Diagnostic;
 
 /// Parses code into a syntax tree and all syntax errors, in source order.
@@ -177,10 +179,18 @@ fn code_head(line: &mut Cursor<'_>) -> ParseResult<Item> {
     }
     if line.take(&["thread"]) {
         let name = Some(line.name("the name of the thread")?);
-        let stopped = line.eat_symbol(",") && {
-            line.expect(&["stopped"])?;
-            true
-        };
+        let (mut stopped, mut body) = (false, body);
+        while line.eat_symbol(",") {
+            let span = line.here();
+            if line.take(&["stopped"]) {
+                stopped = true;
+            } else if line.take(&["background"]) {
+                let word = at(Expr::Formula(Formula::Background.into()), span.clone());
+                body = vec![at(Stmt::Do(word), span)];
+            } else {
+                return Err(line.unexpected("`stopped` or `background`"));
+            }
+        }
         return Ok(Item::Thread {
             name,
             stopped,
@@ -310,10 +320,14 @@ fn with_body(head: Head, tree: &Tree<'_>, parser: &mut Parser) -> Item {
             params,
             body: new,
         },
-        Item::Thread { name, stopped, .. } => Item::Thread {
+        Item::Thread {
             name,
             stopped,
-            body: new,
+            body,
+        } => Item::Thread {
+            name,
+            stopped,
+            body: body.into_iter().chain(new).collect(),
         },
         Item::OnRestart(_) => Item::OnRestart(new),
         Item::OnNotice { name, value, .. } => Item::OnNotice {

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::missing_annotations::Site;
+use crate::analysis::missing_annotations::Site;
 use crate::program::control_flow::reach_from;
 use crate::program::{Base, ClientId, ClientKind, CodeId, Instruction, LockId, Pc, Program};
 
@@ -17,15 +17,11 @@ pub struct Callback {
     pub ignores_hold: bool,
     /// Whether it ends the hold without telling a contender that may be at work.
     pub interrupts_work: bool,
-    /// Whether it is a thread that may be under no grant, so that the order of grants cannot show a late release.
-    pub lacks_grant: bool,
-    /// Whether it stops all contenders, and so may well mean the newest grant.
-    pub stops_contenders: bool,
 }
 
 impl Program {
-    /// See [`Annotations::callbacks`](crate::program::annotations::Annotations::callbacks).
-    pub(crate) fn callbacks(&self) -> BTreeMap<Site, Callback> {
+    /// See [`Guesses::callbacks`](super::Guesses::callbacks).
+    pub(super) fn callbacks(&self) -> BTreeMap<Site, Callback> {
         let mut all = BTreeMap::new();
         for (client, known) in (0..).zip(&self.clients) {
             let kind = &self.kinds[usize::from(known.kind)];
@@ -33,29 +29,18 @@ impl Program {
                 for lock in self.cleared_by(id) {
                     if !self.can_release_missed_grant(client, lock)
                         || self.askers(kind, lock).any(|it| it.1 == id)
+                        || self.stops_contenders(kind, id, lock)
                     {
                         continue;
                     }
                     let has_grant = self.is_started_by_holder(kind, id, lock);
-                    let asks = |it| {
-                        self.code(it).has(Instruction::Want(lock))
-                            || self.granted_by(it).contains(&lock)
-                    };
-                    let stops_contenders = self.stops_contenders(kind, id, lock);
                     let callback = Callback {
-                        stops_contenders,
                         notices: self.causes(kind, id),
-                        ignores_hold: !has_grant
-                            && !stops_contenders
-                            && !self.ends_hold(client, id, lock),
+                        ignores_hold: !has_grant && !self.ends_hold(client, id, lock),
                         interrupts_work: !has_grant && self.interrupts_work(kind, id, lock),
-                        lacks_grant: !has_grant
-                            && kind.threads.iter().any(|it| it.code == id)
-                            && self.codes_of(client).any(|it| it != id && asks(it)),
                     };
                     if callback.ignores_hold
                         || callback.interrupts_work
-                        || callback.lacks_grant
                         || !callback.notices.is_empty()
                     {
                         let releases = self.releases_without_under(id, lock);
@@ -77,6 +62,7 @@ impl Program {
         threads.filter(move |it| self.code(it.1).has(Instruction::Want(lock)))
     }
 
+    /// Such a routine may well mean the newest grant.
     fn stops_contenders(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
         self.askers(kind, lock).next().is_some()
             && self

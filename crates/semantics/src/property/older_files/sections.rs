@@ -1,33 +1,27 @@
-//! Ghost state: the threads that are in their own [section](fencepost_language::analysis::jobs), whether or not
-//! another thread has ended their client's hold. An overlap with such a section makes `belief-overlap` *unknown*.
-//!
-//! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
+//! The threads that are in their own [section](fencepost_language::analysis::older_files::jobs), whether or not
+//! another thread has ended their client's hold.
 
-use fencepost_language::analysis::jobs::{
-    has_interrupting_handler, has_known_section, has_unmarked_section, is_watchdog,
+use fencepost_language::analysis::older_files::jobs::{
+    has_interrupting_handler, has_unmarked_section, is_watchdog,
 };
 use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Program, ThreadId};
 
-use super::basis::{Allocate, Store, Term};
-use super::layout::{SlotIndex, of_lock};
-use super::{Callbacks, CheckSet, Property, Uses};
-use crate::interpreter::cutoff::Cutoff;
+use super::Callbacks;
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
+use crate::property::basis::{Allocate, Store, Term};
+use crate::property::layout::{SlotIndex, of_lock};
+use crate::property::{CheckSet, Property, Uses, Workers};
 
 const OUTSIDE: u16 = 0;
 const OPEN: u16 = 1;
 /// A timer or another's `drop` may have ended the section, so it counts only once its client has released the lock.
 const UNCERTAIN: u16 = 2;
-/// The thread may be no job, or a watchdog may have ended its work.
-const POSSIBLE: u16 = 3;
-/// Likewise, and other code of its client has given up the lock.
-const ABANDONED: u16 = 4;
 
 /// The sections of the threads in clients with jobs.
 #[derive(Clone, Debug, Default)]
-pub struct Sections {
+pub(super) struct Sections {
     all: Vec<Section>,
 }
 
@@ -37,8 +31,10 @@ struct Section {
     client: ClientId,
     node: u8,
     lock: LockId,
-    /// [`OPEN`], [`UNCERTAIN`] or [`POSSIBLE`].
+    /// [`OPEN`] or [`UNCERTAIN`].
     begins_as: u16,
+    /// Whether the model leaves open when the thread is at work.
+    is_undeclared: bool,
     /// Whether it begins at its first yield point, since it has no `hold` or `under`.
     is_unmarked: bool,
     /// Whether that is its first line, at which a started thread waits without a signal.
@@ -49,11 +45,8 @@ struct Section {
 }
 
 impl Sections {
-    /// The cutoffs for an overlap with a section, the stronger one first.
-    pub const CUTOFFS: [Cutoff; 2] = [Cutoff::EndedHold, Cutoff::PossibleSection];
-
     /// Allocates the slots, if `belief-overlap` or the callbacks need them. They are all 0 initially.
-    pub fn new(
+    pub(super) fn new(
         program: &Program,
         uses: &Uses<'_>,
         asked: CheckSet,
@@ -66,31 +59,18 @@ impl Sections {
         for (thread, known) in threads {
             let client = known.client;
             let has_section = |lock: &LockId| {
-                let mut sites = program.annotations().sections.keys();
+                let mut sites = program.annotations().guesses.sections.keys();
                 sites.any(|it| (it.0, it.2) == (known.code, *lock)) && uses.can_hold(client, *lock)
             };
             for lock in (0..).take(program.locks.len()).filter(has_section) {
                 let has_timer = uses.client_lines(client).any(|line| matches!(line, Instruction::Hold { lock: it, while_: Some(_), .. } if *it == lock));
-                let is_known = has_known_section(program, thread, lock);
-                let begins_as = match (is_known, has_timer) {
-                    (false, _) => POSSIBLE,
-                    (true, true) => UNCERTAIN,
-                    (true, false) => OPEN,
-                };
-                let is_unmarked = match is_known {
-                    true => has_unmarked_section(program, thread, lock),
-                    false => !program
-                        .thread_code(thread)
-                        .lines
-                        .contains(&Instruction::Want(lock)),
-                };
+                let is_unmarked = has_unmarked_section(program, thread, lock);
                 let outlasts_drop = is_unmarked || has_interrupting_handler(program, thread, lock);
-                let after_drop = |agent: Agent| match is_known {
-                    true => agent
+                let after_drop = |agent: Agent| {
+                    let is_trusted = agent
                         .thread()
-                        .is_none_or(|it| is_watchdog(program, it, lock))
-                        .then_some((agent, if outlasts_drop { UNCERTAIN } else { POSSIBLE })),
-                    false => is_unmarked.then_some((agent, ABANDONED)),
+                        .is_none_or(|it| is_watchdog(program, it, lock));
+                    is_trusted.then_some((agent, if outlasts_drop { UNCERTAIN } else { OUTSIDE }))
                 };
                 let name = format!(
                     "{} is in its section{}",
@@ -98,19 +78,24 @@ impl Sections {
                     of_lock(program, lock)
                 );
 
-                let first_line = program.annotations().sections.get(&(known.code, 0, lock));
+                let first_line = program
+                    .annotations()
+                    .guesses
+                    .sections
+                    .get(&(known.code, 0, lock));
                 all.push(Section {
                     thread,
                     client,
                     node: program.node_of(thread),
                     lock,
-                    begins_as,
+                    begins_as: if has_timer { UNCERTAIN } else { OPEN },
+                    is_undeclared: program.annotations().work.undeclared.contains(&known.code),
                     is_unmarked,
                     begins_at_start: is_unmarked && first_line == Some(&true),
                     after_drop: Agent::all_of(program, client)
                         .filter_map(after_drop)
                         .collect(),
-                    slot: allocate(name, ABANDONED, Owner::Client(client)),
+                    slot: allocate(name, UNCERTAIN, Owner::Client(client)),
                 });
             }
         }
@@ -118,7 +103,7 @@ impl Sections {
     }
 
     /// The agent and lock for which a signal can begin an overlap with a section.
-    pub fn entrant(&self, signal: &Signal) -> Option<(Agent, LockId)> {
+    pub(super) fn entrant(&self, signal: &Signal) -> Option<(Agent, LockId)> {
         match *signal {
             _ if self.all.is_empty() => None,
             Signal::TakesGrant(agent, lock) => Some((agent, lock)),
@@ -127,28 +112,29 @@ impl Sections {
         }
     }
 
-    /// Whether any thread of a client is in a section that counts for one of the [`Sections::CUTOFFS`].
-    pub fn is_open<S: Store + ?Sized>(
+    /// Whether any thread of a client is in its section, and may be at work.
+    pub(super) fn is_open<S: Store + ?Sized>(
         &self,
         store: &S,
-        (client, lock): (ClientId, LockId),
-        cutoff: Cutoff,
+        workers: &Workers,
+        client: ClientId,
+        lock: LockId,
     ) -> S::Term {
         let own = self
             .all
             .iter()
             .filter(|it| (it.client, it.lock) == (client, lock));
-        let state = if cutoff == Cutoff::EndedHold {
-            OPEN
-        } else {
-            ABANDONED
-        };
-        own.map(|it| store.get(it.slot).is(state))
-            .fold(Term::number(0), Term::or)
+        own.map(|it| {
+            let may_work = workers
+                .is_at_work(store, it.thread, lock)
+                .or(Term::number(it.is_undeclared.into()));
+            store.get(it.slot).is(OPEN).and(may_work)
+        })
+        .fold(Term::number(0), Term::or)
     }
 
     /// Records an observation.
-    pub fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+    pub(super) fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
         for it in &self.all {
             let value = match *seen {
                 Observation::Stopped(thread) if thread == it.thread => Term::number(OUTSIDE),
@@ -162,10 +148,7 @@ impl Sections {
                     lock, client, by, ..
                 } if (client, lock, by) == (it.client, it.lock, ClearedBy::Client(client)) => {
                     let state = || store.get(it.slot);
-                    let otherwise = state()
-                        .is(POSSIBLE)
-                        .choose(Term::number(ABANDONED), state());
-                    state().is(UNCERTAIN).choose(Term::number(OPEN), otherwise)
+                    state().is(UNCERTAIN).choose(Term::number(OPEN), state())
                 }
                 _ => continue,
             };
@@ -174,7 +157,7 @@ impl Sections {
     }
 
     /// Records a signal.
-    pub fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
+    pub(super) fn signal<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         for it in &self.all {
             let own = (it.thread, it.lock);
             let outside = Term::number(OUTSIDE);
@@ -200,10 +183,7 @@ impl Sections {
                         continue;
                     };
                     let state = || store.get(it.slot);
-                    state()
-                        .is(OUTSIDE)
-                        .or(state().is(ABANDONED))
-                        .choose(state(), Term::number(next))
+                    state().is(OUTSIDE).choose(state(), Term::number(next))
                 }
                 _ => continue,
             };

@@ -5,24 +5,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::missing_annotations::Site;
+use crate::analysis::missing_annotations::Site;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
 use crate::program::{Base, ClientKind, CodeId, Instruction, LockId, Pc, Program, ThreadId};
 
 impl Program {
-    /// See [`Annotations::sections`](crate::program::annotations::Annotations::sections).
-    pub(crate) fn job_sections(&self) -> BTreeMap<Site, bool> {
+    /// See [`Guesses::sections`](super::Guesses::sections).
+    pub(super) fn job_sections(&self) -> BTreeMap<Site, bool> {
         let mut sites = BTreeMap::new();
         for kind in &self.kinds {
             for lock in (0..).take(self.locks.len()) {
-                for id in kind.threads.iter().map(|it| it.code) {
-                    let section = match self.has_known_section(kind, id, lock) {
-                        true => self.own_section(id, lock),
-                        false => self.possible_section(kind, id, lock),
-                    };
+                let threads = kind.threads.iter().map(|it| it.code);
+                for id in threads.filter(|it| self.has_known_section(kind, *it, lock)) {
+                    let section = self.own_section(id, lock);
                     for (pc, line) in (0..=Pc::MAX).zip(&self.code(id).lines) {
-                        if can_yield(line) && !section.is_empty() {
+                        if can_yield(line) {
                             sites.insert((id, pc, lock), section.contains(&pc.into()));
                         }
                     }
@@ -40,14 +38,17 @@ impl Program {
         (droppers.count() > 1 && threads().any(|it| self.is_job(it, lock))
             || all.any(|it| self.interrupts_work(kind, it, lock)))
             && !self.own_section(id, lock).is_empty()
-            && !self.holds_only_after_work(kind, id, lock)
+            && !self.holds_only_after_work(id, lock)
     }
 
     /// Whether a thread says `hold` only when its work is over. Its section may begin earlier.
-    fn holds_only_after_work(&self, kind: &ClientKind, id: CodeId, lock: LockId) -> bool {
+    fn holds_only_after_work(&self, id: CodeId, lock: LockId) -> bool {
         let (lines, marked) = (&self.code(id).lines, self.own_section(id, lock));
         !marked.iter().any(|at| lines[*at].can_wait())
-            && !self.possible_section(kind, id, lock).is_empty()
+            && !self.granted_by(id).contains(&lock)
+            && lines
+                .iter()
+                .any(|it| is_work(it) && !self.releases(it, lock))
     }
 
     /// Whether a routine can drop and release the lock behind a working contender, which it neither stops nor tells.
@@ -123,7 +124,7 @@ impl Program {
             && !work().any(watches)
     }
 
-    pub(super) fn is_started_in_section(&self, id: CodeId, lock: LockId) -> bool {
+    fn is_started_in_section(&self, id: CodeId, lock: LockId) -> bool {
         let closes = |it: &Instruction| *it == Instruction::Drop(lock);
         self.kinds
             .iter()
@@ -136,7 +137,7 @@ impl Program {
     }
 
     /// Whether a line calls the lock's service, and accesses no data.
-    pub(super) fn is_about_lock(&self, line: &Instruction, lock: LockId) -> bool {
+    fn is_about_lock(&self, line: &Instruction, lock: LockId) -> bool {
         line.request().is_some_and(|it| {
             it.service == self.locks[usize::from(lock)].service
                 && self.callee(it).can_write.is_empty()
@@ -165,7 +166,7 @@ impl Program {
     }
 
     /// The yield points between the beginning of a thread's section and its own `drop`. Empty if it does no work there.
-    pub(super) fn own_section(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
+    fn own_section(&self, id: CodeId, lock: LockId) -> BTreeSet<usize> {
         let (code, lines) = (self.code(id), &self.code(id).lines);
         let (want, drop) = (Instruction::Want(lock), Instruction::Drop(lock));
         if !lines.contains(&drop) {
@@ -246,18 +247,12 @@ pub fn has_interrupting_handler(program: &Program, thread: ThreadId, lock: LockI
         .any(|it| program.interrupts_work(kind, it.code, lock))
 }
 
-/// Whether a thread's section follows from its code. Otherwise it is only possible.
-pub fn has_known_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
-    let id = program.threads[usize::from(thread)].code;
-    program.has_known_section(program.kind_of_thread(thread), id, lock)
-}
-
 /// Whether a thread enters its section without a `hold` or `under`.
 pub fn has_unmarked_section(program: &Program, thread: ThreadId, lock: LockId) -> bool {
     program.has_unmarked_section(program.threads[usize::from(thread)].code, lock)
 }
 
-pub(super) fn is_work(line: &Instruction) -> bool {
+fn is_work(line: &Instruction) -> bool {
     matches!(line, Instruction::Wait { .. } | Instruction::Call(_))
 }
 

@@ -1,0 +1,96 @@
+//! Requires that each thread of a holder says whether it works under the lock.
+
+use std::sync::Arc;
+
+use fencepost_language::analysis::older_files::Guesses;
+use fencepost_language::document::SpecError;
+use fencepost_language::program::CodeId;
+use fencepost_language::syntax::ast::{Item, Span};
+
+use crate::model::Model;
+
+/// The declaration of a thread.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Declaration {
+    /// The name of the thread, or of its client if it has none.
+    pub name: String,
+    /// The index of its source.
+    pub source: usize,
+    /// Its first line, without a comment.
+    pub span: Span,
+    /// That line with `background`.
+    pub as_background: String,
+}
+
+impl Declaration {
+    /// `None` if the code is no thread.
+    #[must_use]
+    pub fn of(model: &Model, code: CodeId) -> Option<Declaration> {
+        let program = &model.program;
+        let mut threads = program
+            .kinds
+            .iter()
+            .flat_map(|it| it.threads.iter().enumerate());
+        let (number, thread) = threads.find(|(_, it)| it.code == code)?;
+        let source = usize::from(program.codes[usize::from(code)].source);
+        let text = model.sources.get(source)?.code();
+        let items = fencepost_language::parse(text).0.items.into_iter();
+        let item = items
+            .filter(|it| matches!(it.node, Item::Thread { .. }))
+            .nth(number)?;
+        let line = text[item.span.start..]
+            .split(['#', '\n'])
+            .next()?
+            .trim_end();
+        Some(Declaration {
+            name: thread.name.clone(),
+            source,
+            span: item.span.start..item.span.start + line.len(),
+            as_background: match item.node {
+                Item::Thread { name: None, .. } => "thread NAME, background".to_owned(),
+                _ => format!("{line}, background"),
+            },
+        })
+    }
+}
+
+/// Since format 6, a thread that may never be at work is an error unless it says `background`.
+pub(crate) fn check(model: &Model) -> Result<(), Vec<SpecError>> {
+    let work = &model.program.annotations().work;
+    let undeclared = work.undeclared.iter().filter(|_| work.is_enforced);
+    let mut threads: Vec<_> = undeclared
+        .filter_map(|it| Declaration::of(model, *it))
+        .collect();
+    // Copies with their own parameters have the same text.
+    threads.sort_by_key(|it| (it.source, it.span.start));
+    threads.dedup_by_key(|it| (it.source, it.span.start));
+    let errors = threads.iter().map(|it| {
+        SpecError::at(
+            &model.sources[it.source].place(&it.span),
+            format!("does the thread `{}` work under the lock?", it.name),
+            "it can run without a `hold` of its own or of its starter",
+        )
+        .help([
+            "if it does, add `under` where its work begins, and `drop` where it ends".to_owned(),
+            format!(
+                "if it only acquires, renews, watches or releases, write `{}`",
+                it.as_background
+            ),
+        ])
+    });
+    match threads.is_empty() {
+        true => Ok(()),
+        false => Err(errors.collect()),
+    }
+}
+
+/// The model of an older file in which work without the lock is a violation, as in format 6.
+#[must_use]
+pub fn enforced(model: &Model) -> Model {
+    let mut model = model.clone();
+    let annotations = &mut Arc::make_mut(&mut model.program).properties.annotations;
+    annotations.work.is_enforced = true;
+    annotations.guesses = Guesses::default();
+    model
+}

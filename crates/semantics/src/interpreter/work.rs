@@ -1,0 +1,91 @@
+//! Signals where a thread begins or ceases to be [at work](fencepost_language::analysis::work).
+//!
+//! The monitors remember who is at work. The model's state has only the timer of each thread's own `hold while`.
+
+use fencepost_language::analysis::work::Change;
+use fencepost_language::program::{ClientId, LockId, Pc, Program, ThreadId};
+
+use super::run::{Fallible, Frame, Run};
+use super::signal::Signal;
+use super::state::TimedBelief;
+
+impl Run<'_> {
+    fn worker(&self, frame: &Frame, lock: LockId) -> Option<ThreadId> {
+        let workers = &self.program().annotations().work.workers;
+        workers.get(&(frame.code, lock))?;
+        self.agent(frame)?.thread()
+    }
+
+    /// At a `want` or an `under`.
+    pub(super) fn change_work(&mut self, frame: &Frame, pc: Pc, lock: LockId) -> Fallible<()> {
+        let change = self
+            .program()
+            .annotations()
+            .work
+            .changes
+            .get(&(frame.code, pc, lock));
+        if let Some((thread, change)) = self.worker(frame, lock).zip(change) {
+            if *change != Change::Ends {
+                self.follow_work_timers(Some(frame), self.program().client_of(thread))?;
+            }
+            self.signal(Signal::Work(thread, lock, *change));
+        }
+        Ok(())
+    }
+
+    /// At a `hold` or a `drop`.
+    pub(super) fn set_work(
+        &mut self,
+        frame: &Frame,
+        lock: LockId,
+        change: Change,
+        timer: Option<TimedBelief>,
+    ) {
+        if let Some(thread) = self.worker(frame, lock) {
+            if let Some(index) = self
+                .program()
+                .annotations()
+                .work
+                .beliefs
+                .get(&(frame.code, lock))
+            {
+                *self.belief(self.program().client_of(thread), *index) = timer;
+            }
+            self.signal(Signal::Work(thread, lock, change));
+        }
+    }
+
+    /// At the end of a thread.
+    pub(super) fn forget_work_timers(&mut self, thread: ThreadId) {
+        for (_, index) in beliefs(self.program(), thread) {
+            *self.belief(self.program().client_of(thread), index) = None;
+        }
+    }
+
+    /// Signals the timers that have started or stopped. A request and an `under` need that in the middle of a step.
+    pub(super) fn follow_work_timers(
+        &mut self,
+        running: Option<&Frame>,
+        client: ClientId,
+    ) -> Fallible<()> {
+        for thread in self.program().clients[usize::from(client)].threads.clone() {
+            for (lock, index) in beliefs(self.program(), thread) {
+                if let Some(held) = *self.belief(client, index)
+                    && self.timer_runs(running, held)? != held.runs
+                {
+                    let runs = !held.runs;
+                    *self.belief(client, index) = Some(TimedBelief { runs, ..held });
+                    self.signal(Signal::Work(thread, lock, Change::Timer(runs)));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The lock and the number of each timed belief of a thread.
+fn beliefs(program: &Program, thread: ThreadId) -> impl Iterator<Item = (LockId, usize)> {
+    let own = program.threads[usize::from(thread)].code;
+    let all = program.annotations().work.beliefs.iter();
+    all.filter_map(move |(&(code, lock), &index)| (code == own).then_some((lock, index)))
+}

@@ -1,0 +1,103 @@
+//! Ghost state for the [guesses](fencepost_language::analysis::older_files) about a file before format 6. It only
+//! raises cutoffs, and has no slots in a newer file.
+//!
+//! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
+
+mod callbacks;
+mod sections;
+
+use fencepost_language::program::{ClientId, LockId, Program};
+
+use super::basis::{Allocate, Store};
+use super::ghost_state::GhostState;
+use super::layout::Footprint;
+use super::{CheckSet, Property, Uses, Workers};
+use crate::interpreter::cutoff::Cutoff;
+use crate::interpreter::observation::Observation;
+use crate::interpreter::signal::Signal;
+pub(super) use callbacks::Callbacks;
+use sections::Sections;
+
+/// The sections of jobs, and the releases of callbacks.
+#[derive(Clone, Debug)]
+pub struct OlderFiles {
+    checks_overlap: bool,
+    sections: Sections,
+    /// The callbacks.
+    pub callbacks: Callbacks,
+}
+
+impl OlderFiles {
+    /// Allocates the slots that the asked properties need. They are all 0 initially.
+    pub fn new(
+        program: &Program,
+        uses: &Uses<'_>,
+        asked: CheckSet,
+        allocate: &mut Allocate<'_>,
+    ) -> OlderFiles {
+        OlderFiles {
+            checks_overlap: asked.contains(Property::BeliefOverlap),
+            sections: Sections::new(program, uses, asked, allocate),
+            callbacks: Callbacks::new(program, uses, asked, allocate),
+        }
+    }
+
+    /// Records an observation, after it has been checked.
+    pub fn record<S: Store + ?Sized>(&self, store: &mut S, seen: &Observation) {
+        self.sections.record(store, seen);
+        self.callbacks.record(store, seen);
+    }
+
+    /// Records a signal. `believes` says whether a client holds.
+    pub fn signal<S: Store + ?Sized>(
+        &self,
+        store: &mut S,
+        signal: &Signal,
+        workers: &Workers,
+        believes: impl Fn(&S, ClientId, LockId) -> S::Term,
+    ) {
+        self.sections.signal(store, signal);
+        self.callbacks
+            .signal(store, signal, believes, |store, client, lock| {
+                self.sections.is_open(store, workers, client, lock)
+            });
+    }
+
+    /// The cutoff that a signal raises, given the memory before it.
+    pub(super) fn cutoff(
+        &self,
+        ghost: &GhostState,
+        memory: &[u16],
+        signal: &Signal,
+    ) -> Option<Cutoff> {
+        self.checks_overlap.then_some(())?;
+        if let Signal::ReliesOnHold(client, lock) = *signal {
+            return (!ghost.beliefs.believes(memory, client, lock))
+                .then_some(Cutoff::EndedSharedHold);
+        }
+        let (agent, lock) = self.sections.entrant(signal)?;
+        let client = ghost.client_of(agent);
+        let acts = |client, lock| {
+            ghost.beliefs.believes(memory, client, lock)
+                || self.sections.is_open(memory, &ghost.workers, client, lock) == 1
+        };
+        (acts(client, lock) && ghost.is_excluded(client, lock, acts)).then_some(Cutoff::EndedHold)
+    }
+
+    /// Adds what [`OlderFiles::cutoff`] reads.
+    pub(super) fn add_reads(&self, ghost: &GhostState, signal: &Signal, footprint: &mut Footprint) {
+        if let Signal::ReliesOnHold(client, lock) = *signal {
+            ghost.beliefs.add_reads(client, lock, footprint);
+        }
+        if let Some((agent, lock)) = self.sections.entrant(signal) {
+            let client = ghost.client_of(agent);
+            for (client, lock) in ghost.conflicting(client, lock).chain([(client, lock)]) {
+                ghost.beliefs.add_reads(client, lock, footprint);
+                let sections = self
+                    .sections
+                    .is_open(footprint, &ghost.workers, client, lock);
+                footprint.reads.extend(sections.0);
+            }
+        }
+    }
+}

@@ -1,0 +1,32 @@
+//! Names the threads that are still at work when their client has given up the lock.
+
+use fencepost_language::program::Instruction;
+use fencepost_oracle::{Claim, Witness};
+
+use super::context::Context;
+use crate::phrase::plain;
+
+/// "A's thread `job` is still at work, at `wait 5` (line 30)", if the claim is the work of a thread.
+pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
+    let (thread, last) = (claim.at_work?, context.slice.length - 1);
+    let known = &context.program.threads[usize::from(thread)];
+    let (client, name) = (context.name(known.client), plain(&known.name));
+    if claim.step == last {
+        return Some(format!("{client}'s thread `{name}` begins its work"));
+    }
+    // A label can have a line of its own.
+    let line = context.place(thread, last).and_then(|(code, pc)| {
+        let is_label = context.instruction((code, pc)) == Some(&Instruction::Step);
+        context.quote((code, pc + u16::from(is_label)))
+    });
+    let line = line.map(|it| format!(", at {it}")).unwrap_or_default();
+    Some(format!("{client}'s thread `{name}` is still at work{line}"))
+}
+
+/// One sentence for each such thread of an overlap, each followed by a space.
+pub(super) fn sentences(context: &Context<'_>, witness: &Witness) -> String {
+    let claims = witness.claims().into_iter();
+    claims
+        .filter_map(|it| Some(clause(context, &it)? + ". "))
+        .collect()
+}

@@ -1,0 +1,126 @@
+//! What to write if a thread is at work without the lock, or does not say whether it works under it.
+
+use fencepost_language::program::{CodeId, Instruction};
+use fencepost_loader::Model;
+use fencepost_loader::threads::Declaration;
+use fencepost_oracle::{Claim, Witness};
+use fencepost_search::{Undecided, Verdict};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
+use fencepost_semantics::property::Property;
+use indexmap::IndexSet;
+
+use super::annotations::{annotation, witness};
+use crate::check::{PropertyResult, place};
+
+/// Why a thread of an older file prevents a proof.
+pub(super) struct Obstacle {
+    thread: Declaration,
+    /// Has no full stop.
+    pub message: String,
+}
+
+pub(super) fn obstacle(row: &PropertyResult) -> Option<Obstacle> {
+    let Verdict::Unknown(Undecided::Cutoff(cutoff)) = row.verdict else {
+        return None;
+    };
+    let is_guess = matches!(cutoff, Cutoff::EndedHold | Cutoff::EndedSharedHold);
+    (is_guess || cutoff.may_lack_background()).then_some(())?;
+    at_work(row).or_else(|| undeclared(row.model()))
+}
+
+/// The file, line and column of that thread.
+pub(super) fn place_of(row: &PropertyResult) -> Option<(&str, usize, usize)> {
+    let thread = obstacle(row)?.thread;
+    let source = &row.model().sources[thread.source];
+    let (line, column) = source.line_and_column(&thread.span);
+    Some((source.origin(), line, column))
+}
+
+fn at_work(row: &PropertyResult) -> Option<Obstacle> {
+    let search = row.search.enforced.as_ref()?;
+    let search = search.earlier_with(row.id).unwrap_or(search);
+    let (model, trace) = (
+        &search.query.model,
+        search.trace(search.verdict(row.id).counterexample()?),
+    );
+    let (code, claim) = worker(model, &witness(&model.program, &trace, row.check())?)?;
+    let thread = Declaration::of(model, code)?;
+    let when = match row.id == Property::ForeignRelease.into() {
+        true => "when its client releases the lock",
+        false => "while another holds the lock",
+    };
+    let message = format!(
+        "the thread `{}` can be at work {when}, and `format = 6` shows how. {}",
+        thread.name,
+        remedy(model, code, &claim)?
+    );
+    Some(Obstacle { thread, message })
+}
+
+fn undeclared(model: &Model) -> Option<Obstacle> {
+    let thread = Declaration::of(model, *model.program.annotations().work.undeclared.first()?)?;
+    let message = format!(
+        "the thread {} does not say whether it works under the lock. If it does, add `under` where its work begins. \
+         Otherwise write `{}`",
+        located(model, &thread),
+        thread.as_background
+    );
+    Some(Obstacle { thread, message })
+}
+
+/// For a counterexample with a thread at work. Has no full stop.
+pub(super) fn advice(model: &Model, witness: &Witness) -> Option<String> {
+    let (code, claim) = worker(model, witness)?;
+    remedy(model, code, &claim)
+}
+
+fn worker(model: &Model, witness: &Witness) -> Option<(CodeId, Claim)> {
+    let mut claims = witness.claims().into_iter();
+    claims.find_map(|it| Some((model.program.threads[usize::from(it.at_work?)].code, it)))
+}
+
+fn remedy(model: &Model, code: CodeId, claim: &Claim) -> Option<String> {
+    let (thread, program) = (Declaration::of(model, code)?, &model.program);
+    let mut text = format!(
+        "Stop {} or wait for it before the lock is released or lost. If its work is over by then, put its own `{}` where the work ends",
+        located(model, &thread),
+        annotation("drop", program, claim.lock)
+    );
+    // On the thread that takes the lock, `background` would mostly hide a defect.
+    if !program.codes[usize::from(code)]
+        .lines
+        .contains(&Instruction::Want(claim.lock))
+    {
+        text += &format!(
+            ". If it only renews, watches or cleans up, write `{}`",
+            thread.as_background
+        );
+    }
+    Some(text)
+}
+
+fn located(model: &Model, thread: &Declaration) -> String {
+    format!(
+        "`{}` ({})",
+        thread.name,
+        place(&model.sources[thread.source], &thread.span)
+    )
+}
+
+/// The assumption about the `background` threads, if there are any.
+pub(super) fn assumption(model: &Model) -> Option<String> {
+    let (program, mut names) = (&model.program, IndexSet::new());
+    for thread in &program.threads {
+        if program.annotations().work.background.contains(&thread.code) {
+            names.insert(format!("`{}`", thread.name));
+        }
+    }
+    let names = Vec::from_iter(names);
+    Some(match names.split_last()? {
+        (only, []) => format!("the background thread {only} does no work under the lock"),
+        (last, others) => format!(
+            "the background threads {} and {last} do no work under the lock",
+            others.join(", ")
+        ),
+    })
+}
