@@ -8,6 +8,7 @@ use toml::de::{DeTable, DeValue};
 
 use crate::defect::Defect;
 use crate::error::{Error, Result};
+use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Schedule, named};
 
@@ -27,18 +28,14 @@ pub(crate) struct Expectations {
     pub(crate) defects: Option<(BTreeSet<Defect>, usize)>,
 }
 
-/// A file of format 1 has no `format`. A file is held only to the schedules and the properties that its format knew.
-pub(crate) const FORMAT: u8 = 3;
-
-/// Returns the file's format too.
-pub(crate) fn read(path: &Path) -> Result<(u8, Expectations)> {
+pub(crate) fn read(path: &Path) -> Result<(Policy, Expectations)> {
     let shown = path.display();
     let text = std::fs::read_to_string(path)
         .map_err(|error| Error::new(format!("{shown} cannot be read: {error}")))?;
     parse(&text).map_err(|(line, message)| Error::new(format!("{shown}:{line}: {message}")))
 }
 
-pub(crate) fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
+pub(crate) fn parse(text: &str) -> Result<(Policy, Expectations), (usize, String)> {
     let line = |span: Range<usize>| {
         text.bytes()
             .take(span.start)
@@ -48,15 +45,26 @@ pub(crate) fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
     };
     let table = DeTable::parse(text)
         .map_err(|error| (error.span().map_or(1, line), error.message().to_owned()))?;
-    let format = match table.get_ref().get("format") {
-        None => 1,
-        Some(value) => (value.get_ref().as_integer().and_then(|it| it.as_str().parse().ok()))
-            .filter(|it| (1..=FORMAT).contains(it))
-            .ok_or_else(|| (line(value.span()), format!("this version reads `format = {FORMAT}` and older; a newer file needs a newer Fencepost")))?,
+    let policy = match table.get_ref().get("format") {
+        None => Policy::OLDEST,
+        Some(value) => (value
+            .get_ref()
+            .as_integer()
+            .and_then(|it| it.as_str().parse().ok()))
+        .and_then(Policy::of_format)
+        .ok_or_else(|| {
+            (
+                line(value.span()),
+                format!(
+                    "this version reads `{}` and older; a newer file needs a newer Fencepost",
+                    Policy::CURRENT.format_line()
+                ),
+            )
+        })?,
     };
     let defects = table.get_ref().get("defects").map(|value| {
         let line = line(value.span());
-        let names = defects(value.get_ref(), format).map_err(|message| (line, message))?;
+        let names = defects(value.get_ref(), policy).map_err(|message| (line, message))?;
         Ok::<_, (usize, String)>((names, line))
     });
     let entries = table
@@ -85,13 +93,13 @@ pub(crate) fn parse(text: &str) -> Result<(u8, Expectations), (usize, String)> {
         properties: entries.collect::<Result<_, (usize, String)>>()?,
         defects: defects.transpose()?,
     };
-    Ok((format, expectations))
+    Ok((policy, expectations))
 }
 
-fn defects(value: &DeValue<'_>, format: u8) -> Result<BTreeSet<Defect>, String> {
+fn defects(value: &DeValue<'_>, policy: Policy) -> Result<BTreeSet<Defect>, String> {
     let usage = r#"write a list of names, as in ["late-grant", "hung-renewal"]"#;
-    if format < 3 {
-        return Err(format!("`defects` needs `format = {FORMAT}`"));
+    if !policy.knows_defects() {
+        return Err("`defects` needs `format = 3` or later".to_owned());
     }
     let items = value.as_array().ok_or(usage)?.iter();
     items
@@ -123,9 +131,9 @@ mod tests {
 
     #[test]
     fn each_expectation_keeps_its_line() {
-        let (format, read) =
+        let (policy, read) =
             parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]").unwrap();
-        assert_eq!(format, 1);
+        assert_eq!(policy, Policy::OLDEST);
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
         assert_eq!(
             read.properties[&Property::StuckLock],
@@ -148,7 +156,7 @@ mod tests {
             ("\ndefects = []", "needs `format = 3`"),
             ("format = 3\ndefects = [\"late\"]", "is not a defect"),
             ("format = 3\ndefects = \"late-grant\"", "a list of names"),
-            ("\nformat = 4", "newer Fencepost"),
+            ("\nformat = 5", "newer Fencepost"),
         ] {
             let error = parse(text).unwrap_err();
             assert!(

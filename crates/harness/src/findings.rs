@@ -87,13 +87,6 @@ impl Class {
             || !other.defects.is_empty() && other.defects.is_subset(&self.defects);
         self.property == other.property && has_cause && has_defects
     }
-
-    /// The same for an expectations file that knows no defects, and lists its kinds of fault by this rule.
-    pub(crate) fn explains_in_older_formats(&self, other: &Class) -> bool {
-        self.property == other.property
-            && (self.cause == other.cause
-                || (self.cause, other.cause) == (Cause::Library, Cause::Server))
-    }
 }
 
 /// A violation in a schedule that has shown it twice, unless the search was stopped in between.

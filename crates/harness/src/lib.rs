@@ -13,6 +13,7 @@ mod error;
 mod expectations;
 mod findings;
 mod options;
+mod policy;
 mod property;
 mod report;
 mod runtime;
@@ -58,14 +59,14 @@ pub fn run(
     progress: &mut dyn FnMut(Progress),
 ) -> Result<Report> {
     options.validate()?;
-    let (format, expectations) = options
+    let (policy, expectations) = options
         .expect
         .as_deref()
         .map(expectations::read)
         .transpose()?
         .unzip();
     let mut options = options.clone();
-    options.expectations_format = format.unwrap_or(expectations::FORMAT);
+    options.policy = policy.unwrap_or(options.policy);
     let expectations = expectations.unwrap_or_default();
     Ok(Report {
         findings: search(&options, &expectations, stop, progress)?,

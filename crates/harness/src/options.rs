@@ -10,6 +10,7 @@ use clap::{Args, ValueEnum, value_parser};
 
 use crate::defect::Defect;
 use crate::error::{Error, Result};
+use crate::policy::Policy;
 use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, name_of};
 pub(crate) use crate::server_kind::ServerKind;
 use crate::server_kind::ServerParser;
@@ -172,9 +173,9 @@ pub struct Options {
     #[arg(long, value_enum, value_name = "NAME", value_delimiter = ',')]
     pub(crate) accept: Vec<Accepted>,
 
-    /// The format of the file that `expect` names, which selects the defaults of its time.
-    #[arg(skip = crate::expectations::FORMAT)]
-    pub(crate) expectations_format: u8,
+    /// That of the file that `expect` names.
+    #[arg(skip = Policy::CURRENT)]
+    pub(crate) policy: Policy,
 
     /// Pass only if the findings are those that this TOML file lists
     #[arg(long, value_name = "FILE")]
@@ -334,15 +335,6 @@ impl Options {
         self.accept.contains(&Accepted::Defect(defect))
     }
 
-    /// Whether there is no expectations file, or one that knows the named defects.
-    pub(crate) fn expects_current_format(&self) -> bool {
-        self.expectations_format >= 3
-    }
-
-    pub(crate) fn expects_format_1(&self) -> bool {
-        self.expectations_format == 1
-    }
-
     /// Whether `--kinds` or `--schedule` asks for it.
     pub(crate) fn names_kind(&self, kind: Kind) -> bool {
         self.kinds.contains(&kind) || self.schedule.iter().any(|it| it.has(|it| it == kind))
@@ -350,17 +342,18 @@ impl Options {
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
         let is_default = !kind.breaks_server()
-            && self.has_servers_for(kind)
-            && kind.first_format() <= self.expectations_format
-            && self.server.file().is_none_or(|it| it.supports(kind));
+ && self.has_servers_for(kind)
+ // `--replicas` asks for failovers.
+ && (self.policy.tries(kind) || kind.promotes_replica())
+ && self.server.file().is_none_or(|it| it.supports(kind));
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 
     pub(crate) fn yields(&self) -> u8 {
-        self.yields.unwrap_or(if self.expects_format_1() {
-            0
-        } else {
+        self.yields.unwrap_or(if self.policy.tries_yields() {
             DEFAULT_YIELDS
+        } else {
+            0
         })
     }
 

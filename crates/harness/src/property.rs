@@ -50,15 +50,6 @@ impl Property {
         }
     }
 
-    /// The first format of expectations files that knows it.
-    pub(crate) fn first_format(self) -> u8 {
-        match self {
-            _ if self <= Property::WorkDone => 1,
-            _ if self <= Property::WorkerFailure => 2,
-            _ => 3,
-        }
-    }
-
     /// Whether its violation damages the data.
     pub(crate) fn is_effect(self) -> bool {
         matches!(

@@ -155,13 +155,9 @@ impl Kind {
             .filter(|it| *it != Kind::Yield)
     }
 
-    /// The first format of expectations files whose searches try it.
-    pub(crate) fn first_format(self) -> u8 {
-        match self {
-            _ if self <= Kind::RestartEmpty => 1,
-            _ if self <= Kind::ServerClockJumpBack => 2,
-            _ => 3,
-        }
+    /// Whether a test is unknown if `--kinds` names it and it never happens. The others have always passed then.
+    pub(crate) fn must_happen_if_named(self) -> bool {
+        self.requirement().is_some() || self.promotes_replica()
     }
 
     pub(crate) fn promotes_replica(self) -> bool {
@@ -295,17 +291,6 @@ pub(crate) enum Trigger {
     Drop,
     /// The store has executed this many requests of other workers since the fault began.
     Store(u32),
-}
-
-impl Trigger {
-    /// The first format of expectations files whose searches try it.
-    pub(crate) fn first_format(self) -> u8 {
-        match self {
-            Trigger::Hold | Trigger::Read | Trigger::Write => 1,
-            Trigger::Drop => 2,
-            Trigger::Store(_) => 3,
-        }
-    }
 }
 
 impl FromStr for Trigger {

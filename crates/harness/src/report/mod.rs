@@ -19,6 +19,7 @@ use self::wording::{count, joined};
 use crate::expectations::{Expectations, Expected};
 use crate::findings::{EarlyEnd, Example, Findings};
 use crate::options::Options;
+use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::name_of;
 
@@ -166,11 +167,12 @@ impl Report {
     /// An expectations file that lists the findings, unless the search was stopped.
     pub fn expectations(&self) -> Option<String> {
         let mut header = "# The findings that `fencepost test --expect` accepts, by property and kind of fault.\n".to_owned();
-        if !self.options.expects_format_1() {
-            header += &format!("format = {}\n", self.options.expectations_format);
+        let policy = self.options.policy;
+        if policy != Policy::OLDEST {
+            header += &(policy.format_line() + "\n");
         }
         let rules = self.rules();
-        if self.options.expects_current_format() {
+        if policy.knows_defects() {
             header += &format!("defects = {}\n", toml_list(rules.deciding_defects()));
         }
         let decides = |property: &Property| {
@@ -219,24 +221,20 @@ impl Report {
                 count(self.schedules(), "schedule")
             ));
         }
-        // Released kinds keep their exit codes.
         let mut untested = self.untested().into_iter();
         if let Some((kind, reason)) =
-            untested.find(|it| self.options.names_kind(it.0) && it.0.first_format() >= 3)
+            untested.find(|it| self.options.names_kind(it.0) && it.0.must_happen_if_named())
         {
             return Some(format!("--kinds names {}, but {reason}", name_of(&kind)));
         }
-        let unconfirmed =
-            findings.unconfirmed.iter().find_map(|(class, schedule)| {
-                let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
-                let is_known = findings.examples.keys().any(|it| {
-                    match self.options.expects_current_format() {
-                        true => it == class,
-                        false => it.explains_in_older_formats(class),
-                    }
-                });
-                (class.property == property && matters && !is_known).then_some(schedule)
-            });
+        let unconfirmed = findings.unconfirmed.iter().find_map(|(class, schedule)| {
+            let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
+            let is_known = findings
+                .examples
+                .keys()
+                .any(|it| self.options.policy.is_same(it, class));
+            (class.property == property && matters && !is_known).then_some(schedule)
+        });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
         let cut_short = findings.cut_short.first().map(|(why, it)| match why {

@@ -55,18 +55,19 @@ impl<'a> Rules<'a> {
     /// Whether it fails a test that does not expect it.
     pub(super) fn decides(self, class: &Class) -> bool {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);
-        let is_old = options.expects_format_1();
-        match (property, class.cause) {
+        let policy = options.policy;
+        let has_one_server = options.nodes == 1 && options.replicas == 0;
+        match (property, policy.cause(class, traits)) {
             (_, Cause::Lease) => property.is_effect() && !options.accepts_lease(),
             _ if !class.defects.is_empty() && self.unaccepted(class).next().is_none() => false,
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
                 !traits.has_tokens || traits.writers.is_empty()
             }
-            // Such a file lists only what failed a test in its time.
-            (Property::Audited(Audited::UnlockedWrite), _) if is_old => false,
-            (_, Cause::Server) if is_old && options.nodes == 1 => property.is_effect(),
-            _ => property.first_format() <= options.expectations_format,
+            (_, Cause::Server) if has_one_server && !policy.counts_data_loss() => {
+                property.is_effect()
+            }
+            _ => policy.knows(property),
         }
     }
 
@@ -108,6 +109,7 @@ impl<'a> Rules<'a> {
             .get(&class.property)
             .map(|it| &it.0)
         {
+            _ if self.options.policy.predates(example) => false,
             _ if is_listed == Some(false) && self.decides(&class) => true,
             Some(Expected::NotFound) => true,
             Some(Expected::Violated) => false,

@@ -2,7 +2,8 @@
 
 use super::Report;
 use super::wording::{count, joined};
-use crate::expectations::FORMAT;
+use crate::policy::Policy;
+use crate::property::Property;
 use crate::schedule::{Kind, name_of, worker_name};
 
 impl Report {
@@ -52,6 +53,37 @@ impl Report {
         kinds.map(with_reason).collect()
     }
 
+    /// What the test would have done without the expectations file's older format.
+    fn old_file_warning(&self) -> Option<String> {
+        let (options, policy) = (&self.options, self.options.policy);
+        let mut current = options.clone();
+        current.policy = Policy::CURRENT;
+        let kinds = Kind::faults()
+            .filter(|it| options.faults > 0 && current.tries(*it) && !options.tries(*it));
+        let schedules = [
+            (current.yields() > options.yields(), "other orders"),
+            (
+                options.rounds() > 1 && !policy.varies_rests(),
+                "other rests",
+            ),
+            (
+                self.findings.has_untried_ends,
+                "some early ends of faults (a broken fence can pass)",
+            ),
+            (!policy.adds_worker(), "the schedules with an added worker"),
+        ];
+        let schedules = schedules
+            .into_iter()
+            .filter_map(|(is_omitted, name)| is_omitted.then(|| name.to_owned()));
+        let notes = Property::all()
+            .filter(|it| !policy.knows(*it))
+            .map(Property::name);
+        (policy != Policy::CURRENT).then(|| format!(
+"Warning: the expectations file has no `{}`, so the search omits {}, and these properties are only \
+                 notes: {}. Set that format, or run with --save-expect instead.",
+Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedules), ", "), joined(notes, ", ")))
+    }
+
     pub(super) fn warnings(&self) -> Vec<String> {
         let findings = &self.findings;
         let diverged = findings.diverged.first().map(|first| {
@@ -77,19 +109,7 @@ impl Report {
             "Warning: leaks were not tested, because the workers exit at once, which ends their sessions and \
              watchdogs. Let them sleep for FENCEPOST_LINGER_MS first.".to_owned()
         });
-        let old_file = if self.options.expects_format_1() {
-            Some("newer faults and orders were not tried, and newer properties are only notes")
-        } else {
-            findings.has_untried_ends.then_some(
-                "faults did not end after each request to the store, and a broken fence can pass",
-            )
-        };
-        let old_file = old_file.map(|consequence| {
-            format!(
-                "Warning: the expectations file has no `format = {FORMAT}`, so {consequence}. \
-                 Set that format, or run with --save-expect instead."
-            )
-        });
+        let old_file = self.old_file_warning();
         let undecoded = findings.undecoded.iter().map(|(server, schedule)| {
             format!(
                 "Warning: some traffic with {server} was forwarded without being decoded, first in {schedule}. \

@@ -61,8 +61,7 @@ fn report(options: &str, examples: &[&str]) -> Report {
 
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
-    (report.options.expectations_format, report.expectations) =
-        crate::expectations::parse(file).unwrap();
+    (report.options.policy, report.expectations) = crate::expectations::parse(file).unwrap();
     report
 }
 
@@ -185,4 +184,18 @@ fn the_manual_lists_every_defect() {
     for defect in Defect::value_variants() {
         assert!(manual.contains(&format!("`{defect}`")), "{defect}");
     }
+}
+
+#[test]
+fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
+    let mut report = expecting("format = 2", &[]);
+    report.options.replicas = 1;
+    assert!(report.options.tries(crate::schedule::Kind::LagFailover));
+    let warnings = report.warnings().concat();
+    assert!(
+        warnings.contains("omits error-reply, cancel, shutdown, "),
+        "{warnings}"
+    );
+    assert!(!warnings.contains("failover"), "{warnings}");
+    assert!(!expecting("format = 4", &[]).text().contains("omits"));
 }

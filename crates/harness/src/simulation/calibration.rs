@@ -186,7 +186,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         hold.until
             .is_some_and(|drop| it.at.time > drop.time + lane.options.lease)
     });
-    if candidates.is_empty() && is_leaking && lane.options.expects_current_format() {
+    if candidates.is_empty() && is_leaking {
         let expires = |key: &&Vec<u8>| {
             lane.nodes[1]
                 .keys

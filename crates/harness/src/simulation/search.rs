@@ -165,7 +165,7 @@ impl Search<'_, '_> {
 
     fn explore(&mut self) -> Result<()> {
         let workloads = self.options.workloads();
-        let varies_rest = self.options.rounds() > 1 && self.options.expects_current_format();
+        let varies_rest = self.options.rounds() > 1 && self.options.policy.varies_rests();
         let rests = workloads
             .iter()
             .filter(|_| varies_rest)
@@ -208,7 +208,7 @@ impl Search<'_, '_> {
             for outcome in &outcomes {
                 let mut ends = outcome.record.triggers.iter();
                 self.findings.has_untried_ends |=
-                    ends.any(|it| it.first_format() > self.options.expectations_format);
+                    ends.any(|it| !self.options.policy.tries_end(*it));
                 let (schedule, setup) =
                     (&outcome.trial.schedule, self.findings.traits.setup_requests);
                 if self.can_yield(schedule) {
@@ -266,15 +266,10 @@ impl Search<'_, '_> {
     /// Whether the violation would add a kind of fault to the report, or shorten an example.
     fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
         let class = violation.class();
-        // An older file lists no pair of faults of which one is enough, whatever the defects.
-        let is_alike = |it: &Class| match self.options.expects_current_format() {
-            true => *it == class,
-            false => (it.property, it.cause) == (class.property, class.cause),
-        };
         let known = &self.findings.examples;
         let mut alike = known
             .iter()
-            .filter(|it| is_alike(it.0))
+            .filter(|it| self.options.policy.is_same(it.0, &class))
             .flat_map(|it| it.1.values());
         let is_explained = |example: &Example| match example.schedule.faults[..] {
             [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
@@ -371,7 +366,7 @@ fn extensions(
 
 /// The same schedule, with its last fault ending at each event that happened during it.
 fn ending_early(outcome: &Outcome, options: &Options) -> impl DoubleEndedIterator<Item = Trial> {
-    let is_tried = |it: &&Trigger| it.first_format() <= options.expectations_format;
+    let is_tried = |it: &&Trigger| options.policy.tries_end(**it);
     outcome
         .record
         .triggers

@@ -90,7 +90,7 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         Error::Interrupted => error,
     })?;
     let mut violations = Judge {
-        options,
+        settings: options.into(),
         traits,
         schedule,
         record: &record,
@@ -101,10 +101,7 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         !trial
             .inherited
             .iter()
-            .any(|it| match options.expects_current_format() {
-                true => it.explains(&class),
-                false => it.explains_in_older_formats(&class),
-            })
+            .any(|it| options.policy.explains(it, &class))
     };
     violations.retain(is_new);
     // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.

@@ -13,7 +13,7 @@ const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 fn a_released_expectations_file_still_passes() {
     let report = seeded(&format!("--expect {RELEASED}/expectations.toml"), "");
     assert_eq!(report.status(), Status::Passed, "{}", report.text());
-    assert!(report.text().contains("has no `format = 3`"));
+    assert!(report.text().contains("has no `format = 4`"));
 }
 
 #[test]
@@ -35,5 +35,6 @@ fn a_released_worker_meets_its_released_expectations() {
     let report = python(&options, &["redis-8.2.1"], worker, &[]);
     assert_eq!(report.status(), Status::Passed, "{}", report.text());
     assert_eq!(verdict(&report, "lost-update"), "violated");
-    assert!(!report.text().contains("Warning"), "{}", report.text());
+    let warnings = json(&report)["warnings"].to_string();
+    assert!(warnings.contains("omits error-reply"), "{warnings}");
 }

@@ -75,7 +75,7 @@ impl Judge<'_> {
         let acquired = faults.map(|it| it.from).min().unwrap_or(hold.from);
         let mut contacts = self.record.workers[hold.worker].contacts.iter();
         let start = contacts.rfind(|it| **it <= acquired).unwrap_or(&acquired);
-        Some(start.time + shortest_lease(self.options.lease)).filter(|it| *it <= by.time)
+        Some(start.time + shortest_lease(self.settings.lease)).filter(|it| *it <= by.time)
     }
 
     /// Whether it was stalled across the end of its lease.
@@ -90,7 +90,7 @@ impl Judge<'_> {
 
     /// Once it runs again, it has a lease to ask the lock server, and a quarter of one to act on the answer.
     fn stops_soon_after_stall(&self, hold: &Hold) -> bool {
-        let (resumed, lease) = (self.resumption(hold), self.options.lease);
+        let (resumed, lease) = (self.resumption(hold), self.settings.lease);
         let mut contacts = self.record.workers[hold.worker].contacts.iter();
         let answer = contacts.find(|it| **it > hold.from && it.time >= resumed);
         let end = self.end(hold).time;
@@ -107,10 +107,8 @@ impl Judge<'_> {
 
     /// Whether its library leaves the lease alone, and its work is longer. With a token, a late start counts as work.
     pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
-        // An expectations file of format 1 lists a late start only as `hold-after-expiry`.
-        let began_in_time = self.sees_grants()
-            && (self.expiry(hold, hold.from).is_none() || self.options.expects_format_1());
-        let is_long = self.end(hold).time - hold.from.time >= self.options.lease;
+        let began_in_time = self.sees_grants() && self.expiry(hold, hold.from).is_none();
+        let is_long = self.end(hold).time - hold.from.time >= self.settings.lease;
         self.traits.has_fixed_lease
             && self.expiry(hold, by).is_some()
             && self.disconnection(hold, by).is_none()
@@ -144,7 +142,7 @@ impl Judge<'_> {
     /// Whether it stopped within a lease of that, not counting a stall.
     pub(super) fn stopped_after_disconnection(&self, hold: &Hold, by: Moment) -> bool {
         self.disconnection(hold, by).is_some_and(|at| {
-            self.end(hold).time <= self.resumption(hold).max(at.time) + self.options.lease
+            self.end(hold).time <= self.resumption(hold).max(at.time) + self.settings.lease
         })
     }
 

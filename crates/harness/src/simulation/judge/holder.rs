@@ -64,7 +64,7 @@ impl Judge<'_> {
             self.ignored_refusal(hold, lost, last)
                 .filter(|_| end != End::Released),
         );
-        let noticed_by = self.resumption(hold).max(lost.time) + self.options.lease * 5 / 4;
+        let noticed_by = self.resumption(hold).max(lost.time) + self.settings.lease * 5 / 4;
         if end == End::Lost && found.len() == 1 && self.traits.renews && last.time > noticed_by {
             found.push(defect(Defect::UnwatchedKey, hold.worker, lost));
         }
@@ -110,7 +110,7 @@ impl Judge<'_> {
         if let Some(at) = self.disconnection(hold, self.end(hold)) {
             return Some((at, End::Disconnected));
         }
-        let lease = shortest_lease(self.options.lease);
+        let lease = shortest_lease(self.settings.lease);
         let is_late = self.faults_in_round(hold, hold.from).any(|it| {
             matches!(it.fault.kind, Kind::DelayReply | Kind::PauseReply)
                 && it.until == hold.from.time
@@ -181,7 +181,7 @@ impl Judge<'_> {
         };
         // Usual answers may only be those of a new connection, so the lease must have lasted too.
         let has_recovered = self.has_usual_answer(hold, ended, lost)
-            && lost.time > fault.until.saturating_add(self.options.lease * 11 / 10);
+            && lost.time > fault.until.saturating_add(self.settings.lease * 11 / 10);
         let is_in_hold = fault.from >= hold.from || fault.until > hold.from.time;
         let has_failed =
             (causes_error(fault) || withholds_answers(fault)) && is_in_hold && !has_recovered;
@@ -221,7 +221,7 @@ impl Judge<'_> {
         let refusal = answers.find(|it| self.is_answer(hold.worker, *it) && !self.is_usual(*it))?;
         let told = self.resumed_at(hold, refusal);
         let could_stop = told.time.max(self.resumption(hold));
-        let goes_on = self.end(hold).time.saturating_sub(could_stop) > self.options.lease / 4;
+        let goes_on = self.end(hold).time.saturating_sub(could_stop) > self.settings.lease / 4;
         // After a stall, going on is what ends the excuse, even for an earlier write.
         let matters = told <= by || self.was_stalled(hold, by);
         (goes_on && matters).then(|| defect(Defect::RefusedRenewal, hold.worker, told))
@@ -230,7 +230,7 @@ impl Judge<'_> {
     /// A holder that runs again, and lets a lease pass without asking the lock server.
     fn silence_after_stall(&self, hold: &Hold) -> Option<Evidence> {
         let resumed = self.moment_at(self.resumption(hold));
-        let lease = resumed.time..=resumed.time + self.options.lease;
+        let lease = resumed.time..=resumed.time + self.settings.lease;
         let mut contacts = self.contacts(hold.worker, hold.from, self.end(hold));
         let is_silent = contacts.all(|it| !lease.contains(&it.time));
         is_silent.then(|| defect(Defect::MissedRenewal, hold.worker, resumed))

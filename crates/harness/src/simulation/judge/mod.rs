@@ -100,8 +100,33 @@ pub(super) fn blame_clock(
     keep_first(violations);
 }
 
+/// The options on which evidence may depend. What is accepted or expected is not among them.
+#[derive(Clone, Copy)]
+pub(super) struct Settings {
+    lease: Millis,
+    /// In leases.
+    horizon: u64,
+    rounds: usize,
+    permits: usize,
+    nodes: u8,
+    relies_on_keepalives: bool,
+}
+
+impl From<&Options> for Settings {
+    fn from(options: &Options) -> Settings {
+        Settings {
+            lease: options.lease,
+            horizon: options.horizon,
+            rounds: options.rounds(),
+            permits: options.permits(),
+            nodes: options.nodes,
+            relies_on_keepalives: options.server.relies_on_keepalives(),
+        }
+    }
+}
+
 pub(super) struct Judge<'a> {
-    pub(super) options: &'a Options,
+    pub(super) settings: Settings,
     pub(super) traits: &'a Traits,
     pub(super) schedule: &'a Schedule,
     pub(super) record: &'a Record,
@@ -151,8 +176,7 @@ impl Judge<'_> {
         let may_have_lost_lock = |hold: &&Hold| {
             let mut faults = self.faults_in_round(hold, at);
             self.expiry(hold, at).is_some()
-                || self.options.expects_current_format()
-                    && self.disconnection(hold, at).is_none()
+                || self.disconnection(hold, at).is_none()
                     && !self.lacks_grant(hold)
                     && faults.any(|it| holder::breaks_connection(it) && hold.includes(it.from))
         };
@@ -174,7 +198,7 @@ impl Judge<'_> {
     }
 
     fn work_of(&self, worker: usize) -> Millis {
-        self.schedule.workload.0[worker].duration(self.options.lease)
+        self.schedule.workload.0[worker].duration(self.settings.lease)
     }
 
     /// The first step at or after a time, or else the end of the run.

@@ -25,8 +25,8 @@ impl Judge<'_> {
 
     /// The whole leases from then until the end of the run, if they are half a horizon or more.
     pub(super) fn long_since(&self, then: Moment) -> Option<u64> {
-        let leases = (self.record.now - then.time) / self.options.lease;
-        Some(leases).filter(|it| *it >= self.options.horizon / 2)
+        let leases = (self.record.now - then.time) / self.settings.lease;
+        Some(leases).filter(|it| *it >= self.settings.horizon / 2)
     }
 
     /// When a rival began to hold in its place, and was not stale itself.
@@ -76,8 +76,7 @@ impl Judge<'_> {
     fn awaits_keepalive(&self) -> bool {
         self.workers().filter(|it| self.is_isolated(*it)).any(|it| {
             self.traits.outlives_isolation
-                || self.options.server.relies_on_keepalives()
-                    && self.record.workers[it].has_session_key
+                || self.settings.relies_on_keepalives && self.record.workers[it].has_session_key
         })
     }
 
@@ -85,25 +84,23 @@ impl Judge<'_> {
         let (record, now) = (self.record, self.record.moment());
         let free = match self.holds_at(now).len() {
             0 => "nobody holds",
-            holders if holders < self.options.permits() => "a permit is unused",
+            holders if holders < self.settings.permits => "a permit is unused",
             _ => return None,
         };
         let is_waiting =
-            |it: &usize| record.is_waiting(*it, self.options.rounds()) && !self.is_isolated(*it);
+            |it: &usize| record.is_waiting(*it, self.settings.rounds) && !self.is_isolated(*it);
         let waiter = self.workers().find(is_waiting);
         let message = match waiter.map(worker_name) {
             Some(name) => format!(
                 "{name} still waits after {} leases without a fault, and {free}",
-                self.options.horizon
+                self.settings.horizon
             ),
             None => self
                 .leaked_grant()
                 .or_else(|| self.workers().find_map(|it| self.futile_wait(it)))?,
         };
         // The server may be waiting for TCP to end the isolated worker's session or transaction.
-        let is_guess = !self.sees_grants()
-            && self.options.expects_current_format()
-            && self.workers().any(|it| self.is_isolated(it));
+        let is_guess = !self.sees_grants() && self.workers().any(|it| self.is_isolated(it));
         let cause = if is_guess {
             Cause::Unknown
         } else {
@@ -137,7 +134,8 @@ impl Judge<'_> {
             return self.defect_of_unused(self.unused_grant()?.0);
         };
         // On several nodes, what is left on a minority can block every majority.
-        self.long_since(freed).filter(|_| self.options.nodes == 1)?;
+        self.long_since(freed)
+            .filter(|_| self.settings.nodes == 1)?;
         Some(defect(Defect::StalledWaiter, waiter?, freed))
     }
 
@@ -164,7 +162,7 @@ impl Judge<'_> {
         let (grant, leases) = self.unused_grant()?;
         let has_failed = |it: &usize| {
             *it != grant.worker
-                && record.has_round_left(*it, self.options.rounds())
+                && record.has_round_left(*it, self.settings.rounds)
                 && self.faults_of(*it).all(|it| it.fault.kind.strikes_server())
         };
         let (rival, owner) = (
@@ -180,7 +178,7 @@ impl Judge<'_> {
     fn futile_wait(&self, worker: usize) -> Option<String> {
         let record = self.record;
         let at = record
-            .gave_up_at(worker, self.options.rounds())
+            .gave_up_at(worker, self.settings.rounds)
             .filter(|_| self.faults_of(worker).next().is_none())?;
         let last_drop = record.holds_of(worker).next_back().and_then(|it| it.until);
         let asked = record.workers[worker]
@@ -202,8 +200,8 @@ impl Judge<'_> {
         let leases = at
             .time
             .checked_sub(holds.chain(faults).fold(asked.time, u64::max))?
-            / self.options.lease;
-        (leases >= (self.options.horizon / 3).max(2)).then(|| {
+            / self.settings.lease;
+        (leases >= (self.settings.horizon / 3).max(2)).then(|| {
             format!(
                 "{} gives up after {leases} leases in which nobody holds",
                 worker_name(worker)
@@ -240,10 +238,7 @@ impl Judge<'_> {
                 && !self.is_stale(&holds[it], self.end(&holds[it]))
         };
         let can_finish = self.schedule.workload.0[worker] == Work::Short
-            || self.options.expects_current_format()
-                && self.traits.renews
-                && self.skips_write(hold)
-                && (0..index).any(was_done);
+            || self.traits.renews && self.skips_write(hold) && (0..index).any(was_done);
         let should_write = can_finish
             && self.traits.writers.contains(&worker)
             && self.faults_of(worker).next().is_none();
@@ -290,7 +285,7 @@ impl Judge<'_> {
         let circumstance = match failed_nodes.len() {
             _ if has_lost_lease || is_taken => return None,
             0 if last_hold.is_some() => "no fault has touched it",
-            failed @ 1.. if 2 * failed < self.options.nodes.into() => {
+            failed @ 1.. if 2 * failed < self.settings.nodes.into() => {
                 "a majority of the servers answers"
             }
             _ => return None,

@@ -68,10 +68,10 @@ impl Judge<'_> {
     fn should_release(&self, hold: &Hold) -> bool {
         let (record, end) = (self.record, self.end(hold));
         let is_last = record.holds_of(hold.worker).all(|it| it.from <= hold.from)
-            && !record.has_round_left(hold.worker, self.options.rounds());
+            && !record.has_round_left(hold.worker, self.settings.rounds);
         let is_shut_down = record.fault_count(hold.worker, Kind::Shutdown) > 0;
         let length = end.time - hold.from.time;
-        let is_fresh = length < self.options.lease / 2
+        let is_fresh = length < self.settings.lease / 2
             || self.traits.renews && (is_shut_down || length >= self.work_of(hold.worker));
         is_fresh && is_last && record.workers[hold.worker].exit.is_none_or(|it| it.0 > end)
     }
@@ -92,7 +92,7 @@ impl Judge<'_> {
         let mut others = self.contacts(hold.worker, Moment::default(), dropped);
         self.may_concern_lock(contact)
             && (contact.time == dropped.time
-                || contact.time <= dropped.time + self.options.lease / 4
+                || contact.time <= dropped.time + self.settings.lease / 4
                     && others.all(|it| self.pattern(it) != pattern))
     }
 
@@ -113,7 +113,7 @@ impl Judge<'_> {
         let is_renewed = record.changes.iter().any(|it| {
             it.worker == grant.worker
                 && it.is_of_lock
-                && it.at.time + self.options.lease * 3 / 2 > record.now
+                && it.at.time + self.settings.lease * 3 / 2 > record.now
         });
         conduct.exit.is_none()
             && !self.is_isolated(grant.worker)
@@ -140,7 +140,7 @@ impl Judge<'_> {
                 && (it.until <= grant.from.time
                     || matches!(it.fault.kind, Kind::DelayReply | Kind::PauseReply))
         });
-        self.record.is_waiting(grant.worker, self.options.rounds())
+        self.record.is_waiting(grant.worker, self.settings.rounds)
             && self
                 .change_before(grant.from)
                 .is_some_and(|it| it.worker != grant.worker)

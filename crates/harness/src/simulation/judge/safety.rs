@@ -177,7 +177,7 @@ impl Judge<'_> {
 
     /// Whether more workers hold than the lock admits.
     pub(super) fn are_too_many(&self, holds: &[&Hold]) -> bool {
-        holds.len() > self.options.permits() && holds.iter().any(|it| !it.is_shared)
+        holds.len() > self.settings.permits && holds.iter().any(|it| !it.is_shared)
     }
 
     /// The holds at a moment, the oldest first.

@@ -123,7 +123,7 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
     }
     let schedule = Schedule::without_faults(options.workloads().remove(0));
     let judge = Judge {
-        options: &options,
+        settings: (&options).into(),
         traits: &traits,
         schedule: &schedule,
         record: &record,
