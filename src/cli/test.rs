@@ -7,6 +7,7 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use fencepost_harness::{Case, Options, Report, Status};
 
+use super::output::emit_stderr;
 use super::outputs::{Format, Outputs, base, error_page};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, write};
@@ -99,9 +100,21 @@ impl Test {
     }
 
     fn write_files(&self, report: &Report) -> Result<(), CliError> {
-        let expectations = self.save_expect.clone().zip(report.expectations());
-        let history = self.history.clone().zip(report.history());
-        write::replace(&expectations.into_iter().chain(history).collect::<Vec<_>>())
+        let mut files = Vec::new();
+        for (file, content) in [
+            (&self.save_expect, report.expectations()),
+            (&self.history, report.history()),
+        ] {
+            match (file, content) {
+                (Some(file), Some(content)) => files.push((file.clone(), content)),
+                (Some(file), None) => emit_stderr(&format!(
+                    "warning: nothing was written to {}, because the test was stopped before its end",
+                    write::shown(file)
+                )),
+                (None, _) => {}
+            }
+        }
+        write::replace(&files)
     }
 
     /// Writes an error to the reports that have a form for it, and returns it.
