@@ -160,6 +160,8 @@ impl Service for Redis {
     fn connect(&mut self, server: &Server, port: u16) -> Result<()> {
         let _ = std::fs::remove_file(server.directory().join("dump.rdb")); // Only `save` leaves one.
         self.client = Some(Client::connect(port)?);
+        // Keeps the snapshot from resetting the idle time of keys. It needs Redis 7.2.
+        let _ = self.call(&["CLIENT", "NO-TOUCH", "ON"]);
         self.primary.map_or(Ok(()), |it| self.replicate_from(it))
     }
 
@@ -185,6 +187,8 @@ impl Service for Redis {
         // Redis handles the PING in the same turn of its event loop as the earlier input, or in a later one.
         self.call(&["PING"])?;
         let rows = self.call(&["EVAL", SNAPSHOT, "0"])?;
+        // The snapshot can expire keys. Redis may answer it before it notifies other clients, but does both in one turn.
+        self.call(&["PING"])?;
         let expiry = |time_to_live: &[u8]| {
             let time_to_live = String::from_utf8_lossy(time_to_live).parse::<Millis>();
             time_to_live.ok().map(|it| now + it + 1)
