@@ -18,10 +18,14 @@ const CANCEL_REQUEST: i32 = 80_877_102;
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
 const SERIALIZATION_FAILURE: &str =
     "SERROR\0VERROR\0C40001\0Mcould not serialize access due to concurrent update\0\0";
+const QUERY_CANCELED: &str =
+    "SERROR\0VERROR\0C57014\0Mcanceling statement due to statement timeout\0\0";
 
 #[derive(Default)]
 pub(crate) struct Postgres {
     has_started: bool,
+    /// Whether the client has named an isolation level at which a write can fail to serialize.
+    uses_snapshots: bool,
     /// The process id of the backend.
     session: Option<Session>,
     /// Prepared statements, by name.
@@ -39,6 +43,11 @@ fn can_conflict(pattern: &str) -> bool {
             .any(|it| words.contains(&it))
     };
     has_any(&["insert", "update", "delete", "merge"]) && !has_any(&["begin", "start", "prepare"])
+}
+
+fn names_snapshot_isolation(message: &[u8]) -> bool {
+    let text = String::from_utf8_lossy(message).to_lowercase();
+    text.contains("isolation") && (text.contains("serializable") || text.contains("repeatable"))
 }
 
 fn encode(tag: u8, body: &str) -> Vec<u8> {
@@ -201,6 +210,7 @@ impl Codec for Postgres {
         }
         let (mut rest, mut messages, mut length) = (Fields(bytes), Vec::new(), 0);
         while let Some((tag, fields)) = self.frame(&mut rest) {
+            self.uses_snapshots |= names_snapshot_isolation(fields.0);
             messages.extend(self.request(tag, fields));
             length = bytes.len() - rest.0.len();
         }
@@ -248,9 +258,13 @@ impl Codec for Postgres {
     }
 
     fn translate(&self, reply: Vec<u8>) -> Vec<u8> {
+        let error = if self.uses_snapshots {
+            SERIALIZATION_FAILURE
+        } else {
+            QUERY_CANCELED
+        };
         self.replace(&reply, |tag, fields| {
-            (tag == Some(b'E') && mentions_unknown_name(fields.0))
-                .then(|| encode(b'E', SERIALIZATION_FAILURE))
+            (tag == Some(b'E') && mentions_unknown_name(fields.0)).then(|| encode(b'E', error))
         })
     }
 
@@ -286,6 +300,27 @@ mod tests {
         };
         assert_eq!(codec.reject(&request("")).request, request(UNKNOWN_NAME));
         assert!(!statement("", b"select pg_advisory_unlock(1)", &[]).can_be_rejected);
+    }
+
+    #[test]
+    fn a_serialization_failure_needs_its_isolation_level() {
+        for (begin, error) in [
+            ("BEGIN\0", QUERY_CANCELED),
+            (
+                "BEGIN ISOLATION LEVEL REPEATABLE READ\0",
+                SERIALIZATION_FAILURE,
+            ),
+        ] {
+            let mut codec = Postgres {
+                has_started: true,
+                ..Postgres::default()
+            };
+            codec.requests(&encode(b'Q', begin));
+            assert_eq!(
+                codec.translate(encode(b'E', UNKNOWN_NAME)),
+                encode(b'E', error)
+            );
+        }
     }
 
     #[test]
