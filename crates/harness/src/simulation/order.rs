@@ -11,11 +11,18 @@ use crate::schedule::Kind;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Priority {
     NoFault,
-    /// For each workload, one fault of each kind.
+    /// For each workload, one pause and one crash of a holder.
+    FirstStop,
+    /// One fault of each other kind, except for wrong clocks.
     FirstOfKind,
     /// The same faults, ending at an event.
     FirstEndingEarly,
+    /// All schedules with an [added worker](super::added_worker), and no others.
+    AddedWorker,
     Yield,
+    /// The other pauses and crashes of a holder.
+    Stop,
+    FirstWrongClock,
     Other,
     /// A fault at a request that precedes the acquisition.
     Setup,
@@ -43,10 +50,17 @@ pub(super) fn prioritised(
     let late_grant = first_of_holder.map(|it| (it.0.worker, it.0.request - 1, Kind::DelayReply));
     faults.iter().map(move |&(point, kind)| {
         let mut same_kind = faults.iter().filter(|it| it.1 == kind);
+        let stops_holder = point.is_of_holder && (kind.is_pause() || kind == Kind::Crash);
         let priority = if late_grant == Some((point.worker, point.request, kind))
             || same_kind.all(|it| rank(&point) <= rank(&it.0))
         {
-            Priority::FirstOfKind
+            match kind.clock_shift(0) {
+                Some(_) => Priority::FirstWrongClock,
+                None if stops_holder => Priority::FirstStop,
+                None => Priority::FirstOfKind,
+            }
+        } else if stops_holder {
+            Priority::Stop
         } else if is_setup(&point) {
             Priority::Setup
         } else {
@@ -88,6 +102,32 @@ mod tests {
     use super::*;
 
     #[test]
+    fn pauses_and_crashes_of_a_holder_precede_wrong_clocks() {
+        use Kind::{ClockAhead, ClockJump, Crash, Pause, Reset};
+        let start = FaultPoint::start(0);
+        let [first, second] = [2, 3].map(|request| FaultPoint {
+            request,
+            node: 1,
+            is_of_holder: true,
+            ..start
+        });
+        let faults = [
+            (start, ClockAhead),
+            (first, ClockJump),
+            (first, Reset),
+            (first, Pause),
+            (first, Crash),
+            (second, Pause),
+        ];
+        let mut faults: Vec<_> = prioritised(&faults, 0).collect();
+        faults.sort_by_key(|it| it.2);
+        assert_eq!(
+            Vec::from_iter(faults.iter().map(|it| it.1)),
+            [Pause, Crash, Reset, Pause, ClockAhead, ClockJump]
+        );
+    }
+
+    #[test]
     fn each_kind_strikes_a_holder_first_and_the_setup_last() {
         let point = |request, node, is_of_holder| FaultPoint {
             request,
@@ -99,7 +139,7 @@ mod tests {
         let [read, write] = [3, 6].map(|it| point(it, STORE, true));
         let [renew, renew_again] = [4, 5].map(|it| point(it, 1, true));
         let priorities = |points: &[FaultPoint]| {
-            let faults: Vec<_> = points.iter().map(|it| (*it, Kind::Pause)).collect();
+            let faults: Vec<_> = points.iter().map(|it| (*it, Kind::Reset)).collect();
             prioritised(&faults, 1).map(|it| it.2).collect::<Vec<_>>()
         };
         assert_eq!(priorities(&[ping, take]), [Setup, FirstOfKind]);
