@@ -195,6 +195,7 @@ mod with_servers {
                 );
                 assert_eq!(fs::read_dir(&directory).unwrap().count(), 0);
             }
+            wait_until(|| fs::read_dir(&directory).unwrap().count() == 0);
         }
     }
 }

@@ -195,6 +195,10 @@ pub(crate) struct Findings {
     pub(crate) undecoded: BTreeMap<&'static str, Schedule>,
     /// Whether a fault could have ended at an event that is newer than the expectations file.
     pub(crate) has_untried_ends: bool,
+    /// Why the schedules with an added worker were left out.
+    pub(crate) added_worker_obstacle: Option<String>,
+    /// The entries of the server file that were applied. One that matches the acquisition is not.
+    pub(crate) ignored_requests: Vec<String>,
     /// Whether a timeout or Ctrl-C ended the search.
     pub(crate) was_stopped: bool,
     pub(crate) single_run: Option<SingleRun>,

@@ -12,6 +12,7 @@ mod defect;
 mod error;
 mod expectations;
 mod findings;
+mod ignored_requests;
 mod options;
 mod policy;
 mod property;

@@ -107,7 +107,7 @@ pub struct Options {
     #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = "Workers")]
     pub(crate) lease: Millis,
 
-    /// Number of workers [default: one more than --permits]
+    /// Number of workers [default: one more than --permits, and another in a few schedules]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Workers")]
     workers: Option<u8>,
 
@@ -327,6 +327,18 @@ impl Options {
         workloads.iter().map(|it| it.0.len()).max().unwrap_or(1)
     }
 
+    /// Whether a few schedules get one more worker than the workloads have.
+    pub(crate) fn adds_worker(&self) -> bool {
+        let is_number_stated = self.workers.is_some()
+            || self.schedule.is_some()
+            || self.workload.iter().any(|it| it.0.len() > 1);
+        self.policy.adds_worker()
+            && !is_number_stated
+            && self.most_workers() < MOST_WORKERS
+            && self.faults > 0
+            && (self.tries(Kind::Crash) || self.tries(Kind::Cancel))
+    }
+
     pub(crate) fn accepts_lease(&self) -> bool {
         self.accept.contains(&Accepted::Lease)
     }
@@ -345,7 +357,7 @@ impl Options {
  && self.has_servers_for(kind)
  // `--replicas` asks for failovers.
  && (self.policy.tries(kind) || kind.promotes_replica())
- && self.server.file().is_none_or(|it| it.supports(kind));
+ && self.server.supports(kind);
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 

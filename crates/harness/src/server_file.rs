@@ -7,6 +7,7 @@ use clap::ValueEnum;
 use toml::de::{DeTable, DeValue};
 
 use crate::error::Error;
+use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
 use crate::schedule::{Kind, Millis, name_of};
 
@@ -20,8 +21,8 @@ pub(crate) const SHIPPED: [(&str, &str); 4] = [
     ("mongodb", include_str!("../servers/mongodb.toml")),
 ];
 
-const KEYS: &str = "start, ready, prepare, setup, reset, protocol, ignored-requests, ends-with-connection, saves-data, \
-    timer-resolution, shortest-lease, trace, worker-env, name, version-after, install, format";
+const KEYS: &str = "start, ready, prepare, setup, reset, protocol, ignored-requests, ignored-patterns, error-reply, \
+    ends-with-connection, saves-data, timer-resolution, shortest-lease, trace, worker-env, name, version-after, install, format";
 const DEFAULT_RESOLUTION: Millis = 10;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -58,7 +59,9 @@ pub(crate) struct ServerFile {
     pub(crate) setup: Option<String>,
     pub(crate) reset: Option<String>,
     pub(crate) protocol: Protocol,
-    pub(crate) ignored_requests: Vec<String>,
+    pub(crate) ignored: IgnoredRequests,
+    /// The status line and the headers of an HTTP response, an empty line, and its body.
+    pub(crate) error_reply: Option<String>,
     /// `None` leaves it to the calibration.
     pub(crate) ends_with_connection: Option<bool>,
     pub(crate) saves_data: SavesData,
@@ -106,6 +109,15 @@ impl ServerFile {
                     )
                 })?;
         }
+        file.ignored.has_lines = file.protocol == Protocol::Opaque;
+        if let Some(value) = table.get_ref().get("error-reply")
+            && file.protocol != Protocol::Http
+        {
+            return Err(at(
+                value.span().start,
+                r#"`error-reply` needs `protocol = "http"`"#,
+            ));
+        }
         match file.start.is_empty() {
             true => Err(at(
                 0,
@@ -134,9 +146,24 @@ impl ServerFile {
             "reset" => self.reset = Some(string(value)?),
             "protocol" => self.protocol = choice(value)?,
             "ignored-requests" => {
-                self.ignored_requests = strings(value)
+                let texts = strings(value)
                     .ok_or(r#"must be a list of strings that are not empty, as in ["PING"]"#)?;
+                for text in texts {
+                    self.ignored.add(&text, &regex::escape(&text))?;
+                }
             }
+            "ignored-patterns" => {
+                let usage =
+                    "must be a table of names and regular expressions, as in { ping = '^PING' }";
+                for (name, pattern) in value.as_table().ok_or(usage)? {
+                    refuse_key(name.get_ref())?;
+                    self.ignored.add(
+                        name.get_ref(),
+                        &string(pattern.get_ref()).map_err(|_| usage)?,
+                    )?;
+                }
+            }
+            "error-reply" => self.error_reply = Some(http_error(value)?),
             "ends-with-connection" => self.ends_with_connection = Some(flag()?),
             "saves-data" => self.saves_data = choice(value)?,
             "timer-resolution" => self.timer_resolution = duration(value)?,
@@ -159,21 +186,12 @@ impl ServerFile {
         Error::new(format!("--server {}: {message}", self.path))
     }
 
-    /// Whether the bytes are a handshake or a heartbeat. In a protocol of lines, a command can follow one at once.
-    pub(crate) fn ignores(&self, bytes: &[u8]) -> bool {
-        let matches = |part: &[u8]| {
-            self.ignored_requests
-                .iter()
-                .any(|text| part.windows(text.len()).any(|it| it == text.as_bytes()))
-        };
-        match self.protocol == Protocol::Opaque && bytes.ends_with(b"\n") {
-            true => bytes.split_inclusive(|it| *it == b'\n').all(matches),
-            false => matches(bytes),
-        }
-    }
-
     pub(crate) fn supports(&self, kind: Kind) -> bool {
-        kind != Kind::Restart || self.saves_data != SavesData::Never
+        match kind {
+            Kind::Restart => self.saves_data != SavesData::Never,
+            Kind::ErrorReply => !matches!(self.protocol, Protocol::Opaque | Protocol::Zookeeper),
+            _ => true,
+        }
     }
 
     /// Rejects the options that this server cannot serve.
@@ -244,16 +262,41 @@ fn duration(value: &DeValue<'_>) -> Result<Millis, &'static str> {
     .ok_or(r#"must be a duration from "1ms" to "10m", in whole milliseconds"#)
 }
 
+fn http_error(value: &DeValue<'_>) -> Result<String, &'static str> {
+    let text = string(value)?;
+    let mut head = text.lines().take_while(|it| !it.is_empty());
+    let status = head
+        .next()
+        .and_then(|it| it.split_once(' ')?.0.parse().ok());
+    if !matches!(status, Some(400..600)) || !head.clone().all(|it| it.contains(": ")) {
+        Err(
+            r#"must be a status from 400 to 599, any headers, an empty line and a body, as in "503 Busy\nRetry-After: 1\n\nlater""#,
+        )
+    } else if head.any(|it| it.to_lowercase().starts_with("content-length:")) {
+        Err("must leave out Content-Length, which the test adds")
+    } else {
+        Ok(text)
+    }
+}
+
+/// In TOML, a key below the header of a table belongs to that table.
+fn refuse_key(name: &str) -> Result<(), String> {
+    match KEYS.split(", ").any(|it| it == name) {
+        true => Err(format!(
+            "contains the key `{name}`; move that above the table"
+        )),
+        false => Ok(()),
+    }
+}
+
 fn variables(value: &DeValue<'_>) -> Result<Vec<(String, Option<String>)>, String> {
     let table = value
         .as_table()
         .ok_or(r#"must be a table, as in { URL = "http://127.0.0.1:$PORT" }"#)?;
     let entries = table.iter().map(|(name, value)| {
         let name = name.get_ref().to_string();
+        refuse_key(&name)?;
         match value.get_ref() {
-            _ if KEYS.split(", ").any(|it| it == name) => Err(format!(
-                "contains the key `{name}`; move that above the table"
-            )),
             DeValue::String(text)
                 if text.replace("${PORT}", "").split('$').skip(1).any(|it| {
                     it.split(|it: char| !it.is_alphanumeric()).next() != Some("PORT")
@@ -301,14 +344,68 @@ mod tests {
                 .expect(key)
         };
         let text = KEYS.split(", ").map(example).collect::<Vec<_>>().join("\n");
-        assert!(ServerFile::parse("a.toml", &text).unwrap().trace);
+        assert!(
+            ServerFile::parse("a.toml", &text.replace("opaque", "http"))
+                .unwrap()
+                .trace
+        );
     }
 
     #[test]
     fn a_command_after_a_heartbeat_is_not_ignored() {
         let file = ServerFile::parse("a", "start = 'x'\nignored-requests = ['PONG']").unwrap();
-        assert!(file.ignores(b"PONG\r\n") && file.ignores(b"\n\0PONG\0"));
-        assert!(!file.ignores(b"PONG\r\nDELETE job\r\n"));
+        assert!(file.ignored.matches(b"PONG\r\n") && file.ignored.matches(b"\n\0PONG\0"));
+        assert!(!file.ignored.matches(b"PONG\r\nDELETE job\r\n"));
+    }
+
+    #[test]
+    fn the_shipped_files_ignore_commands_and_not_their_arguments() {
+        let sql = |text: &str| ("mariadb", format!("\n\0\0\0\x03{text}").into_bytes());
+        let bson = |fields: &str| {
+            (
+                "mongodb",
+                [&[0; 12][..], b"\xdd\x07", &[0; 11], fields.as_bytes()].concat(),
+            )
+        };
+        let aws = |target: &str, body: &str| {
+            (
+                "dynamodb",
+                format!(
+                    "POST / HTTP/1.1\r\nX-Amz-Target: DynamoDB_20120810.{target}\r\n\r\n{body}"
+                )
+                .into_bytes(),
+            )
+        };
+        for ((server, request), is_ignored) in [
+            (sql("SET NAMES utf8mb4 COLLATE utf8mb4_bin"), true),
+            (sql("SET AUTOCOMMIT = 0"), true),
+            (sql("SELECT @@session.sql_mode AS mode, @@read_only"), true),
+            (sql("SELECT VERSION()"), true),
+            (sql("SELECT @@read_only, GET_LOCK('job', 0)"), false),
+            (sql("SELECT @@read_only FROM locks FOR UPDATE"), false),
+            (sql("SELECT GET_LOCK((SELECT DATABASE()), 0)"), false),
+            (sql("SET AUTOCOMMIT = 1; DELETE FROM locks"), false),
+            (sql("DO GET_LOCK('mysql_native_password', 0)"), false),
+            (bson("\x10hello\0"), true),
+            (bson("\x02update\0hello\0\x10isMaster\0"), false),
+            (aws("CreateTable", "{}"), true),
+            (aws("PutItem", "migration.CreateTable"), false),
+        ] {
+            let (_, text) = SHIPPED.iter().find(|it| it.0 == server).unwrap();
+            let file = ServerFile::parse(server, text).unwrap();
+            assert_eq!(
+                file.ignored.matches(&request),
+                is_ignored,
+                "{}",
+                request.escape_ascii()
+            );
+        }
+    }
+
+    #[test]
+    fn an_ignored_text_is_no_pattern() {
+        let file = ServerFile::parse("a", "start = 'x'\nignored-requests = ['é.(']").unwrap();
+        assert!(file.ignored.matches("é.(".as_bytes()) && !file.ignored.matches("éa(".as_bytes()));
     }
 
     #[test]
@@ -324,6 +421,11 @@ mod tests {
             ("timer-resolution = '0s'", "must be a duration"),
             ("trace = 'yes'", "true or false"),
             ("ignored-requests = ['']", "list of strings"),
+            ("ignored-patterns.a = '('", "for `a`: unclosed group"),
+            ("ignored-patterns = ['a']", "must be a table"),
+            ("[ignored-patterns]\nreset = 'x'", "move that above"),
+            ("error-reply = '200 OK'", "from 400 to 599"),
+            ("\nerror-reply = '500 Oops'", ":2: `error-reply` needs"),
             ("[worker-env]\nreset = 'x'", "move that above"),
             ("worker-env.A = '$PORT2'", "no variable but $PORT"),
             ("format = 2\na = 1", "newer Fencepost"),

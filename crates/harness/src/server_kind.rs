@@ -5,7 +5,7 @@ use std::ffi::OsStr;
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};
 
-use crate::schedule::name_of;
+use crate::schedule::{Kind, name_of};
 use crate::server_file::{SHIPPED, ServerFile};
 
 /// The kind of server that grants the lock.
@@ -46,6 +46,15 @@ impl ServerKind {
         match self {
             ServerKind::File(file) => Some(file),
             _ => None,
+        }
+    }
+
+    /// Whether it can have this kind of fault. ZooKeeper breaks the connection instead of sending a transient error.
+    pub(crate) fn supports(self, kind: Kind) -> bool {
+        match self {
+            ServerKind::File(file) => file.supports(kind),
+            ServerKind::Zookeeper => kind != Kind::ErrorReply,
+            _ => true,
         }
     }
 

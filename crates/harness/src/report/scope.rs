@@ -6,6 +6,13 @@ use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Kind, name_of, worker_name};
 
+fn alternatives(texts: &[String]) -> String {
+    joined(
+        texts.iter().map(|it| format!("`{}`", it.escape_debug())),
+        " or ",
+    )
+}
+
 impl Report {
     /// What the runs without faults have shown about the lock.
     pub(super) fn lock(&self) -> Option<String> {
@@ -43,7 +50,7 @@ impl Report {
         let with_reason = |kind: Kind| {
             let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
                 "the workers do not opt in (`fencepost new --worker` writes one that does)"
-            } else if findings.was_stopped {
+            } else if findings.was_stopped && options.server.supports(kind) {
                 "the search was stopped"
             } else {
                 "no request of these workers to this server allows it"
@@ -125,12 +132,33 @@ Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedul
             && options.schedule.is_none()
             && options.most_workers() < needed;
         let releases = lacks_worker.then(|| format!("Warning: without a key, a release of another's lock shows only with --workers {needed}."));
-        [diverged, releases, drops_late, exits, old_file, stopped]
-            .into_iter()
-            .flatten()
-            .chain(undecoded)
-            .chain(gave_up)
-            .collect()
+        let added_worker = findings.added_worker_obstacle.as_ref().map(|reason| {
+format!("Warning: no schedule has a second waiter, because {reason}. `--workers {needed}` shows its output, \
+                 and `--workers {}` turns this warning off.", needed - 1)
+});
+        [
+            diverged,
+            added_worker,
+            releases,
+            drops_late,
+            exits,
+            old_file,
+            stopped,
+        ]
+        .into_iter()
+        .flatten()
+        .chain(self.ignored_acquisition_warning())
+        .chain(undecoded)
+        .chain(gave_up)
+        .collect()
+    }
+
+    fn ignored_acquisition_warning(&self) -> Option<String> {
+        let mut names = self.options.server.file()?.ignored.names();
+        names.retain(|it| !self.findings.ignored_requests.contains(it));
+        (!names.is_empty() && self.schedules() > 0).then(|| format!(
+"Warning: the server file ignores requests with {}, but the acquisition is one, so they count like any other. \
+                 `ignored-patterns` can match only handshakes and heartbeats.", alternatives(&names)))
     }
 
     pub(super) fn bounds(&self) -> String {
@@ -161,6 +189,9 @@ Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedul
         };
         let has_yields = options.yields() > 0 && options.faults > 0 && options.tries(Kind::Crash);
         let takeovers = match options.permits() + 2 {
+            needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
+                format!("; a second waiter in a few schedules (--workers {needed} has it in all)")
+            }
             needed if options.most_workers() < needed => {
                 format!("; one waiter (--workers {needed} lets two race)")
             }
@@ -187,15 +218,9 @@ Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedul
             }
             false => "",
         };
-        let ignored = match options.server.file().map(|it| &it.ignored_requests[..]) {
-            None | Some([]) => String::new(),
-            Some(texts) => format!(
-                " Requests with {} got no faults.",
-                joined(
-                    texts.iter().map(|it| format!("`{}`", it.escape_debug())),
-                    " or "
-                )
-            ),
+        let ignored = match &findings.ignored_requests[..] {
+            [] => String::new(),
+            texts => format!(" Requests with {} got no faults.", alternatives(texts)),
         };
         format!(
             "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}{ignored}"

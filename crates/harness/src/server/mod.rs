@@ -1,12 +1,13 @@
 //! Private servers on loopback ports, for `fencepost test` and `fencepost-replay`.
 
+mod directory;
 pub mod postgres;
 pub mod redis;
 pub mod zookeeper;
 
-use std::fs::{self, File, Permissions};
+use std::fs::{self, File};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
-use std::os::unix::fs::{PermissionsExt, chown};
+use std::os::unix::fs::chown;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -17,8 +18,8 @@ use std::time::{Duration, Instant};
 pub use nix::sys::signal::Signal;
 use nix::sys::signal::kill;
 use nix::unistd::{Pid, Uid, User};
-use tempfile::TempDir;
 
+pub(crate) use self::directory::PrivateDirectory;
 use crate::error::{Error, Result};
 
 const START_TIMEOUT: Duration = Duration::from_secs(120);
@@ -29,7 +30,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// A server process in its own temporary directory. Dropping it stops the process and removes the directory.
 pub struct Server {
-    directory: TempDir,
+    directory: PrivateDirectory,
     /// The user to run as, if we are root.
     user: Option<User>,
     process: Option<Child>,
@@ -41,7 +42,7 @@ impl Server {
     /// Creates the directory. Setting `interrupt` ends a wait for the server to start.
     pub fn new(stop_signal: Signal, interrupt: Arc<AtomicBool>) -> Result<Server> {
         let server = Server {
-            directory: private_directory()?,
+            directory: PrivateDirectory::create()?,
             user: Uid::effective().is_root().then(nobody).transpose()?,
             process: None,
             stop_signal,
@@ -154,7 +155,7 @@ impl Server {
             .env_clear()
             .envs(variables)
             .env("LC_ALL", "C")
-            .current_dir(&self.directory)
+            .current_dir(self.directory())
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log);
@@ -206,15 +207,6 @@ pub(crate) fn tail(source: &str, output: &str) -> String {
         "\n  The last output of {source}:{}",
         lines.collect::<String>()
     )
-}
-
-pub(crate) fn private_directory() -> Result<TempDir> {
-    let parent = std::path::absolute(std::env::temp_dir())?;
-    tempfile::Builder::new()
-        .prefix("fencepost-")
-        .permissions(Permissions::from_mode(0o700))
-        .tempdir_in(parent)
-        .map_err(|error| Error::new(format!("cannot create a directory; check TMPDIR: {error}")))
 }
 
 fn nobody() -> Result<User> {

@@ -151,19 +151,6 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         });
         return Err(lane.workers[worker].error(&(breach + &hint.unwrap_or_default())));
     }
-    let ignores = lane
-        .options
-        .server
-        .file()
-        .filter(|it| !it.ignored_requests.is_empty());
-    if let Some(file) = ignores
-        && short.workers[worker]
-            .contacts
-            .iter()
-            .all(|it| *it > short.holds[0].from)
-    {
-        return Err(file.error("a lone worker holds without a request that counts; `ignored-requests` must match only handshakes and heartbeats"));
-    }
     super::reset_check::check(lane, &short, |lane| {
         run_without_faults(lane, Work::Short, setup)
     })?;

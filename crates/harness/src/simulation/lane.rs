@@ -5,16 +5,15 @@ use std::net::{Ipv4Addr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use tempfile::TempDir;
-
 use super::node::Node;
 use super::nodes::Nodes;
 use super::service::tick;
 use super::worker::{self, Worker};
 use crate::error::Result;
+use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
 use crate::schedule::Millis;
-use crate::server::private_directory;
+use crate::server::PrivateDirectory;
 
 const SECOND: Millis = 1000;
 
@@ -29,41 +28,57 @@ pub(super) struct Lane<'a> {
     start: Millis,
     /// Whether a run ends at its first `hold`, and the next starts before that lease is over.
     pub(super) is_checking_reset: bool,
-    _directory: TempDir,
+    /// Those of the lock server's file that do not match the acquisition.
+    pub(super) ignored: IgnoredRequests,
+    stop: &'a AtomicBool,
+    directory: PrivateDirectory,
 }
 
 impl<'a> Lane<'a> {
     pub(super) fn start(options: &'a Options, stop: &'a Arc<AtomicBool>) -> Result<Lane<'a>> {
-        let directory = private_directory()?;
+        let directory = PrivateDirectory::create()?;
         worker::install(directory.path())?;
-        let nodes = Nodes::start(options, stop)?;
-        let (mut workers, mut listeners) = (Vec::new(), Vec::new());
-        for index in 0..options.most_workers() {
+        let mut lane = Lane {
+            options,
+            workers: Vec::new(),
+            listeners: Vec::new(),
+            nodes: Nodes::start(options, stop)?,
+            start: 0,
+            is_checking_reset: false,
+            ignored: options
+                .server
+                .file()
+                .map(|it| it.ignored.clone())
+                .unwrap_or_default(),
+            stop,
+            directory,
+        };
+        lane.provide_workers(options.most_workers())?;
+        super::ignored_check::count_acquisition(&mut lane)?;
+        Ok(lane)
+    }
+
+    /// Adds workers until there are at least `count`.
+    pub(super) fn provide_workers(&mut self, count: usize) -> Result<()> {
+        let directory = self.directory.path();
+        for index in self.workers.len()..count {
             let (mut own, mut ports) = (Vec::new(), Vec::new());
-            for _ in 0..nodes.len() {
+            for _ in 0..self.nodes.len() {
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
                 listener.set_nonblocking(true)?;
                 ports.push(listener.local_addr()?.port());
                 own.push(listener);
             }
-            let mut worker = Worker::new(options, stop, index, directory.path(), ports.clone())?;
+            let mut worker = Worker::new(self.options, self.stop, index, directory, ports.clone())?;
             for (node, port) in ports.into_iter().enumerate() {
                 worker
                     .client_settings
-                    .extend(nodes[node].client_settings(port, directory.path())?);
+                    .extend(self.nodes[node].client_settings(port, directory)?);
             }
-            workers.push(worker);
-            listeners.push(own);
+            self.workers.push(worker);
+            self.listeners.push(own);
         }
-        Ok(Lane {
-            options,
-            workers,
-            listeners,
-            nodes,
-            start: 0,
-            is_checking_reset: false,
-            _directory: directory,
-        })
+        Ok(())
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {

@@ -5,12 +5,14 @@
 //! turns what changed into a history, which the [`judge`] audits. [`calibration`] learns what the workers do alone,
 //! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes. Each kind of server is a [`service`] with a [`codec`].
 
+mod added_worker;
 mod calibration;
 mod clock;
 mod codec;
 mod commands;
 mod contract;
 mod faults;
+mod ignored_check;
 mod judge;
 mod lane;
 mod ledger;

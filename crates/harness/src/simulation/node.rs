@@ -322,7 +322,7 @@ impl Node {
     pub(super) fn read_keys(&mut self) -> Result<()> {
         self.replicate()?;
         self.keys = self.service.keys(self.now)?;
-        if self.service.has_changed_timers() {
+        if self.service.was_asked() {
             self.wait()?;
         }
         // Reading can delete the keys that have expired.

@@ -4,10 +4,13 @@ use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, TcpStream};
 
+use super::codec::generic::HTTP;
+use super::codec::http::{Api, Http};
 use super::codec::opaque::Opaque;
 use super::codec::text::list;
 use super::codec::{Codec, Message, Reply};
 use crate::error::{Error, Result};
+use crate::ignored_requests::IgnoredRequests;
 use crate::schedule::Millis;
 use crate::server_file::{Protocol, ServerFile};
 
@@ -29,6 +32,10 @@ pub(super) struct Request {
 impl Request {
     pub(super) fn is_setup(&self) -> bool {
         self.messages.iter().all(|it| it.is_setup)
+    }
+
+    pub(super) fn concerns_others(&self) -> bool {
+        self.messages.iter().any(|it| it.concerns_others)
     }
 
     pub(super) fn can_be_rejected(&self) -> bool {
@@ -111,7 +118,7 @@ pub(super) struct Connection {
     server: Option<Peer>,
     pub(super) server_port: u16,
     incomplete: Vec<u8>,
-    file: Option<&'static ServerFile>,
+    ignored: IgnoredRequests,
     /// Whether the worker has sent nothing else so far. Only a server file sets this.
     is_unused: bool,
     pub(super) requests: VecDeque<Request>,
@@ -139,7 +146,7 @@ impl Connection {
             server: None,
             server_port: 0,
             incomplete: Vec::new(),
-            file: None,
+            ignored: IgnoredRequests::default(),
             is_unused: false,
             requests: VecDeque::new(),
             reply: Vec::new(),
@@ -152,10 +159,14 @@ impl Connection {
     pub(super) fn with_file(
         mut self,
         file: Option<&'static ServerFile>,
+        ignored: &IgnoredRequests,
         now: Millis,
     ) -> Connection {
         let Some(file) = file else { return self };
-        (self.file, self.is_unused) = (Some(file), true);
+        (self.ignored, self.is_unused) = (ignored.clone(), true);
+        if let Some(error) = &file.error_reply {
+            self.codec = Box::new(Http::new(Api { error, ..HTTP }));
+        }
         if file.protocol == Protocol::Opaque {
             self.requests.push_back(Request {
                 order: self.id,
@@ -170,10 +181,6 @@ impl Connection {
         self
     }
 
-    fn is_ignored(&self, bytes: &[u8]) -> bool {
-        self.file.is_some_and(|it| it.ignores(bytes))
-    }
-
     /// Queues what the worker has sent as one request.
     pub(super) fn receive_request(&mut self, order: usize, sent: Millis, hold: Option<usize>) {
         self.incomplete.extend(self.client.receive());
@@ -183,7 +190,7 @@ impl Connection {
         };
         self.reply.extend(self.codec.interim_reply());
         if length > 0 {
-            match self.is_ignored(&self.incomplete[..length]) {
+            match self.ignored.matches(&self.incomplete[..length]) {
                 true => messages.iter_mut().for_each(|it| it.is_setup = true),
                 false => self.is_unused = false,
             }
@@ -208,7 +215,7 @@ impl Connection {
             return None;
         }
         self.reply.extend(&bytes);
-        let is_heartbeat = self.is_unused || !self.is_unanswered && self.is_ignored(&bytes);
+        let is_heartbeat = self.is_unused || !self.is_unanswered && self.ignored.matches(&bytes);
         self.is_unanswered = false;
         Some(self.codec.replies(&bytes)).filter(|_| !is_heartbeat)
     }

@@ -27,6 +27,7 @@ pub(super) struct FaultPoint {
     pub(super) node: usize,
     /// The digest of the steps before it.
     pub(super) prefix: u64,
+    pub(super) at: Moment,
     /// Whether its worker acts as holder.
     pub(super) is_of_holder: bool,
     pub(super) conditions: Conditions,
@@ -40,6 +41,7 @@ impl FaultPoint {
             request: 0,
             node: STORE,
             prefix: Record::default().digest(),
+            at: Moment::default(),
             is_of_holder: false,
             conditions: Conditions::default(),
         }
@@ -222,6 +224,10 @@ pub(super) struct Record {
     pub(super) races: Vec<FaultPoint>,
     pub(super) applied: Vec<Applied>,
     pub(super) failovers: Vec<Failover>,
+    /// Whether a restart has lost data that the server never logs.
+    pub(super) has_lost_unlogged_state: bool,
+    /// The last request to a lock server before the first `hold`.
+    pub(super) acquisition: Vec<u8>,
     /// The events that could have ended the last fault early.
     pub(super) triggers: BTreeSet<Trigger>,
     /// The kinds of server with traffic that the proxy forwarded without decoding it.

@@ -8,6 +8,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::added_worker::AddedWorker;
 use super::calibration::calibrate;
 use super::order::{Priority, Queue, prioritised};
 use super::pool::{Pool, with_pool};
@@ -16,7 +17,7 @@ use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
-use crate::findings::{Class, EarlyEnd, Example, Findings, SingleRun, Violation};
+use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
 use crate::report::rules::Rules;
 use crate::schedule::{Fault, Kind, Schedule, Trigger, worker_name};
@@ -33,7 +34,13 @@ pub(crate) fn search(
     let mut findings = Findings::default();
     let result = with_pool(options, stop, progress, |pool| {
         (findings.traits, findings.server) = calibrate(pool, options)?;
+        if options.server.file().is_some() {
+            findings.ignored_requests = pool
+                .map(vec![()], |lane, ()| Ok(lane.ignored.names()))?
+                .concat();
+        }
         let mut search = Search {
+            added_worker: None,
             options,
             expectations,
             pool,
@@ -71,6 +78,7 @@ struct Search<'a, 'b> {
     expectations: &'a Expectations,
     pool: &'a mut Pool<'b>,
     findings: &'a mut Findings,
+    added_worker: Option<AddedWorker>,
 }
 
 impl Search<'_, '_> {
@@ -180,7 +188,19 @@ impl Search<'_, '_> {
             .map(Schedule::without_faults)
             .chain(rests)
             .chain(starts);
-        let mut pairs = self.try_with_variations(roots.map(Trial::of).collect(), usize::MAX)?;
+        let mut roots: Vec<_> = roots.map(Trial::of).collect();
+        if let Some(added) = AddedWorker::of(self.options) {
+            let traits = self.findings.traits.clone();
+            let obstacles = self.pool.map(vec![added.clone()], move |lane, it| {
+                it.obstacle(lane, &traits)
+            })?;
+            self.findings.added_worker_obstacle = obstacles.into_iter().flatten().next();
+            if self.findings.added_worker_obstacle.is_none() {
+                roots.extend(added.roots());
+                self.added_worker = Some(added);
+            }
+        }
+        let mut pairs = self.try_with_variations(roots, usize::MAX)?;
         pairs.sort_by_cached_key(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.options.budget())
             .map(drop)
@@ -206,6 +226,16 @@ impl Search<'_, '_> {
                 .flat_map(|it| ending_early(it, self.options));
             early.rev().for_each(|it| queue.push_front(it));
             for outcome in &outcomes {
+                if let (Some(added), Priority::AddedWorker) =
+                    (&self.added_worker, outcome.trial.priority)
+                {
+                    let faults = added.further_faults(outcome, self.options).into_iter();
+                    queue.extend(extensions(
+                        outcome,
+                        faults.map(|(point, kind)| (point, kind, Priority::AddedWorker)),
+                    ));
+                    continue;
+                }
                 let mut ends = outcome.record.triggers.iter();
                 self.findings.has_untried_ends |=
                     ends.any(|it| !self.options.policy.tries_end(*it));

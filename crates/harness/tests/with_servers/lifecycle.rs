@@ -28,9 +28,9 @@ fn template(options: &str) -> Report {
 fn a_rejected_request_gets_the_transient_error_of_its_server() {
     for (server, script, request, error) in [
         ("redis", "on_redis", 1, "→ error LOADING"),
-        ("postgres", "pg_row", 4, "could not serialize"),
+        ("postgres", "pg_row", 4, "statement timeout"),
         ("etcd", "on_etcd", 1, "→ 503"),
-        ("s3", "on_s3", 1, "→ 429"),
+        ("s3", "on_s3", 1, "→ 503 SlowDown"),
         ("kubernetes", "on_kubernetes", 1, "→ 429"),
     ] {
         let options = format!("--server {server} --schedule short,short/A:{request}:error-reply");

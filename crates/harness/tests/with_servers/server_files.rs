@@ -220,10 +220,8 @@ fn ignored_requests_are_reported_and_must_not_hide_the_acquisition() {
     let report = with_file(&file("'PING'"), "short,short").unwrap();
     assert!(report.text().contains("`PING`"), "{}", report.text());
     let any = String::from_iter(('!'..='~').map(|it| format!("{:?},", it.to_string())));
-    let error = with_file(&file(&any), "short,short")
-        .unwrap_err()
-        .to_string();
-    assert!(error.contains("must match only handshakes"), "{error}");
+    let text = with_file(&file(&any), "short,short").unwrap().text();
+    assert!(text.contains("Warning: the server file ignores"), "{text}");
 }
 
 #[test]

@@ -55,7 +55,7 @@ impl Codec for Bytes {
 pub(crate) const HTTP: Api = Api {
     request,
     body: printable,
-    overloaded: ["503 Service Unavailable", "application/json", "{}"],
+    error: "503 Service Unavailable\nRetry-After: 1\nContent-Type: application/json\n\n{}",
 };
 
 /// An API can name its operation in the path, the query, the body, or the header of AWS's JSON protocol.

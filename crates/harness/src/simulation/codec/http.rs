@@ -1,14 +1,18 @@
 //! HTTP/1.1. `httparse` reads the heads and chunks, and an [`Api`] words the bodies.
 
 use std::collections::VecDeque;
+use std::io::Write;
 
+use flate2::write::GzDecoder;
 use httparse::{EMPTY_HEADER, Header, Status};
+use serde_json::Value;
 
 use super::text::{excerpt, list, without_identifiers, word};
 use super::{Codec, Delivery, Message, Reply};
 
 const MOST_HEADERS: usize = 100;
 const LONGEST_PATH: usize = 80;
+const LONGEST_ERROR: usize = 60;
 
 /// How the end of a body is found.
 #[derive(Clone, Copy)]
@@ -156,6 +160,8 @@ pub(crate) struct Responses {
     heads: VecDeque<bool>,
     /// The status, entity tag and framing of the response whose body is arriving.
     current: Option<(u16, Vec<u8>, Framing)>,
+    /// Decompresses that body.
+    gzip: Option<GzDecoder<Vec<u8>>>,
 }
 
 impl Iterator for Responses {
@@ -173,6 +179,8 @@ impl Iterator for Responses {
                 } else {
                     Framing::of(head.headers)
                 };
+                let is_gzip = header(head.headers, "content-encoding") == Some(b"gzip");
+                self.gzip = is_gzip.then(|| GzDecoder::new(Vec::new()));
                 self.current = Some((
                     status,
                     header(head.headers, "etag").unwrap_or_default().into(),
@@ -182,7 +190,12 @@ impl Iterator for Responses {
             self.unread.drain(..length);
         }
         let ((status, tag, framing), mut rest) = (self.current.clone()?, &self.unread[..]);
-        let (body, is_complete) = framing.take(&mut rest);
+        let (mut body, is_complete) = framing.take(&mut rest);
+        if let Some(gzip) = &mut self.gzip
+            && gzip.write_all(&body).and_then(|()| gzip.flush()).is_ok()
+        {
+            body = std::mem::take(gzip.get_mut());
+        }
         self.unread = rest.into();
         self.current.take_if(|_| is_complete);
         (is_complete || !body.is_empty()).then_some(Response {
@@ -199,8 +212,24 @@ impl Iterator for Responses {
 pub(crate) struct Api {
     pub(crate) request: fn(&Request<'_>) -> Message,
     pub(crate) body: fn(&[u8]) -> String,
-    /// The status, the content type and the body of its transient error.
-    pub(crate) overloaded: [&'static str; 3],
+    /// Its transient error: the status line and the headers, an empty line, and the body.
+    pub(crate) error: &'static str,
+}
+
+/// The name of an error in the formats of AWS and Kubernetes, or else its message.
+fn error_text(body: &[u8]) -> String {
+    let (text, json) = (
+        String::from_utf8_lossy(body),
+        serde_json::from_slice::<Value>(body).unwrap_or_default(),
+    );
+    let name = (json["__type"].as_str().and_then(|it| it.rsplit('#').next()))
+        .or_else(|| {
+            ["reason", "message", "error"]
+                .iter()
+                .find_map(|it| json[it].as_str())
+        })
+        .or_else(|| text.split_once("<Code>")?.1.split('<').next());
+    excerpt(name.map_or(body, str::as_bytes), LONGEST_ERROR)
 }
 
 pub(crate) struct Http {
@@ -238,7 +267,12 @@ impl Codec for Http {
     }
 
     fn reject(&self, mut request: &[u8]) -> Delivery {
-        let ([status, content_type, body], mut reply) = (self.api.overloaded, String::new());
+        let (head, body) = self
+            .api
+            .error
+            .split_once("\n\n")
+            .unwrap_or((self.api.error.trim_end(), ""));
+        let (head, mut reply) = (head.replace('\n', "\r\n"), String::new());
         while let Ok(Some(Request {
             method,
             rest: Some(rest),
@@ -246,7 +280,7 @@ impl Codec for Http {
         })) = Request::parse(request)
         {
             reply += &format!(
-                "HTTP/1.1 {status}\r\nRetry-After: 1\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\n\r\n{}",
+                "HTTP/1.1 {head}\r\nContent-Length: {}\r\n\r\n{}",
                 body.len(),
                 if method == "HEAD" { "" } else { body }
             );
@@ -267,10 +301,10 @@ impl Codec for Http {
         self.responses.unread.extend(bytes);
         let (mut texts, mut pattern, mut is_error) = (Vec::new(), String::new(), false);
         for Response { status, body, .. } in &mut self.responses {
-            let content = if status < 300 && !body.is_empty() {
-                (self.api.body)(&body)
-            } else {
-                String::new()
+            let content = match status {
+                _ if body.is_empty() => String::new(),
+                ..300 => (self.api.body)(&body),
+                _ => error_text(&body),
             };
             texts.push(format!("{status} {content}").trim_end().to_owned());
             pattern += &format!("{status} {}", without_identifiers(&content));
@@ -294,7 +328,7 @@ mod tests {
         Http::new(Api {
             request: |it| it.message(&word(&it.body)),
             body: word,
-            overloaded: ["503 Busy", "text/plain", "later"],
+            error: "503 Busy\nRetry-After: 1\n\nlater",
         })
     }
 
@@ -304,7 +338,7 @@ mod tests {
         codec.requests(bytes);
         let delivery = codec.reject(bytes);
         assert!(delivery.request.is_empty());
-        assert_eq!(codec.replies(&delivery.reply).text, "503; 503");
+        assert_eq!(codec.replies(&delivery.reply).text, "503; 503 later");
     }
 
     #[test]
@@ -336,6 +370,34 @@ mod tests {
             ""
         );
         assert_eq!(codec.replies(b"y\r\n").text, "200 xy");
+    }
+
+    #[test]
+    fn a_compressed_body_is_shown_as_text() {
+        let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+        gzip.write_all(b"true").unwrap();
+        let body = gzip.finish().unwrap();
+        let head = format!(
+            "HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: {}\r\n\r\n",
+            body.len()
+        );
+        let response = [head.as_bytes(), &body].concat();
+        assert_eq!(
+            codec().replies(&response.repeat(2)).text,
+            "200 true; 200 true"
+        );
+    }
+
+    #[test]
+    fn an_error_is_shown_by_its_name() {
+        for body in [
+            r#"{"__type":"com.amazonaws#Busy","message":"a"}"#,
+            r#"{"message":"a","reason":"Busy"}"#,
+            "<Error><Code>Busy</Code></Error>",
+            "Busy\n",
+        ] {
+            assert_eq!(error_text(body.as_bytes()), "Busy");
+        }
     }
 
     #[test]

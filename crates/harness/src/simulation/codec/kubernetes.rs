@@ -10,11 +10,9 @@ use super::text::word;
 pub(crate) const API: Api = Api {
     request,
     body,
-    overloaded: [
-        "429 Too Many Requests",
-        "application/json",
-        r#"{"kind":"Status","apiVersion":"v1","status":"Failure","message":"too many requests","reason":"TooManyRequests","code":429}"#,
-    ],
+    // As `tooManyRequests` of the API server's filters writes it.
+    error: "429 Too Many Requests\nRetry-After: 1\nContent-Type: text/plain; charset=utf-8\n\n\
+            Too many requests, please try again later.\n",
 };
 
 #[derive(Clone, PartialEq, prost::Message)]

@@ -27,6 +27,8 @@ pub(super) struct Message {
     pub(super) text: String,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.
     pub(super) is_setup: bool,
+    /// Whether it inspects or affects other clients. Timelines then show it even without a number.
+    pub(super) concerns_others: bool,
     /// Whether it looks like a read of the data. This decides only which end of a fault has the name `-until-read`.
     pub(super) reads_data: bool,
     /// Whether a real server may answer it with the error that [`Codec::reject`] gives.

@@ -16,9 +16,34 @@ const SETUP: [&str; 9] = [
     "AUTH", "CLIENT", "COMMAND", "HELLO", "INFO", "QUIT", "READONLY", "SCRIPT", "SELECT",
 ];
 
+/// Their subcommands that concern other clients.
+const ABOUT_OTHERS: [&str; 6] = ["FLUSH", "KILL", "LIST", "PAUSE", "UNBLOCK", "UNPAUSE"];
+
 /// Other commands that get no `LOADING`, besides subscriptions. Except for PING, Redis executes them while it loads.
-const NEVER_REJECTED: [&str; 9] = [
-    "CONFIG", "DISCARD", "EXEC", "MULTI", "PING", "PUBLISH", "TIME", "UNWATCH", "WATCH",
+const NEVER_REJECTED: [&str; 23] = [
+    "ACL",
+    "CONFIG",
+    "DEBUG",
+    "DISCARD",
+    "ECHO",
+    "EXEC",
+    "LASTSAVE",
+    "LATENCY",
+    "MONITOR",
+    "MULTI",
+    "PING",
+    "PUBLISH",
+    "PUBSUB",
+    "READWRITE",
+    "REPLCONF",
+    "RESET",
+    "ROLE",
+    "SHUTDOWN",
+    "SLOWLOG",
+    "SPUBLISH",
+    "TIME",
+    "UNWATCH",
+    "WATCH",
 ];
 const LOADING: &[u8] = b"-LOADING Redis is loading the dataset in memory\r\n";
 
@@ -72,6 +97,7 @@ fn message(words: &[Vec<u8>]) -> Message {
         pattern: format!("{name} {}", text(1)),
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
         is_setup,
+        concerns_others: is_setup && ABOUT_OTHERS.contains(&text(1).to_uppercase().as_str()),
         can_be_rejected: !is_setup
             && !NEVER_REJECTED.contains(&name.as_str())
             && !name.ends_with("SUBSCRIBE"),

@@ -151,7 +151,10 @@ impl Judge<'_> {
                 .iter()
                 .filter(|it| it.from <= at && it.fault.kind != Kind::Yield)
         };
-        if let Some(fault) = faults().find(|it| it.fault.kind.breaks_server()) {
+        let loses_data = |kind: Kind| {
+            kind.breaks_server() || kind == Kind::Restart && self.record.has_lost_unlogged_state
+        };
+        if let Some(fault) = faults().find(|it| loses_data(it.fault.kind)) {
             if defects.is_empty() {
                 let worker = holds.first().map_or(fault.fault.worker, |it| it.worker);
                 defects.push(defect(Defect::LostGrant, worker, at));

@@ -11,7 +11,7 @@ use nix::unistd::Uid;
 use super::{Node, START_RESOLUTION, with_free_ports};
 use crate::error::Result;
 use crate::schedule::Millis;
-use crate::server::{connect, free_ports, private_directory, tail};
+use crate::server::{PrivateDirectory, connect, free_ports, tail};
 use crate::server_file::{SavesData, ServerFile};
 use crate::simulation::clock::{self, Clock, Mechanism, Process};
 use crate::simulation::quiescence::{self, Tree};
@@ -212,7 +212,7 @@ impl Node {
     /// Runs a command like a worker: as the user, with a clock of its own, and confined to the server's ports.
     fn run_client(&mut self, file: &ServerFile, key: &str, script: Option<&str>) -> Result<()> {
         let Some(script) = script else { return Ok(()) };
-        let directory = private_directory()?;
+        let directory = PrivateDirectory::create()?;
         let [page, library, log] =
             ["client.clock", "clock.so", "log"].map(|it| directory.path().join(it));
         fs::write(&page, [0; clock::SIZE])?;

@@ -173,6 +173,7 @@ impl Run<'_, '_> {
                         request: number,
                         node,
                         prefix: self.record.digest(),
+                        at: self.record.moment(),
                         conditions,
                         is_of_holder: self.record.is_holding(worker),
                     },
@@ -184,6 +185,13 @@ impl Run<'_, '_> {
             let text = format!("#{number} {name}: {}{arrow}{}", request.text(), reply.text);
             self.record
                 .message(worker, action, name, node != STORE, text, pattern);
+        } else if request.concerns_others() {
+            let text = format!("   {name}: {} → {}", request.text(), reply.text);
+            self.record
+                .message(worker, Action::Other, name, false, text, request.pattern());
+        }
+        if node != STORE && self.record.holds.is_empty() {
+            self.record.acquisition.clone_from(&request.bytes);
         }
         self.record.workers[worker].has_sent_write |=
             node == STORE && is_first_write(&request.text(), worker);

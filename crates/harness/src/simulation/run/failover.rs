@@ -11,6 +11,10 @@ use crate::simulation::record::Failover;
 
 impl Run<'_, '_> {
     pub(super) fn fail_over(&mut self, kind: Kind) -> Result<()> {
+        let unlogged = self.lane.nodes[PRIMARY].service.unlogged_state()?;
+        let owner = self.likely_owner();
+        self.unreplicated
+            .extend(unlogged.into_iter().map(|it| (owner, it)));
         let lost_writer = self.unreplicated.last().map(|it| it.0);
         let state = match lost_writer.is_some() {
             true => format!(
@@ -44,6 +48,11 @@ impl Run<'_, '_> {
         )?;
         self.extend_horizon(0);
         Ok(())
+    }
+
+    /// Whose state a server has, where nothing shows its writer: that of the latest holder, or else of the first worker.
+    fn likely_owner(&self) -> usize {
+        self.record.holds.last().map_or(0, |it| it.worker)
     }
 
     /// Notes which servers a request has reached. `backlog` is the length of the replica's backlog before it.

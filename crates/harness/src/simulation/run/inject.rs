@@ -101,6 +101,11 @@ impl Run<'_, '_> {
                 } else {
                     Origin::ServerFault
                 };
+                for state in self.lane.nodes[lock_node].service.unlogged_state()? {
+                    self.record
+                        .note(None, format!("the restart resets {state}"));
+                    self.record.has_lost_unlogged_state = true;
+                }
                 self.lane.nodes[lock_node].restart(kind == Kind::Restart)?;
                 let has_data = self.lane.nodes.has_data(lock_node);
                 self.close(

@@ -93,6 +93,7 @@ struct Run<'a, 'b> {
 
 /// The workers' output stays in the lane until the next run.
 pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) -> Result<Record> {
+    lane.provide_workers(schedule.workload.0.len())?;
     lane.reset()?;
     let all = 0..schedule.workload.0.len();
     let mut run = Run {

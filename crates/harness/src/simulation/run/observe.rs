@@ -48,7 +48,11 @@ impl Run<'_, '_> {
                         (self.lane.nodes[node].profile.codec)(),
                         stream,
                     )?
-                    .with_file(self.lane.nodes[node].file(), self.record.now),
+                    .with_file(
+                        self.lane.nodes[node].file(),
+                        &self.lane.ignored,
+                        self.record.now,
+                    ),
                 );
             }
         }

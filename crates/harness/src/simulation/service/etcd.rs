@@ -122,7 +122,7 @@ impl Service for Etcd {
         Ok(keys)
     }
 
-    fn has_changed_timers(&self) -> bool {
+    fn was_asked(&self) -> bool {
         self.has_asked
     }
 

@@ -67,6 +67,10 @@ impl Service for Unobserved {
         Ok(())
     }
 
+    fn was_asked(&self) -> bool {
+        false
+    }
+
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         Ok(Keys::new())
     }

@@ -122,6 +122,10 @@ impl Service for Kubernetes {
         self.tick
     }
 
+    fn was_asked(&self) -> bool {
+        false
+    }
+
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         let items = connected(&mut self.mirror)?.items()?.values();
         Ok(items

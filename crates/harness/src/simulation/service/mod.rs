@@ -82,9 +82,14 @@ pub(super) trait Service {
 
     fn keys(&mut self, now: Millis) -> Result<Keys>;
 
-    /// Whether the last call of [`Service::keys`] may have changed what the server waits for.
-    fn has_changed_timers(&self) -> bool {
-        false
+    /// Whether the last call of [`Service::keys`] sent it a request. It may then still be running.
+    fn was_asked(&self) -> bool {
+        true
+    }
+
+    /// The state that it has now and would lose in a crash or a failover, because it is never logged.
+    fn unlogged_state(&mut self) -> Result<Vec<String>> {
+        Ok(Vec::new())
     }
 
     /// Called once, if it has the data.

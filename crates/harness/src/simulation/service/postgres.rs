@@ -15,6 +15,7 @@ use crate::server::postgres::{self, Cluster};
 use crate::server::{Server, connect};
 use crate::simulation::codec::Session;
 use crate::simulation::codec::postgres::{self as codec, columns, error_text};
+use crate::simulation::codec::text::word;
 
 pub(super) const PROFILE: Profile = Profile {
     name: "PostgreSQL",
@@ -50,6 +51,12 @@ const LOCKS: &str = "
             THEN 'table:' || relation::regclass
         ELSE 'session:' || pid END, pid
     FROM pg_locks WHERE granted AND locktype <> 'virtualxid' AND pid <> pg_backend_pid()";
+
+/// Unlike `pg_relation_size`, this waits for no lock that a worker has.
+const UNLOGGED: &str = "
+    SELECT CASE relkind WHEN 'S' THEN 'sequence' ELSE 'table' END, relname FROM pg_class
+    WHERE relpersistence = 'u' AND relkind IN ('r', 'S') AND (pg_stat_file(pg_relation_filepath(oid), true)).size > 0
+    ORDER BY relname";
 
 /// A trigger logs each write. One commit can unblock another in the same step, and a worker may lock the table itself.
 const LOG: &str = "
@@ -232,6 +239,13 @@ impl Service for Postgres {
             self.query(&format!("SELECT pg_terminate_backend({it})"))
                 .map(drop)
         })
+    }
+
+    fn unlogged_state(&mut self) -> Result<Vec<String>> {
+        let rows = self.query(UNLOGGED)?.into_iter();
+        Ok(rows
+            .map(|it| format!("the unlogged {} {}", word(&it[0]), word(&it[1])))
+            .collect())
     }
 
     fn become_store(&mut self) -> Result<()> {

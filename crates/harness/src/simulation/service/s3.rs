@@ -35,15 +35,13 @@ pub(super) const PROFILE: Profile = Profile {
         Box::new(Http::new(Api {
             request: describe,
             body: word,
-            overloaded: [
-                "429 Too Many Requests",
-                "application/xml",
-                "<Error><Code>SlowDown</Code><Message>Reduce your request rate</Message></Error>",
-            ],
+            error: SLOW_DOWN,
         }))
     },
 };
 
+const SLOW_DOWN: &str = "503 Slow Down\nContent-Type: application/xml\n\n\
+    <Error><Code>SlowDown</Code><Message>Please reduce your request rate.</Message></Error>";
 const PRECONDITION_FAILED: (&str, &str) = ("412 Precondition Failed", "PreconditionFailed");
 
 fn object_name(request: &Request<'_>) -> Option<Vec<u8>> {
@@ -242,7 +240,7 @@ impl Service for S3 {
         Ok(self.objects.iter().filter_map(key).collect())
     }
 
-    fn has_changed_timers(&self) -> bool {
+    fn was_asked(&self) -> bool {
         self.has_asked
     }
 

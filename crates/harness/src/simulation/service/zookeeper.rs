@@ -184,11 +184,6 @@ impl Service for Zookeeper {
         self.tick
     }
 
-    /// The threads that have answered may still be running.
-    fn has_changed_timers(&self) -> bool {
-        true
-    }
-
     fn keys(&mut self, _: Millis) -> Result<Keys> {
         self.request(PING, &[])?;
         if self.transaction != self.snapshot.0 {

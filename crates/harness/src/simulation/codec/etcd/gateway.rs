@@ -10,17 +10,17 @@ use crate::simulation::codec::{DATA_KEY, Message};
 pub(super) const API: Api = Api {
     request,
     body,
-    overloaded: [
-        "503 Service Unavailable",
-        "application/json",
-        r#"{"error":"etcdserver: request timed out","message":"etcdserver: request timed out","code":14}"#,
-    ],
+    error: concat!(
+        "503 Service Unavailable\nContent-Type: application/json\n\n",
+        r#"{"error":"etcdserver: request timed out","message":"etcdserver: request timed out","code":14}"#
+    ),
 };
 
 fn request(request: &Request<'_>) -> Message {
     let content = body(&request.body);
     let mut message = request.message(&content);
     message.pattern += &without_identifiers(&content);
+    message.can_be_rejected = !request.path.ends_with("/watch");
     message.reads_data = content.split(' ').any(|it| it.as_bytes() == DATA_KEY);
     message
 }

@@ -102,6 +102,7 @@ fn request(method: &str, bytes: &[u8]) -> Message {
         pattern: without_identifiers(&text),
         // Whether Go's client cancels a watch before it closes the stream depends on a tie in `select`.
         is_setup: text == "Watch",
+        concerns_others: false,
         can_be_rejected: method != "Watch",
         reads_data: arguments
             .split([' ', ','])
