@@ -1,7 +1,7 @@
 //! The named defects, and the evidence that a run gives for them.
 //!
-//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, and list it in
-//! `docs/reference/test.md`. A released name keeps its meaning.
+//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, test that rule, and list it
+//! in `docs/reference/test.md`. A released name keeps its meaning.
 
 use std::fmt;
 
@@ -37,6 +37,12 @@ pub(crate) enum Defect {
     LostGrant,
     UnreplicatedGrant,
     NoReconnect,
+    SharedGrant,
+    AcquireError,
+    ReleaseError,
+    SpinningWaiter,
+    LeakedConnection,
+    UnretriedError,
     UnretriedRelease,
     NoRelease,
 }
@@ -131,7 +137,7 @@ impl Defect {
             ),
             Defect::AbandonedWork => (
                 "abandons its work without a fault",
-                "Start the deadline and the renewals anew for each grant, from the request that got it.",
+                "Start the deadline and the renewals anew for each grant, and move the deadline with each renewal.",
             ),
             Defect::LostGrant => (
                 "relies on state that the server has lost",
@@ -144,6 +150,30 @@ impl Defect {
             Defect::NoReconnect => (
                 "never connects to the new primary after a failover",
                 "Open a new connection when the old one breaks, or when the server answers that it is read-only.",
+            ),
+            Defect::SharedGrant => (
+                "lets two of its threads hold under one grant",
+                "Give each acquisition its own owner value, and count re-entries for each thread.",
+            ),
+            Defect::AcquireError => (
+                "gets an error or dies while it waits for the lock",
+                "Go on waiting while the lock is taken. If the error only says that it is, declare it as `taken` to the support file.",
+            ),
+            Defect::ReleaseError => (
+                "gets an error or dies when it releases a lock that it still has",
+                "Keep the owner and version with each grant, and let no renewal or other thread change them during its release.",
+            ),
+            Defect::SpinningWaiter => (
+                "asks for a taken lock again and again without sleeping",
+                "Sleep between attempts, or wait for a notification that the waiter's own attempt does not cause.",
+            ),
+            Defect::LeakedConnection => (
+                "opens more and more connections while it waits",
+                "Close the connection of a refused attempt, or return it to its pool.",
+            ),
+            Defect::UnretriedError => (
+                "stops its work after one error, although it still has the lock",
+                "Retry a failed renewal or watch while the lease lasts.",
             ),
             Defect::UnretriedRelease => (
                 "does not retry a release after a transient error",
@@ -164,9 +194,12 @@ impl Defect {
         self.sentences().1
     }
 
-    /// Whether a correct lock may have it. It only delays the next holder by a lease.
+    /// Whether a correct lock may have it. It only costs time.
     pub(crate) fn is_note(self) -> bool {
-        matches!(self, Defect::UnretriedRelease | Defect::NoRelease)
+        matches!(
+            self,
+            Defect::UnretriedError | Defect::UnretriedRelease | Defect::NoRelease
+        )
     }
 
     /// Whether a worker that relies on a wrong clock would seem to have it.

@@ -110,14 +110,26 @@ pub(crate) struct Traits {
     pub(crate) has_fixed_lease: bool,
     /// Whether a holder sends requests to the lock servers during its work.
     pub(crate) renews: bool,
+    /// Whether those requests were seen to keep the lock for longer.
+    pub(crate) extends_lease: bool,
+    /// Whether a lone holder ends endless work by itself.
+    pub(crate) stops_alone: bool,
+    /// Whether it holds equally long whatever its work, which a worker without a support file may.
+    pub(crate) ignores_work: bool,
+    /// Whether A can run two threads that contend.
+    pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.
     pub(crate) usual_exchanges: BTreeSet<String>,
+    /// The patterns of its requests during its work.
+    pub(crate) heartbeats: BTreeSet<String>,
     /// How many requests a worker sends before it asks for the lock.
     pub(crate) setup_requests: usize,
     /// Without a key: whether the lock ends when its holder's connection closes.
     pub(crate) ends_with_connection: bool,
     /// Whether such a lock stays with an isolated holder, until TCP keepalives would end it.
     pub(crate) outlives_isolation: bool,
+    /// Or else how long it stayed with one. That need not be a lease.
+    pub(crate) session_timeout: Option<Millis>,
     /// Whether workers live on after their last round.
     pub(crate) lingers: bool,
     /// Whether a worker releases the lock before it prints `drop`.
@@ -130,6 +142,11 @@ pub(crate) struct Traits {
 }
 
 impl Traits {
+    /// Whether only its connection is known to keep the lock, so that no defect can be one of a renewal.
+    pub(crate) fn is_session_only(&self) -> bool {
+        self.ends_with_connection && !self.renews
+    }
+
     /// Why a property cannot be judged, if it cannot.
     pub(crate) fn obstacle(&self, property: Property) -> Option<&'static str> {
         let grants = (self.lock_key.is_none()).then_some("no key shows who has the lock");
@@ -139,7 +156,11 @@ impl Traits {
             | Property::BeliefWithoutEnd
             | Property::StuckLock
             | Property::HoldWithoutGrant
-            | Property::WorkerFailure => None,
+            | Property::WorkerFailure
+            | Property::UnexpectedError
+            | Property::UnfinishedWork
+            | Property::SlowHandover
+            | Property::WaitingCost => None,
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),
             Property::Audited(Audited::TokenOrder) => {
@@ -162,6 +183,49 @@ pub(crate) enum EarlyEnd {
     BusyWait,
 }
 
+/// The requests of a waiter while a rival holds.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Wait {
+    /// Whether it spins. The proxy then holds its requests back, so their number means nothing.
+    pub(crate) spins: bool,
+    /// Never zero.
+    pub(crate) length: Millis,
+    pub(crate) requests: u64,
+}
+
+/// What a run shows that may or may not be a defect. It becomes a warning.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Ambiguity {
+    UndeclaredError,
+    UnreportedError,
+    LateHandover,
+}
+
+/// What runs show besides violations. Each measurement is the longest.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Observations {
+    /// From a `drop` to a waiter's `hold`, without a fault.
+    pub(crate) handover: Option<Millis>,
+    /// From a holder's crash to a waiter's `hold`.
+    pub(crate) takeover: Option<Millis>,
+    pub(crate) wait: Option<Wait>,
+    /// The first of each kind, with its schedule and what happened.
+    pub(crate) ambiguities: BTreeMap<Ambiguity, (Schedule, String)>,
+}
+
+impl Observations {
+    pub(crate) fn merge(&mut self, other: &Observations) {
+        self.handover = self.handover.max(other.handover);
+        self.takeover = self.takeover.max(other.takeover);
+        self.wait = self.wait.max(other.wait);
+        for (kind, example) in &other.ambiguities {
+            self.ambiguities
+                .entry(*kind)
+                .or_insert_with(|| example.clone());
+        }
+    }
+}
+
 /// The whole run of `--schedule`.
 #[derive(Clone, Debug)]
 pub(crate) struct SingleRun {
@@ -173,6 +237,7 @@ pub(crate) struct SingleRun {
 pub(crate) struct Findings {
     pub(crate) server: String,
     pub(crate) traits: Traits,
+    pub(crate) observations: Observations,
     /// For each class, the shortest example with each combination of [kinds](Schedule::kinds) of fault.
     pub(crate) examples: BTreeMap<Class, BTreeMap<String, Example>>,
     /// Violations that did not recur when their schedule ran again.

@@ -13,6 +13,10 @@ pub(crate) enum Property {
     WorkerFailure,
     LeakedLock,
     UnreleasedLock,
+    UnexpectedError,
+    UnfinishedWork,
+    SlowHandover,
+    WaitingCost,
 }
 
 impl From<Audited> for Property {
@@ -32,6 +36,10 @@ impl Property {
             Property::WorkerFailure,
             Property::LeakedLock,
             Property::UnreleasedLock,
+            Property::UnexpectedError,
+            Property::UnfinishedWork,
+            Property::SlowHandover,
+            Property::WaitingCost,
         ];
         Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
@@ -47,6 +55,10 @@ impl Property {
             Property::WorkerFailure => "worker-failure",
             Property::LeakedLock => "leaked-lock",
             Property::UnreleasedLock => "unreleased-lock",
+            Property::UnexpectedError => "unexpected-error",
+            Property::UnfinishedWork => "unfinished-work",
+            Property::SlowHandover => "slow-handover",
+            Property::WaitingCost => "waiting-cost",
         }
     }
 

@@ -244,6 +244,15 @@ impl Kind {
         }
     }
 
+    /// Whether it is tried on a worker with two threads: it strikes one request, and so one thread.
+    pub(crate) fn applies_to_threads(self) -> bool {
+        use Kind::{Delay, DelayReply, ErrorReply, LoseReply, LoseRequest, Slow, Yield};
+        matches!(
+            self,
+            Slow | Delay | DelayReply | LoseRequest | LoseReply | ErrorReply | Yield
+        )
+    }
+
     pub(crate) fn is_pause(self) -> bool {
         matches!(self, Kind::Pause | Kind::PauseReply)
     }
@@ -385,6 +394,7 @@ impl fmt::Display for Fault {
 pub(crate) struct Rest(u8);
 
 const REST: &str = "rest-";
+const THREADS: &str = "threads";
 const START: &str = "start-";
 
 impl Rest {
@@ -417,10 +427,12 @@ impl fmt::Display for Rest {
     }
 }
 
-/// Everything that varies between two runs: `WORKLOAD[/REST][/FAULT]...`.
+/// Everything that varies between two runs: `WORKLOAD[/threads][/START][/REST][/FAULT]...`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Schedule {
     pub(crate) workload: Workload,
+    /// Whether A runs two threads that contend.
+    pub(crate) has_threads: bool,
     /// When the workers start.
     pub(crate) start: Millis,
     pub(crate) rest: Option<Rest>,
@@ -443,6 +455,7 @@ impl Schedule {
     pub(crate) fn without_faults(workload: Workload) -> Schedule {
         Schedule {
             workload,
+            has_threads: false,
             start: 0,
             rest: None,
             faults: Vec::new(),
@@ -466,6 +479,19 @@ impl Schedule {
             start,
             ..Schedule::without_faults(workload.clone())
         })
+    }
+
+    /// The schedules in which two threads of A each do this work: alone, and against the rivals of the workload.
+    pub(crate) fn with_threads(workload: &Workload, work: Work) -> [Schedule; 2] {
+        [&[], &workload.0[1..]].map(|rivals| Schedule {
+            has_threads: true,
+            ..Schedule::without_faults(Workload([&[work], rivals].concat()))
+        })
+    }
+
+    /// When a worker's second thread starts: during short work, and out of step with the usual periods of polling.
+    pub(crate) fn second_thread_of(&self, worker: usize, lease: Millis) -> Option<Millis> {
+        (self.has_threads && worker == 0).then_some(lease / 15)
     }
 
     /// Whether the search adds faults to it.
@@ -512,6 +538,7 @@ impl Schedule {
         (
             self.fault_count(),
             faults.len(),
+            self.has_threads,
             self.workload.0.len(),
             self.workload.clone(),
             (self.start, self.rest),
@@ -533,6 +560,7 @@ impl FromStr for Schedule {
         let workload = workload.map_err(|error| {
             format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause")
         })?;
+        let has_threads = parts.next_if_eq(&THREADS).is_some();
         let start = parts
             .next_if(|it| it.starts_with(START))
             .map_or(Ok(0), |text| {
@@ -555,10 +583,15 @@ impl FromStr for Schedule {
                 return Err(format!("the workload `{workload}` has no worker {name}"));
             } else if faults[..index].iter().any(is_same_request) {
                 return Err(format!("`{fault}` is the second fault at its request"));
+            } else if has_threads && !fault.kind.applies_to_threads() {
+                return Err(format!(
+                    "`{fault}` would strike both threads; leave out /{THREADS}, or delay, lose or reject a request"
+                ));
             }
         }
         Ok(Schedule {
             workload,
+            has_threads,
             start,
             rest,
             faults,
@@ -569,6 +602,9 @@ impl FromStr for Schedule {
 impl fmt::Display for Schedule {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(out, "{}", self.workload)?;
+        if self.has_threads {
+            write!(out, "/{THREADS}")?;
+        }
         if self.start > 0 {
             write!(out, "/{START}{}ms", self.start)?;
         }
@@ -586,6 +622,7 @@ mod tests {
         for text in [
             "short,short",
             "short,short/B:0:clock-ahead/A:2:yield",
+            "short/threads/A:7:delay-reply-until-hold",
             "endless,short/B:12:isolate",
             "long,short/start-300ms/rest-0.4/A:1:cancel",
             "short,short/A:3:pause-until-store-2",
@@ -599,6 +636,7 @@ mod tests {
     fn a_bad_schedule_names_its_mistake() {
         for (text, message) in [
             ("A:3:pause", "starts with its workload"),
+            ("short/threads/A:3:pause", "both threads"),
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),
             ("short,short/start-2s", "start-1ms to start-999ms"),

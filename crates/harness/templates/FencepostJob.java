@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Appends the worker's name to the data under the lock. For another store, override read and write. */
-class FencepostJob {
+class FencepostJob implements Cloneable {
     static final String HOST = "127.0.0.1";
     private static final String FENCE =
             "if tonumber(redis.call('GET', 'fence') or 0) > tonumber(ARGV[1]) then return {err = 'stale token'} end "
@@ -22,6 +23,10 @@ class FencepostJob {
 
     interface Action {
         void run() throws Exception;
+    }
+
+    interface ThreadAction {
+        void run(FencepostJob job) throws Exception;
     }
 
     final String name = setting("NAME");
@@ -34,9 +39,12 @@ class FencepostJob {
     volatile Long token;
     /** Stops a library that then reports the loss of its lock. The work ends at the latest when this returns. */
     volatile Action onShutdown = () -> {};
+    /** Whether an exception means "the lock is taken". Without a fault, any other fails the test. */
+    volatile Predicate<Throwable> isTaken;
 
     private volatile CountDownLatch holding = new CountDownLatch(0);
-    private volatile Thread acquirer;
+    private volatile Thread acquirer, secondThread;
+    private volatile String prefix = "";
     private volatile boolean isRoundUsed, isShutDown, wasElected, isLeader;
 
     FencepostJob() {
@@ -52,26 +60,29 @@ class FencepostJob {
      */
     void serve(Action useLock) throws InterruptedException {
         spawn(this::obey);
-        System.out.println("accept shutdown");
-        for (int round = 0; round < number("ROUNDS") && !isShutDown; round++) {
-            if (round > 0) {
-                Thread.sleep(number("REST_MS"));
-            }
-            isRoundUsed = false;
-            System.out.println("accept cancel");
-            while (!isRoundUsed) {
-                acquirer = Thread.currentThread();
-                wasElected = false;
-                logErrors(useLock);
-                endAcquisition();
-                if (!isRoundUsed) {
-                    Thread.sleep(leaseMs / 8);
-                }
-            }
+        say("accept shutdown");
+        say("fencepost reports errors");
+        takeTurns(useLock);
+        if (secondThread != null) {
+            secondThread.join();
         }
         // A service lives on, and so does whatever its library has left running.
         Thread.sleep(number("LINGER_MS"));
         System.exit(0);
+    }
+
+    /** As serve, but in some schedules two threads contend. Each must use the job that it is given. */
+    void serveThreads(ThreadAction useLock) throws InterruptedException {
+        say("accept threads");
+        if (!setting("SECOND_THREAD_MS").isEmpty()) {
+            FencepostJob second = copy();
+            second.prefix = "fencepost second ";
+            secondThread = spawn(() -> {
+                Thread.sleep(number("SECOND_THREAD_MS"));
+                second.takeTurns(() -> useLock.run(second));
+            });
+        }
+        serve(() -> useLock.run(this));
     }
 
     /** Acts as holder until the work is done, or drop is called. */
@@ -104,7 +115,7 @@ class FencepostJob {
     synchronized void drop() {
         isLeader = false;
         if (holding.getCount() > 0) {
-            System.out.println("drop");
+            say("drop");
             holding.countDown();
         }
     }
@@ -133,6 +144,57 @@ class FencepostJob {
         store("SET", "data", value);
     }
 
+    private FencepostJob copy() {
+        try {
+            return (FencepostJob) clone();
+        } catch (CloneNotSupportedException error) {
+            throw new IllegalStateException(error);
+        }
+    }
+
+    private void say(String line) {
+        System.out.println(prefix.concat(line));
+    }
+
+    private void takeTurns(Action useLock) throws InterruptedException {
+        for (int round = 0; round < number("ROUNDS") && !isShutDown; round++) {
+            if (round > 0) {
+                Thread.sleep(number("REST_MS"));
+            }
+            isRoundUsed = false;
+            say("accept cancel");
+            while (!isRoundUsed) {
+                acquirer = Thread.currentThread();
+                wasElected = false;
+                try {
+                    useLock.run();
+                } catch (Exception error) {
+                    report(error);
+                } catch (Error error) {
+                    report(error);
+                    throw error;
+                }
+                endAcquisition();
+                if (!isRoundUsed) {
+                    Thread.sleep(leaseMs / 8);
+                }
+            }
+        }
+    }
+
+    private void report(Throwable error) {
+        if (!isRoundUsed && isTaken != null && isTaken.test(error)) {
+            return;
+        }
+        boolean isBug = error instanceof Error
+                || error instanceof NullPointerException
+                || error instanceof ClassCastException
+                || error instanceof IndexOutOfBoundsException;
+        String beforeHold = isTaken != null || isBug ? "acquire" : "undeclared";
+        error.printStackTrace();
+        say(String.join(" ", "fencepost error", isRoundUsed ? "release" : beforeHold, error.toString().replace('\n', ' ')));
+    }
+
     private synchronized boolean hold() {
         endAcquisition();
         if (isRoundUsed || wasElected && !isLeader) {
@@ -140,7 +202,7 @@ class FencepostJob {
         }
         isRoundUsed = true;
         holding = new CountDownLatch(1);
-        System.out.println(token == null ? "hold" : "hold " + token);
+        say(token == null ? "hold" : "hold " + token);
         return true;
     }
 
@@ -182,10 +244,11 @@ class FencepostJob {
         return callRedis(dataPort, words.toArray(new String[0]));
     }
 
-    private static void spawn(Action action) {
+    private static Thread spawn(Action action) {
         Thread thread = new Thread(() -> logErrors(action));
         thread.setDaemon(true);
         thread.start();
+        return thread;
     }
 
     private static void logErrors(Action action) {

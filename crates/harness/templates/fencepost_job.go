@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log"
 	"math/rand"
 	"net"
 	"os"
@@ -33,9 +32,13 @@ type Job struct {
 	Write func(context.Context, string) error
 	// OnShutdown stops a library that then reports the loss of its lock. The work ends at the latest when it returns.
 	OnShutdown func()
+	// IsTaken tells whether an error means "the lock is taken". Without a fault, any other fails the test.
+	IsTaken func(error) bool
 
 	cancel, drop            atomic.Value
 	isRoundUsed, isShutDown atomic.Bool
+	prefix                  string
+	secondThread            sync.WaitGroup
 }
 
 // NewJob reads what the test tells a worker.
@@ -62,7 +65,36 @@ func NewJob() *Job {
 // The context ends if the acquisition is cancelled, so the release needs another.
 func (job *Job) Serve(useLock func(context.Context) error) {
 	go job.obey()
-	fmt.Println("accept shutdown")
+	job.say("accept shutdown")
+	job.say("fencepost reports errors")
+	job.takeTurns(useLock)
+	job.secondThread.Wait()
+	// A service lives on, and so does whatever its library has left running.
+	time.Sleep(duration("LINGER_MS"))
+}
+
+// ServeThreads is like Serve, but in some schedules two goroutines contend. Each must use the job that it is given.
+func (job *Job) ServeThreads(useLock func(context.Context, *Job) error) {
+	job.say("accept threads")
+	if setting("SECOND_THREAD_MS") != "" {
+		second := &Job{
+			Name: job.Name, StoreAddress: job.StoreAddress, Servers: job.Servers, Lease: job.Lease,
+			Write: job.Write, IsTaken: job.IsTaken, prefix: "fencepost second ",
+		}
+		second.Read = func(held context.Context) (string, error) {
+			job.Token = second.Token // Read and Write are bound to the first job.
+			return job.Read(held)
+		}
+		job.secondThread.Add(1)
+		time.AfterFunc(duration("SECOND_THREAD_MS"), func() {
+			defer job.secondThread.Done()
+			second.takeTurns(func(wanted context.Context) error { return useLock(wanted, second) })
+		})
+	}
+	job.Serve(func(wanted context.Context) error { return useLock(wanted, job) })
+}
+
+func (job *Job) takeTurns(useLock func(context.Context) error) {
 	for round := 0; round < must(strconv.Atoi(setting("ROUNDS"))) && !job.isShutDown.Load(); round++ {
 		if round > 0 {
 			time.Sleep(duration("REST_MS"))
@@ -70,18 +102,35 @@ func (job *Job) Serve(useLock func(context.Context) error) {
 		wanted, cancel := context.WithCancel(context.Background())
 		job.cancel.Store(cancel)
 		job.isRoundUsed.Store(false)
-		fmt.Println("accept cancel")
+		job.say("accept cancel")
 		for !job.isRoundUsed.Load() {
 			if err := useLock(wanted); err != nil {
-				log.Print(err)
+				job.report(err)
 			}
 			if !job.isRoundUsed.Load() {
 				time.Sleep(job.Lease / 8)
 			}
 		}
 	}
-	// A service lives on, and so does whatever its library has left running.
-	time.Sleep(duration("LINGER_MS"))
+}
+
+func (job *Job) report(err error) {
+	kind := "acquire"
+	switch {
+	case job.isRoundUsed.Load() && errors.Is(err, context.Canceled):
+		return
+	case job.isRoundUsed.Load():
+		kind = "release"
+	case job.IsTaken == nil:
+		kind = "undeclared"
+	case job.IsTaken(err):
+		return
+	}
+	job.say("fencepost error " + kind + " " + strings.ReplaceAll(err.Error(), "\n", " "))
+}
+
+func (job *Job) say(line string) {
+	fmt.Println(job.prefix + line)
 }
 
 // Run acts as holder until the work is done, held ends, or Drop is called.
@@ -96,9 +145,9 @@ func (job *Job) Run(held context.Context) error {
 	var once sync.Once
 	drop := func() {
 		stop()
-		once.Do(func() { fmt.Println("drop") })
+		once.Do(func() { job.say("drop") })
 	}
-	fmt.Println(strings.TrimSpace("hold " + job.Token))
+	job.say(strings.TrimSpace("hold " + job.Token))
 	job.drop.Store(drop)
 	defer drop()
 	go func() {

@@ -26,6 +26,11 @@ export class Job {
    * @type {() => unknown}
    */
   onShutdown = () => undefined;
+  /**
+   * Whether an error means "the lock is taken". Without a fault, any other fails the test.
+   * @type {((error: unknown) => boolean) | undefined}
+   */
+  isTaken = undefined;
   /** @type {(token: Token) => Promise<string>} */
   read = (token) => this.#store(token, "GET", "data");
   /** @type {(value: string, token: Token) => Promise<unknown>} */
@@ -37,6 +42,8 @@ export class Job {
   #isLeader = false;
   #isRoundUsed = false;
   #isShutDown = false;
+  #prefix = "";
+  #secondTask = Promise.resolve();
 
   /**
    * Calls `useLock`, which acquires, calls `run` and releases, until it has held once in each round.
@@ -46,28 +53,29 @@ export class Job {
   async serve(useLock) {
     const commands = new Socket({ fd: openSync(setting("COMMANDS"), "r"), writable: false });
     commands.on("data", (command) => this.#obey(String(command)));
-    console.log("accept shutdown");
-    for (let round = 0; round < Number(setting("ROUNDS")) && !this.#isShutDown; round++) {
-      if (round > 0) {
-        await sleep(Number(setting("REST_MS")));
-      }
-      this.#isRoundUsed = false;
-      this.#acquisition = new AbortController();
-      // A function without a parameter cannot cancel its acquisition.
-      if (useLock.length > 0) {
-        console.log("accept cancel");
-      }
-      while (!this.#isRoundUsed) {
-        this.#election = new AbortController();
-        await useLock(this.#acquisition.signal).catch(console.error);
-        if (!this.#isRoundUsed) {
-          await sleep(this.leaseMs / 8);
-        }
-      }
-    }
+    this.#say("accept shutdown");
+    this.#say("fencepost reports errors");
+    await this.#takeTurns(useLock);
+    await this.#secondTask;
     // A service lives on, and so does whatever its library has left running.
     await sleep(Number(setting("LINGER_MS")));
     process.exit(0);
+  }
+
+  /**
+   * As `serve`, but in some schedules two tasks contend. Each must use the job that it is given.
+   * @param {(job: Job, cancelled: AbortSignal) => Promise<unknown>} useLock
+   * @returns {Promise<never>}
+   */
+  serveTasks(useLock) {
+    this.#say("accept threads");
+    const delay = setting("SECOND_THREAD_MS");
+    if (delay) {
+      const second = Object.assign(new Job(), { read: this.read, write: this.write, isTaken: this.isTaken });
+      second.#prefix = "fencepost second ";
+      this.#secondTask = sleep(Number(delay)).then(() => second.#takeTurns(useLock.bind(null, second)));
+    }
+    return this.serve(useLock.bind(null, this));
   }
 
   /**
@@ -86,8 +94,8 @@ export class Job {
     this.#isRoundUsed = true;
     this.#hold = new AbortController();
     const { signal } = this.#hold;
-    console.log(token === undefined ? "hold" : `hold ${token}`);
-    signal.addEventListener("abort", () => console.log("drop"));
+    this.#say(token === undefined ? "hold" : `hold ${token}`);
+    signal.addEventListener("abort", () => this.#say("drop"));
     lost?.addEventListener("abort", this.drop, { signal });
     const timer = until < Infinity ? setTimeout(this.drop, until - performance.now()) : undefined;
     try {
@@ -133,6 +141,44 @@ export class Job {
     if (this.#isLeader) {
       await this.run();
     }
+  }
+
+  /** @type {(line: string) => void} */
+  #say(line) {
+    console.log(this.#prefix + line);
+  }
+
+  /** @type {(useLock: (cancelled: AbortSignal) => Promise<unknown>) => Promise<void>} */
+  async #takeTurns(useLock) {
+    for (let round = 0; round < Number(setting("ROUNDS")) && !this.#isShutDown; round++) {
+      if (round > 0) {
+        await sleep(Number(setting("REST_MS")));
+      }
+      this.#isRoundUsed = false;
+      this.#acquisition = new AbortController();
+      // A function without a parameter cannot cancel its acquisition.
+      if (useLock.length > 0) {
+        this.#say("accept cancel");
+      }
+      while (!this.#isRoundUsed) {
+        this.#election = new AbortController();
+        await useLock(this.#acquisition.signal).catch((error) => this.#report(error));
+        if (!this.#isRoundUsed) {
+          await sleep(this.leaseMs / 8);
+        }
+      }
+    }
+  }
+
+  /** @type {(error: unknown) => void} */
+  #report(error) {
+    if (this.#acquisition.signal.aborted || (!this.#isRoundUsed && this.isTaken?.(error))) {
+      return;
+    }
+    const isBug = [RangeError, ReferenceError, TypeError].some((it) => error instanceof it);
+    const beforeHold = this.isTaken || isBug ? "acquire" : "undeclared";
+    console.error(error);
+    this.#say(`fencepost error ${this.#isRoundUsed ? "release" : beforeHold} ${String(error).replace(/\s+/g, " ")}`);
   }
 
   /** @type {(command: string) => Promise<void>} */

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import copy
 import os
 import signal
 import socket
@@ -14,6 +15,7 @@ from collections.abc import Callable, Coroutine
 HOST = "127.0.0.1"
 FENCE = """if tonumber(redis.call('GET', 'fence') or 0) > tonumber(ARGV[1]) then return {err = 'stale token'} end
 redis.call('SET', 'fence', ARGV[1]) return redis.call(unpack(ARGV, 2))"""
+PROGRAMMING_ERRORS = (ArithmeticError, AttributeError, IndexError, NameError, RecursionError, TypeError)
 
 
 class Cancelled(BaseException):
@@ -33,6 +35,10 @@ class Job:
         self.on_cancel: Callable[[], object] = _interrupt
         # Stops a library that then reports the loss of its lock. The work ends at the latest when this returns.
         self.on_shutdown: Callable[[], object] = lambda: None
+        # The exceptions that mean "the lock is taken", or () for none. Without a fault, any other fails the test.
+        self.taken: type[BaseException] | tuple[type[BaseException], ...] | None = None
+        self._prefix = ""
+        self._second_thread: threading.Thread | None = None
         self._changed = threading.Condition()
         self._is_acquiring = self._is_holding = self._is_round_used = self._is_shut_down = False
         self._was_elected = self._is_leader = False
@@ -41,32 +47,37 @@ class Job:
     def serve(self, use_lock: Callable[[], object]) -> None:
         """Calls `use_lock`, which acquires, calls `run` and releases, until it has held once in each round."""
         threading.Thread(target=self._obey, daemon=True).start()
-        print("accept shutdown", flush=True)
-        for turn in range(int(_setting("ROUNDS"))):
-            if self._is_shut_down:
-                break
-            if turn > 0:
-                time.sleep(_seconds("REST_MS"))
-            self._is_round_used = False
-            print("accept cancel", flush=True)
-            self._attempt(use_lock)
-            while not self._is_round_used:
-                time.sleep(self.lease_seconds / 8)
-                self._attempt(use_lock)
+        self._say("accept shutdown")
+        self._say("fencepost reports errors")
+        self._take_turns(use_lock)
+        if self._second_thread:
+            self._second_thread.join()
         # A service lives on, and so does whatever its library has left running.
         time.sleep(_seconds("LINGER_MS"))
+
+    def serve_threads(self, use_lock: Callable[[Job], object]) -> None:
+        """As `serve`, but in some schedules two threads contend. Each must use the job that it is given."""
+        self._say("accept threads")
+        if _setting("SECOND_THREAD_MS"):
+            second = copy.copy(self)
+            second._prefix = "fencepost second "
+            delay = _seconds("SECOND_THREAD_MS")
+            self._second_thread = threading.Timer(delay, second._take_turns, [lambda: use_lock(second)])
+            self._second_thread.start()
+        self.serve(lambda: use_lock(self))
 
     async def serve_async(self, use_lock: Callable[[], Coroutine[object, object, object]]) -> None:
         """As `serve`, for asyncio. A cancellation cancels the task. Work with `await asyncio.to_thread(job.run)`."""
         import asyncio
 
-        def attempt() -> None:
-            task = asyncio.run_coroutine_threadsafe(use_lock(), loop)
-            self.on_cancel = task.cancel
-            task.result()
+        attempt = _in_task(lambda _: use_lock())
+        await asyncio.to_thread(self.serve, lambda: attempt(self))
 
-        loop = asyncio.get_running_loop()
-        await asyncio.to_thread(self.serve, attempt)
+    async def serve_tasks(self, use_lock: Callable[[Job], Coroutine[object, object, object]]) -> None:
+        """As `serve_threads`, for asyncio."""
+        import asyncio
+
+        await asyncio.to_thread(self.serve_threads, _in_task(use_lock))
 
     def run(
         self, is_held: Callable[[], object] = lambda: True, until: float | None = None, token: int | None = None
@@ -84,7 +95,7 @@ class Job:
             if self._is_round_used or not is_in_time() or (self._was_elected and not self._is_leader):
                 return
             self._is_holding = self._is_round_used = True
-            print("hold" if token is None else f"hold {token}", flush=True)
+            self._say("hold" if token is None else f"hold {token}")
         with contextlib.ExitStack() as cleanup:
             cleanup.callback(self.drop)
             if until is not None:
@@ -102,7 +113,7 @@ class Job:
         """Stops acting as holder. Call it from any thread as soon as the library reports a lost lock."""
         with self._changed:
             if self._is_holding:
-                print("drop", flush=True)
+                self._say("drop")
             self._is_holding = self._is_leader = False
             self._changed.notify_all()
 
@@ -127,14 +138,46 @@ class Job:
     def _store(self, token: int | None, *command: str) -> str:
         return call_redis(self.data_port, *(() if token is None else ("EVAL", FENCE, 0, token)), *command)
 
+    def _say(self, line: str) -> None:
+        print(f"{self._prefix}{line}\n", end="", flush=True)
+
+    def _take_turns(self, use_lock: Callable[[], object]) -> None:
+        for turn in range(int(_setting("ROUNDS"))):
+            if self._is_shut_down:
+                break
+            if turn > 0:
+                time.sleep(_seconds("REST_MS"))
+            self._is_round_used = False
+            self._say("accept cancel")
+            self._attempt(use_lock)
+            while not self._is_round_used:
+                time.sleep(self.lease_seconds / 8)
+                self._attempt(use_lock)
+
     def _attempt(self, use_lock: Callable[[], object]) -> None:
-        self._is_acquiring, self._was_elected = True, False
+        self._is_acquiring, self._was_elected, started = True, False, time.monotonic()
         try:
             if not self._is_round_used:
                 use_lock()
-        except (Exception, Cancelled):
-            traceback.print_exc()
+        except Cancelled:
+            pass
+        except BaseException as error:
+            self._report(error, has_waited=time.monotonic() > started)
+            if not isinstance(error, Exception):
+                raise
         self._is_acquiring = False
+
+    def _report(self, error: BaseException, has_waited: bool) -> None:
+        if self._is_round_used:
+            kind = "release"
+        elif isinstance(error, self.taken or ()):
+            return
+        else:
+            # An assertion that fails at once may be `assert lock.acquire(blocking=False)`.
+            is_bug = isinstance(error, PROGRAMMING_ERRORS) or (isinstance(error, AssertionError) and has_waited)
+            kind = "acquire" if self.taken is not None or is_bug or not isinstance(error, Exception) else "undeclared"
+        traceback.print_exc()
+        self._say(f"fencepost error {kind} {type(error).__name__}: {' '.join(str(error).split())}".rstrip(": "))
 
     def _obey(self) -> None:
         with open(_setting("COMMANDS"), "rb") as commands:
@@ -161,6 +204,19 @@ def call_redis(port: int, *words: object) -> str:
         if line[0] != "$":
             return line[1:]
         return "" if line == "$-1" else reply.readline().decode().strip()
+
+
+def _in_task(use_lock: Callable[[Job], Coroutine[object, object, object]]) -> Callable[[Job], None]:
+    """Lets another thread run `use_lock` in a task of the current event loop."""
+    import asyncio
+
+    def attempt(job: Job) -> None:
+        task = asyncio.run_coroutine_threadsafe(use_lock(job), loop)
+        job.on_cancel = task.cancel
+        task.result()
+
+    loop = asyncio.get_running_loop()
+    return attempt
 
 
 def _interrupt() -> None:

@@ -2,6 +2,7 @@
 
 #![allow(dead_code)] // A worker uses only a part.
 
+use std::error::Error;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::net::TcpStream;
@@ -9,7 +10,8 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::thread::{self, sleep};
 use std::time::{Duration, Instant};
 
-pub type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+pub type Result<T> = std::result::Result<T, Box<dyn Error>>;
+type ErrorTest = fn(&(dyn Error + 'static)) -> bool;
 
 const FENCE: &str =
     "if tonumber(redis.call('GET', 'fence') or 0) > tonumber(ARGV[1]) then return {err = 'stale token'} end
@@ -21,6 +23,29 @@ struct State {
     is_round_used: bool,
     is_shut_down: bool,
     on_cancel: Option<Box<dyn FnOnce() + Send>>,
+    is_taken: Option<ErrorTest>,
+    is_second: bool,
+}
+
+impl State {
+    fn say(&self, line: &str) {
+        let prefix = if self.is_second {
+            "fencepost second "
+        } else {
+            ""
+        };
+        println!("{prefix}{line}");
+    }
+
+    fn report(&self, error: &(dyn Error + 'static)) {
+        let kind = match self.is_taken {
+            _ if self.is_round_used => "release",
+            Some(is_taken) if is_taken(error) => return,
+            Some(_) => "acquire",
+            None => "undeclared",
+        };
+        self.say(&format!("fencepost error {kind} {error}").replace('\n', " "));
+    }
 }
 
 /// Appends the worker's name to the data under the lock. For another store, change `work`.
@@ -50,10 +75,50 @@ impl Job {
     }
 
     /// Calls `use_lock`, which acquires, calls `run` and releases, until it has held once in each round.
-    pub fn serve(self: &Arc<Job>, mut use_lock: impl FnMut() -> Result<()>) -> Result<()> {
+    pub fn serve(self: &Arc<Job>, use_lock: impl FnMut() -> Result<()>) -> Result<()> {
+        self.begin()?;
+        self.take_turns(use_lock)?;
+        linger()
+    }
+
+    /// As `serve`, but in some schedules two threads contend. Each must use the job that it is given.
+    pub fn serve_threads(
+        self: &Arc<Job>,
+        use_lock: impl Fn(&Arc<Job>) -> Result<()> + Sync,
+    ) -> Result<()> {
+        self.begin()?;
+        println!("accept threads");
+        let (second, use_lock) = (Job::new()?, &use_lock);
+        second.state().is_second = true;
+        second.state().is_taken = self.state().is_taken;
+        thread::scope(|scope| {
+            if let Ok(delay) = duration("SECOND_THREAD_MS") {
+                scope.spawn(move || {
+                    sleep(delay);
+                    second
+                        .take_turns(|| use_lock(&second))
+                        .expect("the test sets the rounds");
+                });
+            }
+            self.take_turns(|| use_lock(self))
+        })?;
+        linger()
+    }
+
+    /// Says which errors mean "the lock is taken". Without a fault, any other fails the test.
+    pub fn taken_if(&self, is_taken: ErrorTest) {
+        self.state().is_taken = Some(is_taken);
+    }
+
+    fn begin(self: &Arc<Job>) -> Result<()> {
         let (job, commands) = (Arc::clone(self), File::open(setting("COMMANDS")?)?);
         thread::spawn(move || job.obey(commands));
         println!("accept shutdown");
+        println!("fencepost reports errors");
+        Ok(())
+    }
+
+    fn take_turns(&self, mut use_lock: impl FnMut() -> Result<()>) -> Result<()> {
         for round in 0..setting("ROUNDS")?.parse::<u32>()? {
             if self.state().is_shut_down {
                 break;
@@ -64,15 +129,13 @@ impl Job {
             println!("accept cancel");
             while !self.state().is_round_used {
                 if let Err(error) = use_lock() {
-                    eprintln!("Error: {error}");
+                    self.state().report(&*error);
                 }
                 if !self.state().is_round_used {
                     sleep(self.lease / 8);
                 }
             }
         }
-        // A service lives on, and so does whatever its library has left running.
-        sleep(duration("LINGER_MS")?);
         Ok(())
     }
 
@@ -92,8 +155,8 @@ impl Job {
         }
         (state.is_holding, state.is_round_used) = (true, true);
         match token {
-            Some(token) => println!("hold {token}"),
-            None => println!("hold"),
+            Some(token) => state.say(&format!("hold {token}")),
+            None => state.say("hold"),
         }
         drop(state);
         thread::scope(|scope| {
@@ -113,7 +176,7 @@ impl Job {
     pub fn stop(&self) {
         let mut state = self.state();
         if std::mem::take(&mut state.is_holding) {
-            println!("drop");
+            state.say("drop");
             self.dropped.notify_all();
         }
     }
@@ -173,6 +236,11 @@ pub fn call_redis(port: u16, words: &[&str]) -> Result<String> {
         ("-", error) => Err(error.into()),
         (_, value) => Ok(value.to_owned()),
     }
+}
+
+/// A service lives on, and so does whatever its library has left running.
+fn linger() -> Result<()> {
+    duration("LINGER_MS").map(sleep)
 }
 
 fn setting(name: &str) -> Result<String> {

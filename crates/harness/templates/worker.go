@@ -11,6 +11,7 @@ const release = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DE
 
 func main() {
 	job := NewJob()
+	job.IsTaken = func(error) bool { return false } // Whether an error of your library says that the lock is taken.
 	job.Serve(func(wanted context.Context) error {
 		// If your library renews the lock, give Run the context that ends when the lock is lost.
 		held, stop := context.WithTimeout(wanted, job.Lease*9/10)

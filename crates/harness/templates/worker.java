@@ -7,6 +7,7 @@ final class Worker {
 
     public static void main(String[] arguments) throws InterruptedException {
         FencepostJob job = new FencepostJob();
+        job.isTaken = error -> false; // Whether an exception of your library says that the lock is taken.
         int port = job.ports.get(0);
         job.serve(() -> {
             String owner = UUID.randomUUID().toString();

@@ -6,6 +6,7 @@ import { HOST, Job } from "./fencepost_job.mjs";
 
 const RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1])";
 const job = new Job();
+job.isTaken = () => false; // Whether an error of your library says that the lock is taken.
 const redis = new Redis(job.ports[0], HOST);
 
 await job.serve(async (cancelled) => {

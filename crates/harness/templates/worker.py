@@ -6,6 +6,7 @@ import redis
 from fencepost_job import HOST, Job
 
 job = Job()
+job.taken = ()  # The exceptions by which your library says that the lock is taken.
 lock = redis.Redis(host=HOST, port=job.ports[0]).lock("job", timeout=job.lease_seconds)
 
 

@@ -11,6 +11,7 @@ const RELEASE: &str = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.ca
 
 fn main() -> Result<()> {
     let job = Job::new()?;
+    job.taken_if(|_| false); // Whether an error of your library says that the lock is taken.
     let (port, lease) = (job.ports[0], job.lease.as_millis().to_string());
     job.serve(|| {
         let owner = format!("{:x}", RandomState::new().hash_one("owner"));

@@ -69,7 +69,8 @@ impl Report {
             (Status::Unknown, _) => {
                 let reason = Property::all()
                     .find_map(|it| self.doubt(it))
-                    .filter(|_| !findings.was_stopped);
+                    .filter(|_| !findings.was_stopped)
+                    .or_else(|| self.early_end());
                 format!(
                     "Unknown: {}.",
                     reason.as_deref().unwrap_or("the test could not decide")

@@ -81,6 +81,7 @@ impl Report {
                 "digest": format!("{:016x}", findings.digest),
             },
             "lock_key": findings.traits.lock_key.as_deref().map(String::from_utf8_lossy),
+            "measured": self.measurements_json(),
             "warnings": self.warnings(),
             "untested": self.untested().iter().map(|it| name_of(&it.0)).collect::<Vec<_>>(),
             "failures": self.rules().failing_names(),

@@ -3,6 +3,7 @@
 mod conclusion;
 mod defects;
 mod json;
+mod observations;
 pub(crate) mod rows;
 pub(crate) mod rules;
 mod scope;
@@ -237,13 +238,17 @@ impl Report {
         });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
-        let cut_short = findings.cut_short.first().map(|(why, it)| match why {
+        unconfirmed.or_else(|| self.early_end())
+    }
+
+    /// Why the first run that ended before its horizon did.
+    fn early_end(&self) -> Option<String> {
+        self.findings.cut_short.first().map(|(why, it)| match why {
             EarlyEnd::BusyWait => format!(
                 "a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"
             ),
             EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
-        });
-        unconfirmed.or(cut_short)
+        })
     }
 
     fn verdict(&self, property: Property) -> Verdict {

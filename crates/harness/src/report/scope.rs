@@ -34,6 +34,8 @@ impl Report {
         Some(
             text + if traits.has_fixed_lease {
                 ". A holder never renews."
+            } else if traits.renews && !traits.extends_lease {
+                ". A holder's requests were not seen to extend its lease."
             } else {
                 "."
             },
@@ -148,6 +150,12 @@ format!("Warning: no schedule has a second waiter, because {reason}. `--workers 
         .into_iter()
         .flatten()
         .chain(self.ignored_acquisition_warning())
+        .chain(
+            self.early_end()
+                .filter(|_| findings.was_stopped)
+                .map(|it| format!("Warning: {it}.")),
+        )
+        .chain(self.ambiguities())
         .chain(undecoded)
         .chain(gave_up)
         .collect()
@@ -222,8 +230,12 @@ format!("Warning: no schedule has a second waiter, because {reason}. `--workers 
             [] => String::new(),
             texts => format!(" Requests with {} got no faults.", alternatives(texts)),
         };
+        let threads = match findings.traits.has_threads {
+            true => "two threads of A get faults only at their releases",
+            false => "races between a worker's threads are not explored",
+        };
         format!(
-            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}{ignored}"
+            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and {threads}.{keepalive}{ignored}"
         )
     }
 

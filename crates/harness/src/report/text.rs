@@ -83,6 +83,7 @@ impl Report {
         }
         let lines = [
             Vec::from_iter(self.lock()),
+            Vec::from_iter(self.measurements()),
             self.other_verdicts(),
             self.warnings(),
             vec![self.bounds()],

@@ -7,12 +7,13 @@ use super::contract::{self, FLUSH};
 use super::lane::Lane;
 use super::ledger::shortest_lease;
 use super::pool::Pool;
+use super::probes::{self, run_without_faults};
 use super::record::{End, Hold, Moment, Record};
-use super::run::{Setup, run};
+use super::run::Setup;
 use crate::error::{Error, Result};
 use crate::findings::{Action, Traits};
 use crate::options::Options;
-use crate::schedule::{Fault, Kind, Schedule, Work, Workload};
+use crate::schedule::{Kind, Millis, Work};
 
 struct SoloRun {
     hold: Hold,
@@ -23,8 +24,13 @@ struct SoloRun {
     lingers: bool,
     commands: BTreeSet<Kind>,
     has_fixed_lease: bool,
-    renews: bool,
+    /// How long after `hold` it first sends a request to a lock server.
+    first_renewal: Option<Millis>,
+    stops_alone: bool,
+    ignores_work: bool,
+    accepts_threads: bool,
     usual_exchanges: Vec<String>,
+    heartbeats: Vec<String>,
     setup_requests: usize,
     server: String,
 }
@@ -64,20 +70,40 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         ));
     }
     let probes = Vec::from_iter(lock_key.is_none().then_some(()));
-    let sessions = pool.map(probes, |lane, ()| probe_session(lane))?;
-    let (ends_with_connection, outlives_isolation) = sessions.first().copied().unwrap_or_default();
+    let sessions = pool.map(probes, |lane, ()| probes::session(lane))?;
+    let session = sessions.first().copied().unwrap_or_default();
     let stated = options.server.file().and_then(|it| it.ends_with_connection);
+    let ends_with_connection = stated.unwrap_or(session.ends_with_connection);
+    // On a lock that needs only its connection, a request after the first lease is the client's own health check.
+    let mut renewals = solos.iter().filter_map(|it| it.first_renewal);
+    let renews = renewals.any(|it| !ends_with_connection || it <= options.lease);
+    let stops_alone = solos.iter().any(|it| it.stops_alone);
+    let extends_lease = renews
+        && (!stops_alone
+            || pool.map(vec![lock_key.clone()], |lane, key| {
+                probes::extends_lease(lane, key.as_deref())
+            })?[0]);
+    let has_threads = solos[0].accepts_threads;
+    if !has_threads && options.schedule.as_ref().is_some_and(|it| it.has_threads) {
+        return Err(Error::new(
+            "worker A has not opted in to /threads; let it serve threads or tasks with its support file",
+        ));
+    }
     let traits = Traits {
-        ends_with_connection: stated.unwrap_or(ends_with_connection),
+        ends_with_connection,
         // A session whose end the probe has not seen may well wait for TCP.
-        outlives_isolation: stated.map_or(outlives_isolation, |it| {
-            it && (outlives_isolation || !ends_with_connection)
-        }),
-        renews: solos.iter().any(|it| it.renews),
+        outlives_isolation: ends_with_connection && session.timeout.is_none(),
+        session_timeout: session.timeout.filter(|_| ends_with_connection),
+        renews,
+        extends_lease,
+        stops_alone,
+        has_threads,
+        ignores_work: solos.iter().any(|it| it.ignores_work),
         usual_exchanges: solos
             .iter()
             .flat_map(|it| it.usual_exchanges.clone())
             .collect(),
+        heartbeats: solos.iter().flat_map(|it| it.heartbeats.clone()).collect(),
         setup_requests: solos[0].setup_requests,
         drops_late: best.is_some_and(|it| it.0.drops_late),
         other_keys: candidates
@@ -129,11 +155,6 @@ fn candidates(options: &Options, solos: &[SoloRun]) -> Result<Vec<Vec<u8>>> {
             word(&key)
         )))
     }
-}
-
-fn run_without_faults(lane: &mut Lane<'_>, work: Work, setup: Setup<'_>) -> Result<Record> {
-    let workload = Workload(vec![work; lane.workers.len()]);
-    run(lane, &Schedule::without_faults(workload), setup)
 }
 
 fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
@@ -198,15 +219,23 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
     let first_lease = hold.from.time + shortest_lease(lane.options.lease);
     let usual_steps = endless.steps.iter().filter(|it| it.time <= first_lease);
     let usual_steps = usual_steps.chain(&short.steps[..hold.until.unwrap_or(hold.from).step]);
-    let is_renewal = |at: &Moment| {
-        endless.steps[at.step - 1].action != Action::Notice
-            && endless
-                .holds
-                .iter()
-                .any(|it| it.includes(*at) && it.from.time < at.time)
+    let since_hold = |at: &Moment| {
+        let hold = endless.holds.iter().find(|it| it.includes(*at))?;
+        Some(at.time - hold.from.time)
+            .filter(|it| *it > 0 && endless.steps[at.step - 1].action != Action::Notice)
     };
+    let length = |hold: &Hold| Some(hold.until?.time - hold.from.time);
+    let longest = endless.holds.first().and_then(length);
+    let contacts = || endless.workers[worker].contacts.iter();
     Ok(SoloRun {
-        renews: endless.workers[worker].contacts.iter().any(is_renewal),
+        first_renewal: contacts().find_map(since_hold),
+        heartbeats: contacts()
+            .filter(|it| since_hold(it).is_some())
+            .filter_map(|it| endless.steps[it.step - 1].pattern.clone())
+            .collect(),
+        stops_alone: longest.is_some(),
+        ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
+        accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
         setup_requests: setup_requests(&short, &hold),
         hold,
@@ -231,46 +260,6 @@ fn setup_requests(record: &Record, hold: &Hold) -> usize {
     requests.count().saturating_sub(1)
 }
 
-/// Whether a lock without a key ends with its connection, and whether an isolated holder then keeps it for ever.
-///
-/// It does if a rival gets it within the lease of a holder that crashes, and later if that holder is only cut off.
-fn probe_session(lane: &mut Lane<'_>) -> Result<(bool, bool)> {
-    let (lease, permits) = (lane.options.lease, lane.options.permits());
-    let record = run_without_faults(lane, Work::Short, Setup::ONE_ROUND)?;
-    let Some(hold) = record.holds.first() else {
-        return Ok((false, false));
-    };
-    let steps = record.steps[..hold.from.step].iter();
-    let requests = steps.filter(|it| {
-        it.worker == Some(hold.worker) && matches!(it.action, Action::Call | Action::Request)
-    });
-    let request = requests.fold(1, |number, _| number + 1);
-    let mut takeover = |kind| -> Result<_> {
-        let schedule = Schedule {
-            start: 0,
-            rest: None,
-            workload: Workload(vec![Work::Short; lane.workers.len()]),
-            faults: vec![Fault {
-                worker: hold.worker,
-                request,
-                kind,
-                until: None,
-            }],
-        };
-        let record = run(lane, &schedule, Setup::ONE_ROUND)?;
-        Ok(record.holds.get(permits).map(|it| it.from.time))
-    };
-    let expiry = hold.from.time + shortest_lease(lease);
-    let Some(after_crash) = takeover(Kind::Crash)?.filter(|it| *it < expiry) else {
-        return Ok((false, false));
-    };
-    let after_isolation = takeover(Kind::Isolate)?;
-    Ok((
-        after_isolation.is_none_or(|it| it > after_crash),
-        after_isolation.is_none(),
-    ))
-}
-
 /// A worker that does exactly the same with several rounds as with one does not know of them.
 fn check_rounds(lane: &mut Lane<'_>, worker: usize, one_round: &Record) -> Result<()> {
     let rounds = lane.options.rounds();
@@ -281,7 +270,7 @@ fn check_rounds(lane: &mut Lane<'_>, worker: usize, one_round: &Record) -> Resul
         alone: Some(worker),
         rounds,
         lingers: true,
-        lock_key: None,
+        ..Setup::ONE_ROUND
     };
     let record = run_without_faults(lane, Work::Short, setup)?;
     if record.digest() != one_round.digest() || record.is_waiting(worker, rounds) {

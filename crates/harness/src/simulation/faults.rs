@@ -148,7 +148,7 @@ impl Faults {
         self.0.len() < count
     }
 
-    /// Ends the faults of other workers that wait for this event.
+    /// Ends the faults of other workers, or of another thread, that wait for this event.
     pub(super) fn trigger(
         &mut self,
         trigger: Trigger,
@@ -156,7 +156,12 @@ impl Faults {
         last: Option<&Fault>,
         record: &mut Record,
     ) {
-        for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
+        let is_own_rival = record.workers[rival].has_second_thread;
+        for active in self
+            .0
+            .iter_mut()
+            .filter(|it| it.fault.worker != rival || is_own_rival)
+        {
             active.trigger(trigger, last, record);
         }
     }

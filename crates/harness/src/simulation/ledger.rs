@@ -148,7 +148,7 @@ impl Ledger {
     pub(super) fn observe_hold(&self, hold: Hold, record: &mut Record) {
         let worker = hold.worker;
         record.event(Op::Hold, worker).token = hold.token;
-        if record.is_holding(worker) {
+        if record.open_hold(worker, hold.is_second).is_some() {
             return;
         }
         let last = record.grants.iter().rposition(|it| it.worker == worker);
@@ -167,12 +167,9 @@ impl Ledger {
         self.check_life(worker, record);
     }
 
-    /// Ends the worker's hold, if it has one. A lease that the servers have lost counts until then.
-    pub(super) fn observe_drop(&self, worker: usize, record: &mut Record) {
-        if let Some(hold) = record
-            .last_hold(worker)
-            .filter(|_| record.is_holding(worker))
-        {
+    /// Ends a thread's hold, if it has one. A lease that the servers have lost counts until then.
+    pub(super) fn observe_drop(&self, worker: usize, is_second: bool, record: &mut Record) {
+        if let Some(hold) = record.open_hold(worker, is_second) {
             record.holds[hold].until = Some(record.moment());
             record.event(Op::Drop, worker);
             if self.has_lost_grant(worker, record) {

@@ -20,6 +20,7 @@ mod node;
 mod nodes;
 mod order;
 mod pool;
+mod probes;
 mod proxy;
 mod quiescence;
 mod record;

@@ -138,6 +138,8 @@ pub(super) struct Hold {
     pub(super) from: Moment,
     pub(super) until: Option<Moment>,
     pub(super) is_shared: bool,
+    /// Whether it is that of the worker's second thread.
+    pub(super) is_second: bool,
     pub(super) token: Option<u64>,
     /// The grant that it relies on, which may have ended.
     pub(super) grant: Option<usize>,
@@ -170,6 +172,25 @@ pub(super) struct Change {
     pub(super) is_of_lock: bool,
 }
 
+/// What a support file says about an exception.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(super) enum ErrorKind {
+    /// Before `hold`, and it does not mean that the lock is taken.
+    Acquire,
+    /// Before `hold`, in a worker that has not said which exceptions mean that.
+    Undeclared,
+    /// After `hold`.
+    Release,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct ReportedError {
+    pub(super) kind: ErrorKind,
+    pub(super) is_second: bool,
+    pub(super) text: String,
+    pub(super) at: Moment,
+}
+
 /// What else is known of a worker.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Conduct {
@@ -178,6 +199,15 @@ pub(super) struct Conduct {
     /// When it began to linger, if its timers show that.
     pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
+    pub(super) accepts_threads: bool,
+    pub(super) has_second_thread: bool,
+    /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.
+    pub(super) reports_errors: bool,
+    pub(super) errors: Vec<ReportedError>,
+    /// A line that it has printed on standard error.
+    pub(super) logged_error: Option<String>,
+    /// The number of its connections to the lock servers, at the end of each instant that has changed it.
+    pub(super) connections: Vec<(Moment, usize)>,
     /// Whether the connection to the lock server that it has used last leads to a former primary.
     pub(super) is_on_old_primary: bool,
     /// The commands that it has opted in to.
@@ -338,6 +368,28 @@ impl Record {
         self.holds_of(worker).any(|it| it.until.is_none())
     }
 
+    /// The hold that a thread has not dropped.
+    pub(super) fn open_hold(&self, worker: usize, is_second: bool) -> Option<usize> {
+        self.holds
+            .iter()
+            .position(|it| (it.worker, it.is_second, it.until) == (worker, is_second, None))
+    }
+
+    /// How many holds a worker lacks, if each of its threads has so many rounds.
+    pub(super) fn holds_left(&self, worker: usize, rounds: usize) -> usize {
+        let threads = 1 + usize::from(self.workers[worker].has_second_thread);
+        (threads * rounds).saturating_sub(self.holds_of(worker).count())
+    }
+
+    /// Whether a worker's next request belongs to a release: it is the first after `drop`, or the grant is still there.
+    pub(super) fn is_releasing(&self, worker: usize) -> bool {
+        self.holds_of(worker).next_back().is_some_and(|hold| {
+            hold.until.is_some_and(|it| it.time == self.now)
+                && (self.workers[worker].contacts.last().copied() < hold.until
+                    || hold.grant.is_some() && self.end_of_grant(hold).is_none())
+        })
+    }
+
     /// The latest grant that a worker had got by then.
     pub(super) fn last_grant(&self, worker: usize, by: Moment) -> Option<&Grant> {
         self.grants
@@ -360,7 +412,7 @@ impl Record {
 
     /// Whether a worker has yet to hold in some round. A cancellation ends one round, and a shutdown all.
     pub(super) fn has_round_left(&self, worker: usize, rounds: usize) -> bool {
-        self.holds_of(worker).count() + self.fault_count(worker, Kind::Cancel) < rounds
+        self.holds_left(worker, rounds) > self.fault_count(worker, Kind::Cancel)
             && self.fault_count(worker, Kind::Shutdown) == 0
     }
 

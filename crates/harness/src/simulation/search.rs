@@ -20,7 +20,7 @@ use crate::expectations::Expectations;
 use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
 use crate::report::rules::Rules;
-use crate::schedule::{Fault, Kind, Schedule, Trigger, worker_name};
+use crate::schedule::{Fault, Kind, Schedule, Trigger, Work, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;
@@ -113,6 +113,7 @@ impl Search<'_, '_> {
             &outcome.trial.schedule,
         );
         findings.schedules[schedule.fault_count().min(2)] += 1;
+        findings.observations.merge(&outcome.observations);
         findings.digest = digest((findings.digest, schedule, record.digest()));
         findings
             .diverged
@@ -187,7 +188,8 @@ impl Search<'_, '_> {
             .cloned()
             .map(Schedule::without_faults)
             .chain(rests)
-            .chain(starts);
+            .chain(starts)
+            .chain(self.thread_schedules());
         let mut roots: Vec<_> = roots.map(Trial::of).collect();
         if let Some(added) = AddedWorker::of(self.options) {
             let traits = self.findings.traits.clone();
@@ -204,6 +206,24 @@ impl Search<'_, '_> {
         pairs.sort_by_cached_key(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.options.budget())
             .map(drop)
+    }
+
+    /// The first thread must finish, and within its lease, for the second to have a turn.
+    fn thread_schedules(&self) -> BTreeSet<Schedule> {
+        let traits = &self.findings.traits;
+        let longest = if traits.extends_lease {
+            Work::Long
+        } else {
+            Work::Short
+        };
+        let workloads = self
+            .options
+            .workloads()
+            .into_iter()
+            .filter(|_| traits.has_threads);
+        workloads
+            .flat_map(|it| Schedule::with_threads(&it, it.0[0].min(longest)))
+            .collect()
     }
 
     /// Runs up to `budget` of these trials and of those that they lead to. Returns those that add a second fault.
@@ -290,6 +310,7 @@ impl Search<'_, '_> {
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
         faults
             .filter(|it| self.options.tries(it.1) && it.0.admits(it.1))
+            .filter(|it| !schedule.has_threads || it.1.applies_to_threads())
             .collect()
     }
 

@@ -9,7 +9,7 @@ use super::order::Priority;
 use super::record::Record;
 use super::run::{Setup, run};
 use crate::error::{Error, Result};
-use crate::findings::{Class, Example, Traits, Violation};
+use crate::findings::{Class, Example, Observations, Traits, Violation};
 use crate::property::Cause;
 use crate::schedule::{Kind, Schedule};
 
@@ -32,6 +32,7 @@ pub(super) struct Outcome {
     pub(super) record: Record,
     /// Those that need its last fault.
     pub(super) violations: Vec<Violation>,
+    pub(super) observations: Observations,
 }
 
 impl Trial {
@@ -80,7 +81,7 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         rounds: options.rounds(),
         lingers: traits.lingers,
         lock_key: traits.lock_key.as_deref(),
-        alone: None,
+        ..Setup::ONE_ROUND
     };
     let record = run(lane, schedule, setup).map_err(|error| match error {
         Error::Failed(message) => Error::new(format!(
@@ -89,13 +90,16 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         )),
         Error::Interrupted => error,
     })?;
-    let mut violations = Judge {
+    let judge = Judge {
         settings: options.into(),
         traits,
         schedule,
         record: &record,
-    }
-    .violations()?;
+    };
+    let (mut violations, observations) = judge.examine(&mut |schedule, silence| {
+        let silence = Some(silence);
+        run(lane, schedule, Setup { silence, ..setup })
+    })?;
     let is_new = |violation: &Violation| {
         let class = violation.class();
         !trial
@@ -119,6 +123,7 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         trial,
         record,
         violations,
+        observations,
     })
 }
 

@@ -74,6 +74,8 @@ pub(super) struct Worker<'a> {
     /// Standard output and standard error of this run, as they arrived.
     output: Vec<u8>,
     unread: Vec<u8>,
+    /// The last line of standard error in this run.
+    last_logged: Option<String>,
     pub(super) status: Option<ExitStatus>,
     pub(super) next_timer: Option<Timer>,
     pub(super) last_timer: Option<Timer>,
@@ -110,6 +112,7 @@ impl<'a> Worker<'a> {
             client_settings: Environment::new(),
             output: Vec::new(),
             unread: Vec::new(),
+            last_logged: None,
             status: None,
             next_timer: None,
             last_timer: None,
@@ -204,6 +207,7 @@ impl<'a> Worker<'a> {
         (self.status, self.next_timer) = (None, None);
         self.output.clear();
         self.unread.clear();
+        self.last_logged = None;
         self.commands.clear();
         self.clock.clear_timers()?;
         self.clock.seed(self.seed())?;
@@ -317,9 +321,17 @@ impl<'a> Worker<'a> {
             .take(OUTPUT_LIMIT as u64)
             .read_to_end(&mut self.output);
         self.unread.extend_from_slice(&self.output[start..]);
+        let logged = self.output.len();
         let _ = (&process.stderr)
             .take(OUTPUT_LIMIT as u64)
             .read_to_end(&mut self.output);
+        if let Some(line) = String::from_utf8_lossy(&self.output[logged..])
+            .trim()
+            .lines()
+            .last()
+        {
+            self.last_logged = Some(shortened(line));
+        }
         match self.output.len() > OUTPUT_LIMIT {
             true => Err(self.error(&format!(
                 "printed more than {} MiB in one run",
@@ -391,9 +403,19 @@ impl<'a> Worker<'a> {
     /// The last line of the output that names an error.
     pub(super) fn last_error(&self) -> Option<String> {
         let output = self.output();
-        let mut lines = output.lines().rev().map(str::trim);
+        let mut lines = output
+            .lines()
+            .rev()
+            .map(str::trim)
+            .filter(|it| !it.starts_with("fencepost "));
         let line = lines.find(|it| it.contains("Error") || it.contains("Exception"));
         line.map(shortened)
+    }
+
+    /// If it has printed on standard error, the line that most likely says why.
+    pub(super) fn logged_error(&self) -> Option<String> {
+        let last = self.last_logged.clone()?;
+        Some(self.last_error().unwrap_or(last))
     }
 
     /// An error that says what the worker did, with the end of its output.
@@ -435,10 +457,12 @@ impl<'a> Worker<'a> {
     }
 }
 
-fn shortened(line: &str) -> String {
+/// A line of a worker's output, as plain text for a report.
+pub(super) fn shortened(line: &str) -> String {
+    let line = line.replace(char::is_control, " ");
     match line.char_indices().nth(SHOWN_WIDTH) {
         Some((end, _)) => format!("{}…", &line[..end]),
-        None => line.to_owned(),
+        None => line,
     }
 }
 

@@ -23,4 +23,6 @@ mod with_servers {
     mod server_files;
     mod services;
     mod stores;
+    mod support_files;
+    mod working;
 }

@@ -112,6 +112,11 @@ fn an_expectations_file_of_format_2_keeps_its_schedules_with_a_warning() {
         let options = format!("{PAUSES} --expect {}", file.path().display());
         let report = test("write_fence", "script", &options);
         assert_eq!(failures(&report), expected, "{}", report.text());
-        assert_eq!(report.text().contains("has no `format = 4`"), format == 2);
+        assert_eq!(
+            json(&report)["warnings"]
+                .to_string()
+                .contains("a broken fence"),
+            format == 2
+        );
     }
 }

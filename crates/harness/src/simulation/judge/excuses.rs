@@ -3,6 +3,7 @@
 use fencepost_audit::Op;
 
 use super::holder::breaks_connection;
+use super::settings::shortest_timeout;
 use super::{Judge, evidence};
 use crate::defect::{Evidence, Excuse, Reason};
 use crate::property::Property;
@@ -78,14 +79,19 @@ impl Judge<'_> {
         Some(start.time + shortest_lease(self.settings.lease)).filter(|it| *it <= by.time)
     }
 
-    /// Whether it was stalled across the end of its lease.
+    /// Whether it was stalled across the end of its lease, or for as long as ends its session.
     pub(super) fn was_stalled(&self, hold: &Hold, by: Moment) -> bool {
-        self.expiry(hold, by).is_some_and(|expiry| {
-            // Without grants, renewals can have put the end anywhere in the stall.
-            let latest = if self.sees_grants() { expiry } else { by.time };
-            self.stalls(hold, by)
-                .any(|it| it.from.time < latest && expiry <= it.until)
-        })
+        let timeout = self.traits.session_timeout.map(shortest_timeout);
+        let ends_session = |stall: &Applied| {
+            timeout.is_some_and(|it| stall.from.time + it <= stall.until.min(by.time))
+        };
+        self.stalls(hold, by).any(ends_session)
+            || self.expiry(hold, by).is_some_and(|expiry| {
+                // Without grants, renewals can have put the end anywhere in the stall.
+                let latest = if self.sees_grants() { expiry } else { by.time };
+                self.stalls(hold, by)
+                    .any(|it| it.from.time < latest && expiry <= it.until)
+            })
     }
 
     /// Once it runs again, it has a lease to ask the lock server, and a quarter of one to act on the answer.
@@ -95,7 +101,8 @@ impl Judge<'_> {
         let answer = contacts.find(|it| **it > hold.from && it.time >= resumed);
         let end = self.end(hold).time;
         self.traits.has_fixed_lease
-            || end <= resumed + lease && answer.is_none_or(|it| end <= it.time + lease / 4)
+            || end <= resumed + lease
+                && answer.is_none_or(|it| end <= it.time + self.settings.reaction_time())
     }
 
     /// The end of its last stall, or else its start.
@@ -108,7 +115,7 @@ impl Judge<'_> {
     /// Whether its library leaves the lease alone, and its work is longer. With a token, a late start counts as work.
     pub(super) fn outlasts_fixed_lease(&self, hold: &Hold, by: Moment) -> bool {
         let began_in_time = self.sees_grants() && self.expiry(hold, hold.from).is_none();
-        let is_long = self.end(hold).time - hold.from.time >= self.settings.lease;
+        let is_long = self.length(hold) >= self.settings.lease;
         self.traits.has_fixed_lease
             && self.expiry(hold, by).is_some()
             && self.disconnection(hold, by).is_none()

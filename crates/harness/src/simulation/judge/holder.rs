@@ -58,13 +58,16 @@ impl Judge<'_> {
             }
             None => self.lapse(hold, lost, end),
         };
+        if self.traits.is_session_only() {
+            return Some(found);
+        }
         let last = by.min(self.end(hold));
         found.extend(self.unchecked_renewal(hold, by));
         found.extend(
             self.ignored_refusal(hold, lost, last)
                 .filter(|_| end != End::Released),
         );
-        let noticed_by = self.resumption(hold).max(lost.time) + self.settings.lease * 5 / 4;
+        let noticed_by = self.resumption(hold).max(lost.time) + self.settings.detection_time();
         if end == End::Lost && found.len() == 1 && self.traits.renews && last.time > noticed_by {
             found.push(defect(Defect::UnwatchedKey, hold.worker, lost));
         }
@@ -119,7 +122,9 @@ impl Judge<'_> {
         if is_late {
             return Some((hold.from, End::Expired));
         }
-        let replaced = self.replacement(hold)?;
+        let replaced = self
+            .replacement(hold)
+            .filter(|_| !self.traits.is_session_only())?;
         let since = Moment {
             time: replaced.time.checked_sub(lease)?,
             step: usize::MAX,
@@ -181,7 +186,7 @@ impl Judge<'_> {
         };
         // Usual answers may only be those of a new connection, so the lease must have lasted too.
         let has_recovered = self.has_usual_answer(hold, ended, lost)
-            && lost.time > fault.until.saturating_add(self.settings.lease * 11 / 10);
+            && lost.time > fault.until.saturating_add(self.settings.longest_lease());
         let is_in_hold = fault.from >= hold.from || fault.until > hold.from.time;
         let has_failed =
             (causes_error(fault) || withholds_answers(fault)) && is_in_hold && !has_recovered;
@@ -221,7 +226,8 @@ impl Judge<'_> {
         let refusal = answers.find(|it| self.is_answer(hold.worker, *it) && !self.is_usual(*it))?;
         let told = self.resumed_at(hold, refusal);
         let could_stop = told.time.max(self.resumption(hold));
-        let goes_on = self.end(hold).time.saturating_sub(could_stop) > self.settings.lease / 4;
+        let goes_on =
+            self.end(hold).time.saturating_sub(could_stop) > self.settings.reaction_time();
         // After a stall, going on is what ends the excuse, even for an earlier write.
         let matters = told <= by || self.was_stalled(hold, by);
         (goes_on && matters).then(|| defect(Defect::RefusedRenewal, hold.worker, told))

@@ -1,20 +1,27 @@
 //! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
+mod errors;
 mod excuses;
+mod handover;
 mod holder;
 mod progress;
 mod release;
 mod safety;
+mod settings;
 #[cfg(test)]
 mod tests;
+mod waiting;
+mod work;
 
+pub(super) use self::release::is_lock_request;
+use self::settings::Settings;
 use super::record::{Applied, Change, Hold, Moment, Record};
+use super::run::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::{Action, Step, Traits, Violation};
-use crate::options::Options;
+use crate::findings::{Action, Observations, Step, Traits, Violation};
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Millis, Schedule};
+use crate::schedule::{Kind, Millis, Schedule, worker_name};
 
 fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
     Evidence {
@@ -28,6 +35,14 @@ fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
 fn defect(defect: Defect, worker: usize, at: Moment) -> Evidence {
     evidence(Reason::Defect(defect), worker, at)
 }
+
+fn thread_name(worker: usize, is_second: bool) -> String {
+    let suffix = if is_second { "'s second thread" } else { "" };
+    format!("{}{suffix}", worker_name(worker))
+}
+
+/// Runs a schedule in which a holder falls silent, to compare a run with it.
+type Control<'a> = dyn FnMut(&Schedule, Silence) -> Result<Record> + 'a;
 
 /// Who could have prevented a violation, and what shows it.
 type Blame = (Cause, Vec<Evidence>);
@@ -100,31 +115,6 @@ pub(super) fn blame_clock(
     keep_first(violations);
 }
 
-/// The options on which evidence may depend. What is accepted or expected is not among them.
-#[derive(Clone, Copy)]
-pub(super) struct Settings {
-    lease: Millis,
-    /// In leases.
-    horizon: u64,
-    rounds: usize,
-    permits: usize,
-    nodes: u8,
-    relies_on_keepalives: bool,
-}
-
-impl From<&Options> for Settings {
-    fn from(options: &Options) -> Settings {
-        Settings {
-            lease: options.lease,
-            horizon: options.horizon,
-            rounds: options.rounds(),
-            permits: options.permits(),
-            nodes: options.nodes,
-            relies_on_keepalives: options.server.relies_on_keepalives(),
-        }
-    }
-}
-
 pub(super) struct Judge<'a> {
     pub(super) settings: Settings,
     pub(super) traits: &'a Traits,
@@ -133,14 +123,55 @@ pub(super) struct Judge<'a> {
 }
 
 impl Judge<'_> {
-    pub(super) fn violations(&self) -> Result<Vec<Violation>> {
+    pub(super) fn examine(
+        &self,
+        control: &mut Control<'_>,
+    ) -> Result<(Vec<Violation>, Observations)> {
+        let mut observations = Observations::default();
+        let holds = &self.record.holds;
+        // Nothing shows which of two holding threads has sent a request, so only their overlap can be judged.
+        if holds.iter().any(|it| self.sibling_hold(it).is_some()) {
+            let overlap = holds.iter().find_map(|it| self.belief_overlap(it));
+            return Ok((Vec::from_iter(overlap), observations));
+        }
         let mut found = self.safety_violations()?;
+        found.extend(self.workers().flat_map(|it| self.unexpected_errors(it)));
+        found.extend(self.workers().filter_map(|it| self.spinning(it)));
         if self.record.early_end.is_none() {
             found.extend(self.progress_violations());
         }
+        // These compare times, which even another order may change for a correct lock.
+        if self.record.early_end.is_none() && self.record.applied.is_empty() {
+            found.extend(self.slow_handovers(control, &mut observations)?);
+            found.extend(self.leaked_connections(control)?);
+            observations.wait = self.wait();
+        }
+        observations.takeover = self.takeover();
+        let errors = self.workers().find_map(|it| self.ambiguous_error(it));
+        observations
+            .ambiguities
+            .extend(errors.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
         found.retain(|it| self.traits.obstacle(it.property).is_none());
         keep_first(&mut found);
-        Ok(found)
+        Ok((found, observations))
+    }
+
+    fn is_fault_free(&self) -> bool {
+        self.record
+            .applied
+            .iter()
+            .all(|it| it.fault.kind == Kind::Yield)
+    }
+
+    /// The hold of its worker's other thread, during which it began.
+    fn sibling_hold(&self, hold: &Hold) -> Option<&Hold> {
+        self.record
+            .holds_of(hold.worker)
+            .find(|it| it.is_second != hold.is_second && it.includes(hold.from))
+    }
+
+    fn length(&self, hold: &Hold) -> Millis {
+        self.end(hold).time - hold.from.time
     }
 
     /// The blame for a violation by these holds, which have no excuse.

@@ -1,22 +1,21 @@
 //! The violations that need the end of a run.
 
-use std::collections::BTreeSet;
-
 use super::excuses::excused;
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence, Excuse};
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Work, worker_name};
-use crate::simulation::node::STORE;
-use crate::simulation::record::{End, Hold, Moment};
-use crate::simulation::worker::ending;
+use crate::schedule::{Kind, worker_name};
+use crate::simulation::record::{Hold, Moment};
 
 impl Judge<'_> {
     pub(super) fn progress_violations(&self) -> Vec<Violation> {
         let holds = &self.record.holds;
         (holds.iter().filter_map(|it| self.belief_without_end(it)))
             .chain(self.stuck_lock().filter(|_| !self.awaits_keepalive()))
-            .chain((0..holds.len()).filter_map(|it| self.work_done(it)))
+            .chain(
+                (0..holds.len())
+                    .filter_map(|it| self.work_done(it).or_else(|| self.unfinished_work(it))),
+            )
             .chain(self.workers().filter_map(|it| self.worker_failure(it)))
             .chain(self.leaked_lock())
             .chain(holds.iter().filter_map(|it| self.unreleased_lock(it)))
@@ -26,7 +25,7 @@ impl Judge<'_> {
     /// The whole leases from then until the end of the run, if they are half a horizon or more.
     pub(super) fn long_since(&self, then: Moment) -> Option<u64> {
         let leases = (self.record.now - then.time) / self.settings.lease;
-        Some(leases).filter(|it| *it >= self.settings.horizon / 2)
+        Some(leases).filter(|it| *it >= self.settings.lasting_leases())
     }
 
     /// When a rival began to hold in its place, and was not stale itself.
@@ -201,126 +200,11 @@ impl Judge<'_> {
             .time
             .checked_sub(holds.chain(faults).fold(asked.time, u64::max))?
             / self.settings.lease;
-        (leases >= (self.settings.horizon / 3).max(2)).then(|| {
+        (leases >= self.settings.futile_leases()).then(|| {
             format!(
                 "{} gives up after {leases} leases in which nobody holds",
                 worker_name(worker)
             )
         })
-    }
-
-    fn has_written(&self, hold: usize) -> bool {
-        self.record.writes.iter().any(|it| it.hold == Some(hold))
-    }
-
-    /// Whether a holder stops before the end of its work, or has nothing to send to the store then.
-    fn skips_write(&self, hold: &Hold) -> bool {
-        let (record, conduct) = (self.record, &self.record.workers[hold.worker]);
-        let is_always_refused =
-            conduct.has_sent_write && record.writes.iter().all(|it| it.worker != hold.worker);
-        let finish = hold.from.time + self.work_of(hold.worker);
-        let mut steps = record.steps[hold.from.step..self.end(hold).step].iter();
-        !is_always_refused
-            && !steps.any(|it| {
-                it.worker == Some(hold.worker)
-                    && it.time >= finish
-                    && it.server.as_deref() == Some("store")
-            })
-    }
-
-    /// A holder that no fault has touched must get its write done, if its work fits in a lease or it has done such work before.
-    fn work_done(&self, index: usize) -> Option<Violation> {
-        let (holds, hold) = (&self.record.holds, &self.record.holds[index]);
-        let (worker, at) = (hold.worker, hold.until?);
-        let was_done = |it: usize| {
-            holds[it].worker == worker
-                && self.has_written(it)
-                && !self.is_stale(&holds[it], self.end(&holds[it]))
-        };
-        let can_finish = self.schedule.workload.0[worker] == Work::Short
-            || self.traits.renews && self.skips_write(hold) && (0..index).any(was_done);
-        let should_write = can_finish
-            && self.traits.writers.contains(&worker)
-            && self.faults_of(worker).next().is_none();
-        if !should_write || self.has_written(index) {
-            return None;
-        }
-        let message = format!(
-            "{} holds and suffers no fault, but no write of it is accepted",
-            worker_name(worker)
-        );
-        let evidence = match self.is_stale(hold, at) {
-            true => self.defects_of([(hold, at)]),
-            false => Vec::from_iter(
-                self.skips_write(hold)
-                    .then(|| defect(Defect::AbandonedWork, worker, at)),
-            ),
-        };
-        Some(Violation::of_library(
-            Property::WorkDone,
-            evidence,
-            message,
-            at,
-        ))
-    }
-
-    /// A worker may fail if it cannot reach a majority, has lost its lease, or gives up on a lock that is taken.
-    fn worker_failure(&self, worker: usize) -> Option<Violation> {
-        let record = self.record;
-        let (at, status) = record.workers[worker].exit.filter(|it| !it.1.success())?;
-        let faults = self.faults_of(worker).filter(|it| it.from <= at);
-        let failed_nodes: BTreeSet<_> = faults
-            .map(|it| (it.fault.kind.fails_one_node() && it.node != STORE).then_some(it.node))
-            .collect::<Option<_>>()?;
-        let last_hold = record.holds_of(worker).next_back();
-        let has_lost_lease = match record.last_grant(worker, at) {
-            Some(grant) => grant
-                .end
-                .is_some_and(|it| it.0 <= at && it.1 != End::Released),
-            None => last_hold.is_some_and(|it| self.expiry(it, self.end(it)).is_some()),
-        };
-        let is_taken = self
-            .workers()
-            .any(|it| it != worker && self.may_have_lock(it, at));
-        let circumstance = match failed_nodes.len() {
-            _ if has_lost_lease || is_taken => return None,
-            0 if last_hold.is_some() => "no fault has touched it",
-            failed @ 1.. if 2 * failed < self.settings.nodes.into() => {
-                "a majority of the servers answers"
-            }
-            _ => return None,
-        };
-        let message = format!(
-            "{} {}, although {circumstance}",
-            worker_name(worker),
-            ending(status)
-        );
-        Some(Violation::of_library(
-            Property::WorkerFailure,
-            None,
-            message,
-            at,
-        ))
-    }
-
-    /// Whether a worker has the lock, or has asked for it in that instant and may have a part of it.
-    fn may_have_lock(&self, worker: usize, at: Moment) -> bool {
-        let record = self.record;
-        let has_grant = record
-            .last_grant(worker, at)
-            .is_some_and(|it| it.end.is_none_or(|it| it.0 > at));
-        let has_asked = record.workers[worker]
-            .contacts
-            .iter()
-            .any(|it| it.time == at.time && *it < at);
-        // Without grants, a worker with a fault can have left the lock behind.
-        let may_have_left_it = !self.sees_grants()
-            && self
-                .faults_of(worker)
-                .any(|it| !it.fault.kind.strikes_server());
-        has_grant
-            || has_asked
-            || may_have_left_it
-            || record.holds_of(worker).any(|it| it.includes(at))
     }
 }

@@ -2,13 +2,23 @@
 
 use super::{Judge, Violation, defect};
 use crate::defect::{Defect, Evidence};
-use crate::findings::Action;
+use crate::findings::{Action, Step};
 use crate::property::Property;
 use crate::schedule::{Kind, worker_name};
 use crate::simulation::record::{End, Grant, Hold, Moment};
 
 /// Requests that neither take a lock nor release one.
 const HOUSEKEEPING: [&str; 2] = ["ping", "unsubscribe"];
+
+/// Whether it is a request that may take, renew or release a lock.
+pub(in crate::simulation) fn is_lock_request(step: &Step) -> bool {
+    let command = step
+        .pattern
+        .as_deref()
+        .and_then(|it| it.split(' ').nth(1))
+        .unwrap_or_default();
+    step.action != Action::Notice && !HOUSEKEEPING.contains(&command.to_lowercase().as_str())
+}
 
 impl Judge<'_> {
     pub(super) fn unreleased_lock(&self, hold: &Hold) -> Option<Violation> {
@@ -65,34 +75,30 @@ impl Judge<'_> {
 
     /// A holder may skip the release of a lease that is about to end. Before its last round, its next acquisition would
     /// look like a release.
-    fn should_release(&self, hold: &Hold) -> bool {
+    pub(super) fn should_release(&self, hold: &Hold) -> bool {
         let (record, end) = (self.record, self.end(hold));
-        let is_last = record.holds_of(hold.worker).all(|it| it.from <= hold.from)
+        let is_last = record
+            .holds_of(hold.worker)
+            .all(|it| it.from <= hold.from || it.is_second != hold.is_second)
             && !record.has_round_left(hold.worker, self.settings.rounds);
         let is_shut_down = record.fault_count(hold.worker, Kind::Shutdown) > 0;
-        let length = end.time - hold.from.time;
-        let is_fresh = length < self.settings.lease / 2
+        let length = self.length(hold);
+        let is_fresh = length < self.settings.fresh_lease()
             || self.traits.renews && (is_shut_down || length >= self.work_of(hold.worker));
         is_fresh && is_last && record.workers[hold.worker].exit.is_none_or(|it| it.0 > end)
     }
 
     pub(super) fn may_concern_lock(&self, contact: Moment) -> bool {
-        let command = self
-            .pattern(contact)
-            .split(' ')
-            .nth(1)
-            .unwrap_or_default()
-            .to_lowercase();
-        self.step(contact).action != Action::Notice && !HOUSEKEEPING.contains(&command.as_str())
+        is_lock_request(self.step(contact))
     }
 
     /// Whether a contact after a hold is a request, and no periodic one.
-    fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
+    pub(super) fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
         let (pattern, dropped) = (self.pattern(contact), self.end(hold));
         let mut others = self.contacts(hold.worker, Moment::default(), dropped);
         self.may_concern_lock(contact)
             && (contact.time == dropped.time
-                || contact.time <= dropped.time + self.settings.lease / 4
+                || contact.time <= dropped.time + self.settings.reaction_time()
                     && others.all(|it| self.pattern(it) != pattern))
     }
 
@@ -113,7 +119,7 @@ impl Judge<'_> {
         let is_renewed = record.changes.iter().any(|it| {
             it.worker == grant.worker
                 && it.is_of_lock
-                && it.at.time + self.settings.lease * 3 / 2 > record.now
+                && it.at.time + self.settings.renewal_window() > record.now
         });
         conduct.exit.is_none()
             && !self.is_isolated(grant.worker)

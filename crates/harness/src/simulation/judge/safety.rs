@@ -3,7 +3,7 @@
 use fencepost_audit::{History, Op, Property as Audited, Verdict, show_duration};
 
 use super::excuses::excused;
-use super::{Blame, Judge, Violation, defect};
+use super::{Blame, Judge, Violation, defect, thread_name};
 use crate::defect::{Defect, Excuse};
 use crate::error::{Error, Result};
 use crate::property::{Cause, Property};
@@ -189,10 +189,21 @@ impl Judge<'_> {
             .collect()
     }
 
-    fn belief_overlap(&self, new: &Hold) -> Option<Violation> {
+    /// Whether too many held at some time during it.
+    pub(super) fn is_overlapped(&self, hold: &Hold) -> bool {
+        self.record
+            .holds
+            .iter()
+            .any(|it| hold.includes(it.from) && self.are_too_many(&self.holds_at(it.from)))
+    }
+
+    pub(super) fn belief_overlap(&self, new: &Hold) -> Option<Violation> {
         let at = new.from;
         let mut holds = Some(self.holds_at(at)).filter(|it| self.are_too_many(it))?;
-        let names: Vec<_> = holds.iter().map(|it| worker_name(it.worker)).collect();
+        let names: Vec<_> = holds
+            .iter()
+            .map(|it| thread_name(it.worker, it.is_second))
+            .collect();
         let (last, others) = names.split_last()?;
         let length = match holds.iter().map(|it| self.end(it).time).min()? - at.time {
             0 => "at once".to_owned(),
@@ -205,7 +216,13 @@ impl Judge<'_> {
         );
         let excuses = holds.iter().filter_map(|it| self.excuse(it, at)).collect();
         holds.retain(|it| self.excuse(it, at).is_none());
-        let blame = if self.are_too_many(&holds) {
+        let blame = if let Some(sibling) = self.sibling_hold(new) {
+            let is_shared = new.grant.is_some() && new.grant == sibling.grant;
+            (
+                Cause::Library,
+                Vec::from_iter(is_shared.then(|| defect(Defect::SharedGrant, new.worker, at))),
+            )
+        } else if self.are_too_many(&holds) {
             // The overlap lasts, so what a stale holder does later is a part of it.
             let stale = holds.iter().filter(|it| self.is_stale(it, at));
             self.blame(

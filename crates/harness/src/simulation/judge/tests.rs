@@ -1,14 +1,19 @@
 //! Feeds the ledger and the judge with written runs, without servers. The lease is 2 s.
 
+mod defects;
+mod working;
+
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 
 use clap::Parser;
 
 use super::*;
-use crate::schedule::{Fault, name_of};
+use crate::options::Options;
+use crate::schedule::{Fault, name_of, named};
 use crate::simulation::ledger::{Ledger, Origin};
 use crate::simulation::node::STORE;
+use crate::simulation::record::{Failover, ReportedError};
 use crate::simulation::service::{Key, Keys};
 
 #[derive(Parser)]
@@ -27,6 +32,7 @@ fn keys(name: &str, value: &str, key: Key) -> Keys {
 }
 
 /// Plays one step: `TIME WORKER VERB [ARGUMENT]`, with `@NODE` after a verb that is not for the first lock server.
+/// `A2` is the second thread of A.
 fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
     let words: Vec<_> = step.split_whitespace().collect();
     let (now, name): (Millis, _) = (words[0].parse().unwrap(), words[1]);
@@ -35,7 +41,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         .map_or((words[2], 1), |it| (it.0, it.1.parse().unwrap()));
     let number: Option<Millis> = words.get(3).and_then(|it| it.parse().ok());
     let session = name.as_bytes()[0] - b'A';
-    let worker = usize::from(session);
+    let (worker, is_second) = (usize::from(session), name.ends_with('2'));
     ledger.sessions.insert(session.into(), worker);
     record.now = now;
     record.message(
@@ -44,7 +50,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         "server".to_owned(),
         matches!(
             verb,
-            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused"
+            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe"
         ),
         step.to_owned(),
         format!("{node} {verb}"),
@@ -76,18 +82,40 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         "holds" => ledger.observe_hold(
             Hold {
                 worker,
+                is_second,
                 ..Hold::default()
             },
             record,
         ),
-        "drops" => ledger.observe_drop(worker, record),
+        "drops" => ledger.observe_drop(worker, is_second, record),
         "writes" => {
             assert!(ledger.observe_data(words[3].into(), worker, record.last_hold(worker), record));
         }
         "fails" => {
             record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)));
         }
-        "asks" | "ping" | "is-refused" | "waits" => {}
+        "raises" => {
+            let error = ReportedError {
+                kind: named(words[3], "").unwrap(),
+                is_second,
+                text: String::new(),
+                at: record.moment(),
+            };
+            record.workers[worker].errors.push(error);
+        }
+        "connects" => {
+            let count = (record.moment(), words[3].parse().unwrap());
+            record.workers[worker].connections.push(count);
+        }
+        "misses-failover" => {
+            record.failovers.push(Failover {
+                at: record.moment(),
+                lost_writer: None,
+            });
+            record.workers[worker].is_on_old_primary = true;
+        }
+        "reports-errors" => record.workers[worker].reports_errors = true,
+        "asks" | "ping" | "is-refused" | "subscribe" | "waits" => {}
         kind => {
             let fault: Fault = format!("{name}:1:{kind}").parse().unwrap();
             record.apply(fault, node, number.unwrap_or(0));
@@ -96,6 +124,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
 }
 
 /// `setup` has options, `unobserved` for a lock without a key, and `fixed` for one that never renews.
+/// The steps after a `|` are those of the control run.
 fn violations(setup: &str, steps: &str) -> Vec<Violation> {
     let flags = setup.split(' ').filter(|it| it.starts_with("--"));
     let Arguments { options } = Arguments::parse_from(
@@ -108,6 +137,9 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         lock_key: (!setup.contains("unobserved")).then(|| "job".into()),
         has_fixed_lease: setup.contains("fixed"),
         renews: !setup.contains("fixed"),
+        extends_lease: setup.contains("extending"),
+        session_timeout: setup.contains("timing-out").then_some(1500),
+        ignores_work: !setup.contains("working"),
         lingers: setup.contains("lingering"),
         ends_with_connection: setup.contains("connection-bound"),
         usual_exchanges: ["1 sets", "1 locks", "1 asks", "1 ping"]
@@ -116,11 +148,16 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         writers: [0].into(),
         ..Traits::default()
     };
-    let mut ledger = Ledger::new(traits.lock_key.clone(), options.nodes.into(), options.lease);
-    let mut record = Record::default();
-    for step in steps.split(';') {
-        play(step, &mut ledger, &mut record);
-    }
+    let record_of = |steps: &str| {
+        let mut ledger = Ledger::new(traits.lock_key.clone(), options.nodes.into(), options.lease);
+        let mut record = Record::default();
+        for step in steps.split_terminator(';') {
+            play(step, &mut ledger, &mut record);
+        }
+        record
+    };
+    let (steps, control) = steps.split_once('|').unwrap_or((steps, ""));
+    let record = record_of(steps);
     let schedule = Schedule::without_faults(options.workloads().remove(0));
     let judge = Judge {
         settings: (&options).into(),
@@ -128,7 +165,15 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         schedule: &schedule,
         record: &record,
     };
-    judge.violations().unwrap()
+    let (mut found, _) = judge.examine(&mut |_, _| Ok(record_of(control))).unwrap();
+    if let Some(fault) = record
+        .applied
+        .iter()
+        .find(|it| it.fault.kind == Kind::ClockJump)
+    {
+        blame_clock(&mut found, &record, fault, &[]);
+    }
+    found
 }
 
 /// Compares the defects or the excuse of each violation of a property. `?` stands for neither.

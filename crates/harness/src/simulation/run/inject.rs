@@ -182,13 +182,17 @@ impl Run<'_, '_> {
             .workers
             .iter()
             .any(|it| *it != worker && self.is_contending(*it));
-        let is_last_use = !has_rival && record.holds_of(worker).count() >= self.setup.rounds;
+        let is_last_use = !has_rival && record.holds_left(worker, self.setup.rounds) == 0;
         let is_after_faults = record.applied.len() == self.schedule.faults.len()
             && record
                 .applied
                 .iter()
                 .all(|it| (it.fault.worker, it.fault.request) != (worker, point.request));
+        // Nothing shows which thread has sent any other request than a release.
+        let is_attributable =
+            !self.schedule.has_threads || worker == 0 && record.is_releasing(worker);
         if !is_after_faults
+            || !is_attributable
             || record.workers[worker].exit.is_some()
             || is_last_use
             || !self.schedule.has_default_times()

@@ -7,6 +7,7 @@
 mod deliver;
 mod failover;
 mod inject;
+mod lines;
 mod observe;
 mod time;
 
@@ -27,10 +28,17 @@ use crate::schedule::{MOST_WORKERS, Millis, Schedule};
 
 const MOST_STEPS: usize = 100_000;
 /// A worker that sends this many requests in no time polls without sleeping. It would keep the clock from moving.
-const BURST: usize = 100;
+pub(super) const BURST: usize = 100;
 
 /// How long a worker lives on after its last round: longer than any run, and within the limit of Node's timeouts.
 const LINGER: Millis = 1_000_000_000;
+
+/// Where a control run cuts a holder off from the lock servers for ever. The number is that of its hold in the run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Silence {
+    AtHold(usize),
+    AtDrop(usize),
+}
 
 /// How to run a schedule.
 #[derive(Clone, Copy)]
@@ -41,6 +49,7 @@ pub(super) struct Setup<'a> {
     pub(super) rounds: usize,
     /// Whether the workers are known to linger.
     pub(super) lingers: bool,
+    pub(super) silence: Option<Silence>,
 }
 
 impl Setup<'_> {
@@ -49,6 +58,7 @@ impl Setup<'_> {
         alone: None,
         rounds: 1,
         lingers: false,
+        silence: None,
     };
 }
 
@@ -131,6 +141,9 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         result => {
             result?;
             run.end_holds();
+            for &worker in &run.workers {
+                run.record.workers[worker].logged_error = run.lane.workers[worker].logged_error();
+            }
             run.find_lingering_workers()?;
         }
     }
@@ -144,7 +157,13 @@ impl Run<'_, '_> {
         for &worker in &self.workers {
             let work = self.schedule.workload.0[worker].duration(lease);
             let rest = self.schedule.rest_of(worker, lease);
+            let second = self.schedule.second_thread_of(worker, lease);
+            self.record.workers[worker].has_second_thread = second.is_some();
             self.lane.workers[worker].start(vec![
+                (
+                    "FENCEPOST_SECOND_THREAD_MS",
+                    second.map(|it| it.to_string()).unwrap_or_default(),
+                ),
                 ("FENCEPOST_WORK_MS", work.to_string()),
                 ("FENCEPOST_ROUNDS", self.setup.rounds.to_string()),
                 ("FENCEPOST_REST_MS", rest.to_string()),

@@ -3,11 +3,10 @@
 use super::{LINGER, Run};
 use crate::error::Result;
 use crate::findings::Action;
-use crate::schedule::{Kind, Trigger, Work};
+use crate::schedule::Trigger;
 use crate::simulation::ledger::Origin;
 use crate::simulation::node::STORE;
 use crate::simulation::proxy::Connection;
-use crate::simulation::record::Hold;
 use crate::simulation::worker;
 
 impl Run<'_, '_> {
@@ -27,7 +26,10 @@ impl Run<'_, '_> {
                 .mark(worker, Action::Drop, worker::ending(status) + &cause);
             self.record.digest_fact((worker, status.code()));
             self.record.workers[worker].exit = Some((self.record.moment(), status));
-            self.ledger.observe_drop(worker, &mut self.record);
+            for is_second in [false, true] {
+                self.ledger
+                    .observe_drop(worker, is_second, &mut self.record);
+            }
         }
         let lingers = process
             .last_timer
@@ -75,65 +77,20 @@ impl Run<'_, '_> {
         Ok(())
     }
 
-    fn read_line(&mut self, worker: usize, line: &str) -> Result<()> {
-        let (is_shared, token) = match line.split_whitespace().collect::<Vec<_>>()[..] {
-            ["hold"] => (false, None),
-            ["hold", "shared"] => (true, None),
-            ["hold", token] => (
-                false,
-                Some(token.parse::<u64>().map_err(|_| {
-                    self.lane.workers[worker]
-                        .error("printed `hold` with a token that is not a whole number")
-                })?),
-            ),
-            ["accept", "cancel"] => {
-                self.record.workers[worker].commands.insert(Kind::Cancel);
-                self.record.workers[worker].is_cancellable = true;
-                return Ok(());
+    /// Records how many connections each worker has at the end of an instant.
+    pub(super) fn count_connections(&mut self) {
+        let now = self.record.moment();
+        for &worker in &self.workers {
+            let open = self
+                .connections
+                .iter()
+                .filter(|it| it.worker == worker && it.node != STORE)
+                .count();
+            let counts = &mut self.record.workers[worker].connections;
+            if counts.last().map_or(0, |it| it.1) != open {
+                counts.push((now, open));
             }
-            ["accept", "shutdown"] => {
-                self.record.workers[worker].commands.insert(Kind::Shutdown);
-                return Ok(());
-            }
-            ["drop"] => {
-                let was_holding = self.record.is_holding(worker);
-                self.record.mark(worker, Action::Drop, "drop");
-                self.record.workers[worker].has_dropped = true;
-                self.record.workers[worker].has_given_up =
-                    self.record.last_hold(worker).is_none() && self.setup.rounds == 1;
-                self.ledger.observe_drop(worker, &mut self.record);
-                if was_holding {
-                    self.trigger(Trigger::Drop, worker);
-                    if self.record.is_waiting(worker, self.setup.rounds) {
-                        self.extend_horizon(0);
-                    }
-                }
-                return Ok(());
-            }
-            _ => return Ok(()),
-        };
-        self.record.workers[worker].is_cancellable = false;
-        self.record.mark(worker, Action::Hold, line.trim());
-        if !self.record.is_holding(worker)
-            && self.record.holds_of(worker).count() < self.setup.rounds
-        {
-            let work = self.schedule.workload.0[worker];
-            self.extend_horizon(if work == Work::Endless {
-                0
-            } else {
-                work.duration(self.lane.options.lease)
-            });
         }
-        let hold = Hold {
-            worker,
-            is_shared,
-            token,
-            keys: self.lane.majority_keys(),
-            ..Hold::default()
-        };
-        self.ledger.observe_hold(hold, &mut self.record);
-        self.trigger(Trigger::Hold, worker);
-        Ok(())
     }
 
     pub(super) fn trigger(&mut self, trigger: Trigger, worker: usize) {

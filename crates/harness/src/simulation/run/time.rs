@@ -56,11 +56,12 @@ impl Run<'_, '_> {
 
     /// Moves the clock to the next deadline. Returns false if the run is over.
     pub(super) fn advance(&mut self) -> Result<bool> {
+        self.count_connections();
         let is_in_flight = |it: &Connection| !it.requests.is_empty() && !self.faults.blocks(it);
         let now = self.record.now;
         // Once all have had their turn, only a late write or a grant that is left can matter.
         let is_served = |it: &usize| {
-            !self.record.is_holding(*it) && self.record.holds_of(*it).count() >= self.setup.rounds
+            !self.record.is_holding(*it) && self.record.holds_left(*it, self.setup.rounds) == 0
         };
         if self.setup.lingers
             && self.workers.iter().all(is_served)

@@ -22,3 +22,20 @@ for target in Fabric8Release:io.fabric8:kubernetes-client:{6.4.0,6.5.0} Redisson
         echo "-cp \"$(printf '%s:' "$jars"/*.jar)$jars\""
     } >"$jars.options"
 done
+
+for release in 2.3.0 3.0.0; do
+    pip install -q --target "$libraries/python-redis-lock-$release" "python-redis-lock==$release" redis==3.5.3
+done
+for release in 4.1.0 4.2.0; do
+    pip install -q --target "$libraries/portalocker-$release" "portalocker==$release" redis==8.2.1
+done
+npm install --silent --no-audit --no-fund --prefix "$libraries/node-consul" \
+    consul-0.18.0@npm:consul@0.18.0 consul-0.18.1@npm:consul@0.18.1
+cp node_consul.mjs fencepost_job.mjs "$libraries/node-consul"
+for release in 1.0.43 1.0.44; do
+    module=$libraries/rueidis-$release
+    mkdir -p "$module"
+    cp rueidis.go ../../../templates/fencepost_job.go "$module"
+    printf 'module worker\ngo 1.21\nrequire github.com/redis/rueidis v%s\n' "$release" >"$module/go.mod"
+    CGO_ENABLED=0 go -C "$module" build -mod=mod -buildvcs=false
+done

@@ -1,0 +1,144 @@
+//! How soon the lock passes to a waiter. A release must be faster than the holder's silence, which needs no key to see.
+
+use fencepost_audit::show_duration;
+
+use super::{Control, Judge, Violation, defect};
+use crate::defect::{Defect, Evidence};
+use crate::error::Result;
+use crate::findings::{Action, Ambiguity, Observations};
+use crate::property::Property;
+use crate::schedule::{Kind, Millis, worker_name};
+use crate::simulation::record::{End, Hold, Moment, nanos};
+use crate::simulation::run::Silence;
+
+/// The words of requests that ask for notifications.
+const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
+
+impl Judge<'_> {
+    /// The first hold of a rival that was waiting when this one ended, if nobody holds in between.
+    fn successor(&self, hold: &Hold) -> Option<&Hold> {
+        let end = hold.until.filter(|it| self.holds_at(*it).is_empty())?;
+        let next = self.record.holds.iter().find(|it| it.from > end)?;
+        let was_waiting = self
+            .contacts(next.worker, Moment::default(), end)
+            .next()
+            .is_some()
+            && self.record.holds_of(next.worker).all(|it| it.from > end);
+        was_waiting.then_some(next)
+    }
+
+    /// The time from a holder's crash, if that is the only fault, to the next `hold`.
+    pub(super) fn takeover(&self) -> Option<Millis> {
+        let [only] = self.record.applied[..] else {
+            return None;
+        };
+        let mut holds = self.record.holds_of(only.fault.worker);
+        let hold = holds.find(|it| only.fault.kind == Kind::Crash && it.includes(only.from))?;
+        let next = self
+            .record
+            .holds
+            .iter()
+            .find(|it| it.from > self.end(hold))?;
+        Some(next.from.time - only.from.time)
+    }
+
+    pub(super) fn slow_handovers(
+        &self,
+        control: &mut Control<'_>,
+        observations: &mut Observations,
+    ) -> Result<Vec<Violation>> {
+        let mut found = Vec::new();
+        for (index, hold) in self.record.holds.iter().enumerate() {
+            let Some(next) = self.successor(hold) else {
+                continue;
+            };
+            let dropped = self.end(hold);
+            let delay = next.from.time - dropped.time;
+            observations.handover = observations.handover.max(Some(delay));
+            if delay <= self.settings.reaction_time()
+                || !self.should_release(hold)
+                || self.is_stale(hold, dropped)
+                || self.unreleased_lock(hold).is_some()
+            {
+                continue;
+            }
+            let silent = control(self.schedule, Silence::AtDrop(index))?;
+            let position = self.record.holds.partition_point(|it| it.from < next.from);
+            if silent
+                .holds
+                .get(position)
+                .is_none_or(|it| next.from.time < it.from.time)
+            {
+                continue;
+            }
+            let (holder, waiter) = (worker_name(hold.worker), worker_name(next.worker));
+            let message = format!(
+                "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
+                show_duration(nanos(delay))
+            );
+            match self.defects_of_handover(hold, next) {
+                Some(evidence) => found.push(Violation::of_library(
+                    Property::SlowHandover,
+                    evidence,
+                    message,
+                    next.from,
+                )),
+                None => observations
+                    .ambiguities
+                    .extend([(Ambiguity::LateHandover, (self.schedule.clone(), message))]),
+            }
+        }
+        Ok(found)
+    }
+
+    /// `None` if slow polling or a minimum holding time explains the delay.
+    fn defects_of_handover(&self, hold: &Hold, next: &Hold) -> Option<Vec<Evidence>> {
+        let dropped = self.end(hold);
+        let listens = self.listens(next.worker, dropped);
+        if let Some((freed, End::Released)) = self.record.end_of_grant(hold) {
+            let is_stalled = listens && freed.time + self.settings.reaction_time() < next.from.time;
+            return is_stalled.then(|| vec![defect(Defect::StalledWaiter, next.worker, freed)]);
+        }
+        let mut changes = self.record.changes.iter();
+        let has_written = changes.any(|it| {
+            it.worker == hold.worker && it.at > dropped && (it.is_of_lock || !self.sees_grants())
+        });
+        // After a whole lease of work, a minimum holding time is over.
+        if has_written && self.length(hold) < self.settings.lease {
+            return None;
+        }
+        let mut requests = self.contacts(hold.worker, dropped, next.from);
+        let Some(release) = requests.rfind(|it| self.may_be_release(hold, *it)) else {
+            return Some(vec![defect(Defect::NoRelease, hold.worker, dropped)]);
+        };
+        match self.is_refused_after(release, next) {
+            true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),
+            false => listens.then(Vec::new),
+        }
+    }
+
+    /// Whether a waiter relies on the server to wake it: it is in a blocking request, or has subscribed.
+    fn listens(&self, waiter: usize, at: Moment) -> bool {
+        let steps = || {
+            self.contacts(waiter, Moment::default(), at)
+                .map(|it| self.step(it))
+        };
+        let mut words = steps().flat_map(|it| it.text.split([' ', '"']));
+        steps()
+            .rfind(|it| it.action != Action::Call)
+            .is_some_and(|it| it.action == Action::Request)
+            || words.any(|it| SUBSCRIPTIONS.contains(&it.to_lowercase().as_str()))
+    }
+
+    /// Whether the waiter repeats a request after the release, and still has to wait. Its heartbeats do not count.
+    fn is_refused_after(&self, release: Moment, next: &Hold) -> bool {
+        let request = |it| self.pattern(it).split(" → ").next();
+        self.contacts(next.worker, release, next.from).any(|it| {
+            let mut earlier = self.contacts(next.worker, Moment::default(), release);
+            it.time + self.settings.reaction_time() < next.from.time
+                && self.may_concern_lock(it)
+                && !self.traits.heartbeats.contains(self.pattern(it))
+                && earlier.any(|earlier| request(earlier) == request(it))
+        })
+    }
+}

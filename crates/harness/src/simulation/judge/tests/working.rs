@@ -1,0 +1,104 @@
+//! The limits of the rules for a run without faults.
+
+use super::*;
+
+#[test]
+fn only_the_end_of_a_fixed_lease_excuses_unfinished_work() {
+    for (setup, end, name) in [
+        ("fixed", 1800, ""),
+        ("", 1800, ""),
+        ("extending", 1800, "abandoned-work"),
+        ("", 700, "abandoned-work"),
+        ("", 3000, "abandoned-work"),
+        ("extending", 5000, ""),
+    ] {
+        let steps = format!("0 A asks; 0 A holds; 700 A asks; {end} A drops");
+        assert_names(
+            &format!("working unobserved {setup}"),
+            &steps,
+            "unfinished-work",
+            name,
+        );
+    }
+}
+
+#[test]
+fn a_holder_may_stop_after_an_error_that_ends_its_session() {
+    let steps = "0 A locks; 0 A holds; 700 A lose-request; 700 A drops; 700 A is-disconnected";
+    assert_names("working", steps, "unfinished-work", "");
+}
+
+#[test]
+fn an_error_counts_only_if_nothing_explains_it() {
+    for (steps, name) in [
+        ("9 B raises undeclared", ""),
+        ("9 B reset; 9 B raises acquire", ""),
+        ("9 B yield; 9 B raises acquire", "acquire-error"),
+        ("9 B fails", ""),
+        ("9 B reports-errors; 9 B fails", "acquire-error"),
+        (
+            "2001 A expires; 5000 A writes A; 5000 A drops; 5000 A raises release",
+            "",
+        ),
+        (
+            "600 A writes A; 600 A drops; 600 A reset; 600 A raises release",
+            "",
+        ),
+    ] {
+        assert_names(
+            "fixed",
+            &format!("{A_HOLDS}; {steps}"),
+            "unexpected-error",
+            name,
+        );
+    }
+}
+
+#[test]
+fn without_a_key_a_release_must_be_faster_than_silence() {
+    for (waiter, release, silent, name) in [
+        (
+            "is-refused",
+            "A asks; 700 B is-refused",
+            2100,
+            "failed-release",
+        ),
+        ("is-refused", "A asks; 700 B is-refused", 2200, ""),
+        (
+            "is-refused",
+            "A waits; 700 B is-refused",
+            2100,
+            "no-release",
+        ),
+        ("is-refused", "A asks", 2100, ""),
+        ("subscribe", "A asks", 2100, "?"),
+    ] {
+        let start = format!("0 A asks; 0 A holds; 0 B {waiter}; 600 A drops");
+        let steps = format!("{start}; 600 {release}; 2100 B holds | {start}; {silent} B holds");
+        assert_names("unobserved", &steps, "slow-handover", name);
+    }
+}
+
+#[test]
+fn a_pool_that_fills_is_no_leak() {
+    let pool = "0 B connects 1; 100 B connects 2; 200 B connects 3; 300 B connects 4";
+    assert_names(
+        "",
+        &format!("{pool}; 400 B waits | {pool}; 2000 B waits"),
+        "waiting-cost",
+        "",
+    );
+}
+
+#[test]
+fn a_session_has_its_own_timeout() {
+    for (pause, name) in [(5000, "stalled"), (500, "?")] {
+        let steps = format!("0 A asks; 0 A holds; 0 A pause {pause}; 1400 B asks; 1400 B holds");
+        assert_names(
+            "unobserved connection-bound timing-out",
+            &steps,
+            "belief-overlap",
+            name,
+        );
+    }
+}
