@@ -94,7 +94,7 @@ fn a_legitimate_design_passes_and_a_similar_defect_fails() {
     }
 }
 
-/// B polls each 250 ms: 7 times in A's longest hold of 1.8 s, and first at 2.25 s after a lease that includes 2 s.
+/// B polls each 250 ms: 7 times in A's longest hold of 1.801 s, and first at 2.25 s after a lease that includes 2 s.
 #[test]
 #[ignore = "needs Redis and Python"]
 fn the_report_has_the_measurements() {
@@ -104,9 +104,9 @@ fn the_report_has_the_measurements() {
     );
     assert_eq!(
         json(&report)["measured"],
-        json!({"handover_ms": 200, "takeover_ms": 2250, "waiter_requests_per_lease": 8})
+        json!({"handover_ms": 199, "takeover_ms": 2250, "waiter_requests_per_lease": 8})
     );
-    assert!(report.text().contains("a handover takes up to 0.200 s"));
+    assert!(report.text().contains("a handover takes up to 0.199 s"));
 }
 
 const WITHOUT_FAULTS: &str = "--accept lease --workload long --faults 0 --yields 0 --threads 1";
@@ -158,12 +158,13 @@ fn portalocker_has_no_renewal_and_no_lease() {
     }
 }
 
+/// Both releases give up if the lease is shorter than their blocking query of 15 s.
 #[test]
 #[ignore = "needs Redis, Consul, Node and pinned libraries"]
 fn node_consul_0_18_1_keeps_a_healthy_holder() {
     let (script, options) = (
         library_directory("node-consul/node_consul.mjs"),
-        format!("--server consul --lease 10s {WITHOUT_FAULTS}"),
+        format!("--server consul --lease 15s {WITHOUT_FAULTS}"),
     );
     for (release, line) in [
         ("consul-0.18.0", "Failed: abandoned-work."),
