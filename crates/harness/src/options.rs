@@ -324,7 +324,12 @@ impl Options {
 
     pub(crate) fn most_workers(&self) -> usize {
         let workloads = self.workloads();
-        workloads.iter().map(|it| it.0.len()).max().unwrap_or(1)
+        // Threads may run alone, but their lock is calibrated against a rival, as in the search.
+        let least = 1 + usize::from(self.schedule.as_ref().is_some_and(|it| it.has_threads));
+        workloads
+            .iter()
+            .map(|it| it.0.len())
+            .fold(least, usize::max)
     }
 
     /// Whether a few schedules get one more worker than the workloads have.

@@ -83,7 +83,8 @@ impl Report {
         ];
         let schedules = schedules
             .into_iter()
-            .filter_map(|(is_omitted, name)| is_omitted.then(|| name.to_owned()));
+            .filter(|(is_omitted, _)| *is_omitted)
+            .map(|(_, name)| name.to_owned());
         let notes = Property::all()
             .filter(|it| !policy.knows(*it))
             .map(Property::name);

@@ -199,3 +199,15 @@ fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
     assert!(!warnings.contains("failover"), "{warnings}");
     assert!(!expecting("format = 4", &[]).text().contains("omits"));
 }
+
+#[test]
+fn a_stopped_search_names_the_busy_wait_that_took_its_time() {
+    let mut report = report("", &[]);
+    report.findings.was_stopped = true;
+    report.findings.cut_short = vec![(EarlyEnd::BusyWait, example("reset").schedule)];
+    assert!(
+        report
+            .text()
+            .starts_with("Unknown: a worker loops without sleeping in long,short/A:1:reset")
+    );
+}

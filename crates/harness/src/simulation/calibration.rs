@@ -83,10 +83,11 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
             || pool.map(vec![lock_key.clone()], |lane, key| {
                 probes::extends_lease(lane, key.as_deref())
             })?[0]);
-    let has_threads = solos[0].accepts_threads;
+    // The judge cannot follow two threads that hold at once.
+    let has_threads = solos[0].accepts_threads && options.permits() == 1;
     if !has_threads && options.schedule.as_ref().is_some_and(|it| it.has_threads) {
         return Err(Error::new(
-            "worker A has not opted in to /threads; let it serve threads or tasks with its support file",
+            "/threads needs one permit, and a worker that serves threads or tasks with its support file",
         ));
     }
     let traits = Traits {

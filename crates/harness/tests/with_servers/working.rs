@@ -109,6 +109,21 @@ fn the_report_has_the_measurements() {
     assert!(report.text().contains("a handover takes up to 0.199 s"));
 }
 
+#[test]
+#[ignore = "needs Redis, Consul and Python"]
+fn a_release_is_judged_without_a_key_or_an_error() {
+    for (design, line) in [
+        ("releases-other-key", "Failed: failed-release."),
+        ("correct", PASSED),
+    ] {
+        let options = "--server consul --lease 10s --schedule short,short";
+        assert_starts(
+            &supported(options, &format!("server_files/on_consul.py {design}")),
+            line,
+        );
+    }
+}
+
 const WITHOUT_FAULTS: &str = "--accept lease --workload long --faults 0 --yields 0 --threads 1";
 
 #[test]

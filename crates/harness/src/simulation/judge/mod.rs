@@ -131,8 +131,9 @@ impl Judge<'_> {
         let holds = &self.record.holds;
         // Nothing shows which of two holding threads has sent a request, so only their overlap can be judged.
         if holds.iter().any(|it| self.sibling_hold(it).is_some()) {
-            let overlap = holds.iter().find_map(|it| self.belief_overlap(it));
-            return Ok((Vec::from_iter(overlap), observations));
+            let mut found = Vec::from_iter(holds.iter().filter_map(|it| self.belief_overlap(it)));
+            keep_first(&mut found);
+            return Ok((found, observations));
         }
         let mut found = self.safety_violations()?;
         found.extend(self.workers().flat_map(|it| self.unexpected_errors(it)));

@@ -94,12 +94,20 @@ impl Judge<'_> {
 
     /// Whether a contact after a hold is a request, and no periodic one.
     pub(super) fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
-        let (pattern, dropped) = (self.pattern(contact), self.end(hold));
-        let mut others = self.contacts(hold.worker, Moment::default(), dropped);
-        self.may_concern_lock(contact)
-            && (contact.time == dropped.time
-                || contact.time <= dropped.time + self.settings.reaction_time()
-                    && others.all(|it| self.pattern(it) != pattern))
+        let dropped = self.end(hold);
+        let earlier = self.contacts(hold.worker, Moment::default(), dropped).rev();
+        let mut repetitions = earlier.filter(|it| self.pattern(*it) == self.pattern(contact));
+        let is_due_to_drop = match repetitions.next() {
+            None => contact.time <= dropped.time + self.settings.reaction_time(),
+            Some(last) => {
+                let before = repetitions.next().unwrap_or(hold.from).max(hold.from);
+                let keeps_period =
+                    before.time < last.time && last.time - before.time == contact.time - last.time;
+                contact.time == dropped.time
+                    && !(keeps_period && self.traits.heartbeats.contains(self.pattern(contact)))
+            }
+        };
+        is_due_to_drop && self.may_concern_lock(contact)
     }
 
     /// The grant that is left at the end, if it has long had neither a holder nor a fault, with that number of leases.

@@ -145,6 +145,7 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         usual_exchanges: ["1 sets", "1 locks", "1 asks", "1 ping"]
             .map(str::to_owned)
             .into(),
+        heartbeats: ["1 asks".to_owned()].into(),
         writers: [0].into(),
         ..Traits::default()
     };

@@ -15,4 +15,5 @@ def acquire():
     return call(job, "PUT", f"/v1/kv/job?acquire={session}", job.name) or has("result-ignored")
 
 
-serve(job, acquire, lambda: call(job, "PUT", f"/v1/kv/job?release={session}", job.name))
+released = "other" if has("releases-other-key") else "job"
+serve(job, acquire, lambda: call(job, "PUT", f"/v1/kv/{released}?release={session}", job.name))

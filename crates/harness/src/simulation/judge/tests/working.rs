@@ -102,3 +102,13 @@ fn a_session_has_its_own_timeout() {
         );
     }
 }
+
+#[test]
+fn a_heartbeat_in_the_instant_of_a_drop_is_no_release() {
+    for (heartbeat, name) in [(300, "no-release"), (400, "failed-release")] {
+        let start = format!("0 A sets; 0 A holds; 0 B is-refused; {heartbeat} A asks; 600 A drops");
+        let steps =
+            format!("{start}; 600 A asks; 700 B is-refused; 2700 B holds | {start}; 2500 B holds");
+        assert_names("unobserved", &steps, "slow-handover", name);
+    }
+}
