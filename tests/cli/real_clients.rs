@@ -151,6 +151,16 @@ mod with_servers {
         }
     }
 
+    #[test]
+    #[ignore = "needs Redis and Python"]
+    fn a_stopped_test_says_that_it_saves_no_expectations() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut test = test("--timeout 0 --save-expect e.toml", directory.path());
+        let errors = String::from_utf8(test.output().unwrap().stderr).unwrap();
+        assert!(errors.contains("nothing was written to e.toml"), "{errors}");
+        assert!(!directory.path().join("e.toml").exists());
+    }
+
     /// The processes that have a clock in this directory.
     fn processes_in(directory: &Path) -> usize {
         let maps = fs::read_dir("/proc")

@@ -100,3 +100,15 @@ impl TypedValueParser for ServerParser {
         Some(Box::new(names()))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_without_a_known_error_gets_no_error_reply() {
+        let mut names: Vec<_> = names().map(|it| it.get_name().to_owned()).collect();
+        names.retain(|it| !ServerKind::parse(it).unwrap().supports(Kind::ErrorReply));
+        assert_eq!(names, ["zookeeper", "mariadb", "mongodb"]);
+    }
+}

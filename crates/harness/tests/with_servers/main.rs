@@ -8,6 +8,7 @@ mod common;
 /// The name by which CI selects these tests.
 #[path = "."]
 mod with_servers {
+    mod added_worker;
     mod compiled;
     mod contract;
     mod defects;

@@ -100,6 +100,23 @@ fn synchronous_commit_keeps_a_row_but_no_advisory_lock() {
 }
 
 #[test]
+#[ignore = "needs postgres"]
+fn an_unlogged_table_survives_neither_a_failover_nor_a_restart() {
+    for (options, expected) in [
+        ("--replicas 1 --kinds failover", LOST),
+        ("--kinds restart", &["lost-grant"]),
+    ] {
+        let text = assert_defects(
+            &format!("--server postgres {options}"),
+            "on_postgres.py row on unlogged",
+            expected,
+        )
+        .text();
+        assert!(text.contains("the unlogged table lease"), "{text}");
+    }
+}
+
+#[test]
 fn impossible_servers_and_faults_are_refused() {
     for (options, message) in [
         ("--kinds failover", "add --replicas 1"),

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use crate::common::{json, library_directory, parse, python, worker};
 
 /// Only the first command must have the defect. A search stops after `schedules`, because some would take many minutes.
-fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
+pub(super) fn compare(options: &str, commands: [Vec<String>; 2], defect: &str, schedules: usize) {
     for (command, is_buggy) in commands.iter().zip([true, false]) {
         let command: Vec<_> = command.iter().map(String::as_str).collect();
         let options = parse(&format!("--accept lease {options}"), &command);

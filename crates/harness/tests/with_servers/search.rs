@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_harness::Status;
 
-use crate::common::{failures, findings, json, parse, run, seeded, verdict, worker};
+use crate::common::{failures, findings, json, parse, run, seeded, supported, verdict, worker};
 
 #[test]
 #[ignore = "needs Redis and Python"]
@@ -197,4 +197,30 @@ fn a_stopped_search_keeps_all_finished_schedules() {
     assert_eq!(json(&report)["schedules"]["stopped"], true);
     assert_eq!(json(&report)["schedules"]["run"], done);
     assert_eq!(verdict(&report, "stuck-lock"), "violated");
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_key_that_the_snapshot_expires_always_wakes_its_subscriber() {
+    let report = || {
+        supported(
+            "--schedule short,short/A:4:crash",
+            "reported/expiry_event.py",
+        )
+    };
+    let first = report();
+    assert_eq!(first.status(), Status::Passed, "{}", first.text());
+    for _ in 0..16 {
+        assert_eq!(report().json(), first.json());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_command_about_other_clients_is_shown_without_a_number() {
+    let text = supported("--schedule short,short", "reported/takeover_race.py kills").text();
+    assert!(
+        text.contains("A     lock: CLIENT KILL TYPE pubsub → 0"),
+        "{text}"
+    );
 }

@@ -240,3 +240,30 @@ fn a_later_start_shows_a_lease_in_whole_seconds() {
         Status::Passed
     );
 }
+
+#[test]
+#[ignore = "needs mongod"]
+fn a_lock_that_is_named_like_a_heartbeat_gets_its_faults() {
+    for (server, warns) in [
+        ("mongodb", false),
+        (&worker("../released/servers/mongodb.toml"), true),
+    ] {
+        let options =
+            format!("--server {server} --schedule short,short/A:2:delay-reply-until-hold");
+        let text = supported(&options, "server_files/named_lock.py say-hello").text();
+        assert!(text.starts_with("Failed: late-grant."), "{text}");
+        assert_eq!(text.contains("the server file ignores"), warns, "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs consul and dynalite"]
+fn a_rejected_request_gets_the_error_of_the_file() {
+    for (server, error) in [
+        ("consul", r#"→ 500 "No cluster leader""#),
+        ("dynamodb", "→ 400 ProvisionedThroughputExceededException"),
+    ] {
+        let text = test(server, "--schedule short,short/A:2:error-reply", "correct").text();
+        assert!(text.starts_with("Passed") && text.contains(error), "{text}");
+    }
+}

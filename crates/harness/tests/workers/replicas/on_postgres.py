@@ -1,4 +1,4 @@
-"""Arguments: `advisory` or `row`, and the value of `synchronous_commit`."""
+"""Arguments: `advisory` or `row`, the value of `synchronous_commit`, and optionally `unlogged`."""
 
 import contextlib
 import sys
@@ -11,7 +11,7 @@ job = Job()
 ACQUIRE, RELEASE = {
     "advisory": ("SELECT 1 WHERE pg_try_advisory_lock(1)", "SELECT pg_advisory_unlock(1)"),
     "row": (
-        f"""CREATE TABLE IF NOT EXISTS lease (id int PRIMARY KEY, owner text, ends timestamptz);
+        f"""CREATE {"".join(sys.argv[3:])} TABLE IF NOT EXISTS lease (id int PRIMARY KEY, owner text, ends timestamptz);
         INSERT INTO lease VALUES (1, '{job.name}', now() + '{job.lease_ms}ms') ON CONFLICT (id)
         DO UPDATE SET owner = excluded.owner, ends = excluded.ends WHERE lease.ends < now()""",
         f"DELETE FROM lease WHERE owner = '{job.name}'",

@@ -9,6 +9,8 @@ pip install -q --target "$libraries/aiozk-0.32.0" aiozk==0.32.0
 npm install --silent --no-audit --no-fund --prefix "$libraries/redlock" \
     ioredis@5.11.1 redlock@5.0.0-beta.2 @sesamecare-oss/redlock@1.4.0
 cp ./*.mjs "$libraries/redlock"
+npm install --silent --no-audit --no-fund --prefix "$libraries/etcd3" etcd3-1.1.0@npm:etcd3@1.1.0 etcd3-1.1.2@npm:etcd3@1.1.2
+cp ./*.mjs "$libraries/etcd3"
 
 for target in Fabric8Release:io.fabric8:kubernetes-client:{6.4.0,6.5.0} RedissonInterrupt:org.redisson:redisson:{3.16.2,3.16.3}; do
     IFS=: read -r worker group name release <<<"$target"
