@@ -244,12 +244,12 @@ fn a_later_start_shows_a_lease_in_whole_seconds() {
 #[test]
 #[ignore = "needs mongod"]
 fn a_lock_that_is_named_like_a_heartbeat_gets_its_faults() {
-    for (server, warns) in [
-        ("mongodb", false),
-        (&worker("../released/servers/mongodb.toml"), true),
+    for (server, request, warns) in [
+        ("mongodb", 2, false),
+        (&worker("../released/servers/mongodb.toml"), 3, true),
     ] {
         let options =
-            format!("--server {server} --schedule short,short/A:2:delay-reply-until-hold");
+            format!("--server {server} --schedule short,short/A:{request}:delay-reply-until-hold");
         let text = supported(&options, "server_files/named_lock.py say-hello").text();
         assert!(text.starts_with("Failed: late-grant."), "{text}");
         assert_eq!(text.contains("the server file ignores"), warns, "{text}");

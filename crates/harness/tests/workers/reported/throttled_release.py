@@ -1,4 +1,4 @@
-"""As in Hudi, the lease is an S3 object, and its release is not tried again after HTTP 429."""
+"""As in Hudi, the lease is an S3 object, and its release is not tried again after S3 has throttled it."""
 
 import http.client
 import sys
@@ -37,7 +37,7 @@ def use_lock():
                 break
         time.sleep(job.lease_seconds / 4)
     job.run(until=asked + 0.9 * job.lease_seconds)
-    while request("PUT", "0", If_Match=tag)[0] == 429 and "buggy" not in sys.argv:
+    while request("PUT", "0", If_Match=tag)[0] == 503 and "buggy" not in sys.argv:
         time.sleep(job.lease_seconds / 20)
 
 
