@@ -99,6 +99,13 @@ impl Judge<'_> {
             let is_stalled = listens && freed.time + self.settings.reaction_time() < next.from.time;
             return is_stalled.then(|| vec![defect(Defect::StalledWaiter, next.worker, freed)]);
         }
+        let mut counts = self.record.workers[hold.worker].connections.windows(2);
+        if self.traits.ends_with_connection
+            && counts.any(|it| it[1].0 >= dropped && it[1].1 < it[0].1)
+        {
+            // Closing the connection is the release.
+            return None;
+        }
         let mut changes = self.record.changes.iter();
         let has_written = changes.any(|it| {
             it.worker == hold.worker && it.at > dropped && (it.is_of_lock || !self.sees_grants())

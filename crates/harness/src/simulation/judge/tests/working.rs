@@ -112,3 +112,11 @@ fn a_heartbeat_in_the_instant_of_a_drop_is_no_release() {
         assert_names("unobserved", &steps, "slow-handover", name);
     }
 }
+
+#[test]
+fn closing_its_connection_releases_a_session() {
+    let start = "0 A asks; 0 A connects 1; 0 A holds; 0 B subscribe; 600 A drops";
+    let steps = format!("{start}; 600 A connects 0; 2100 B holds | {start}; 2100 B holds");
+    assert_names("unobserved connection-bound", &steps, "slow-handover", "");
+    assert_names("unobserved", &steps, "slow-handover", "no-release");
+}
