@@ -17,6 +17,9 @@ pub(super) fn confine(command: &mut Command, mechanism: Mechanism, filters: Vec<
     let is_traced = mechanism == Mechanism::Tracer;
     let prepare = move || {
         prctl::set_pdeathsig(Signal::SIGKILL)?;
+        // A background job ignores SIGINT. Python would inherit that, and lose a library's `KeyboardInterrupt`.
+        // SAFETY: The default action runs no code of this process.
+        unsafe { libc::signal(libc::SIGINT, libc::SIG_DFL) };
         if is_traced {
             ptrace::traceme()?;
         }
