@@ -32,7 +32,7 @@ fn a_default_search_tells_each_departure_from_its_fix() {
         ("brief_fault", "--workload long", "Notes: unretried-error"),
         (
             "unseen_owner",
-            "--workload short --server dynamodb --faults 0",
+            "--workload short --server dynamodb --yields 0 --kinds restart",
             "Failed: failed-release",
         ),
     ] {

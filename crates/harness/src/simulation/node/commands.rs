@@ -87,6 +87,11 @@ impl Node {
     /// Starts the server again, so far in the past that it is ready about now. Its wall clock is then corrected.
     pub(super) fn restart_from_file(&mut self, file: &ServerFile, keeps_data: bool) -> Result<()> {
         let start = self.start;
+        // Requests take no time, so it may not yet have done what it put off with a timeout of zero.
+        let next_instant = self.time() + 1;
+        while keeps_data && self.end_next_wait(next_instant)? {
+            self.wait()?;
+        }
         if keeps_data && file.saves_data == SavesData::OnExit {
             // The end of the shell would kill the server.
             let processes = Tree::of(self.process_id()?).processes;
