@@ -13,6 +13,10 @@ pub(crate) enum Property {
     WorkerFailure,
     LeakedLock,
     UnreleasedLock,
+    UnexpectedError,
+    UnfinishedWork,
+    SlowHandover,
+    WaitingCost,
 }
 
 impl From<Audited> for Property {
@@ -32,6 +36,10 @@ impl Property {
             Property::WorkerFailure,
             Property::LeakedLock,
             Property::UnreleasedLock,
+            Property::UnexpectedError,
+            Property::UnfinishedWork,
+            Property::SlowHandover,
+            Property::WaitingCost,
         ];
         Audited::ALL.into_iter().map(Property::Audited).chain(own)
     }
@@ -47,15 +55,10 @@ impl Property {
             Property::WorkerFailure => "worker-failure",
             Property::LeakedLock => "leaked-lock",
             Property::UnreleasedLock => "unreleased-lock",
-        }
-    }
-
-    /// The first format of expectations files that knows it.
-    pub(crate) fn first_format(self) -> u8 {
-        match self {
-            _ if self <= Property::WorkDone => 1,
-            _ if self <= Property::WorkerFailure => 2,
-            _ => 3,
+            Property::UnexpectedError => "unexpected-error",
+            Property::UnfinishedWork => "unfinished-work",
+            Property::SlowHandover => "slow-handover",
+            Property::WaitingCost => "waiting-cost",
         }
     }
 

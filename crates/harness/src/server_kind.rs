@@ -5,7 +5,7 @@ use std::ffi::OsStr;
 use clap::builder::{PossibleValue, StringValueParser, TypedValueParser};
 use clap::{Arg, Command, ValueEnum};
 
-use crate::schedule::name_of;
+use crate::schedule::{Kind, name_of};
 use crate::server_file::{SHIPPED, ServerFile};
 
 /// The kind of server that grants the lock.
@@ -49,6 +49,15 @@ impl ServerKind {
         }
     }
 
+    /// Whether it can have this kind of fault. ZooKeeper breaks the connection instead of sending a transient error.
+    pub(crate) fn supports(self, kind: Kind) -> bool {
+        match self {
+            ServerKind::File(file) => file.supports(kind),
+            ServerKind::Zookeeper => kind != Kind::ErrorReply,
+            _ => true,
+        }
+    }
+
     /// The argument that selects it, quoted for a shell.
     pub(crate) fn argument(self) -> String {
         match self.file() {
@@ -89,5 +98,17 @@ impl TypedValueParser for ServerParser {
 
     fn possible_values(&self) -> Option<Box<dyn Iterator<Item = PossibleValue> + '_>> {
         Some(Box::new(names()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_server_without_a_known_error_gets_no_error_reply() {
+        let mut names: Vec<_> = names().map(|it| it.get_name().to_owned()).collect();
+        names.retain(|it| !ServerKind::parse(it).unwrap().supports(Kind::ErrorReply));
+        assert_eq!(names, ["zookeeper", "mariadb", "mongodb"]);
     }
 }

@@ -2,8 +2,16 @@
 
 use super::Report;
 use super::wording::{count, joined};
-use crate::expectations::FORMAT;
+use crate::policy::Policy;
+use crate::property::Property;
 use crate::schedule::{Kind, name_of, worker_name};
+
+fn alternatives(texts: &[String]) -> String {
+    joined(
+        texts.iter().map(|it| format!("`{}`", it.escape_debug())),
+        " or ",
+    )
+}
 
 impl Report {
     /// What the runs without faults have shown about the lock.
@@ -26,6 +34,8 @@ impl Report {
         Some(
             text + if traits.has_fixed_lease {
                 ". A holder never renews."
+            } else if traits.renews && !traits.extends_lease {
+                ". A holder's requests were not seen to extend its lease."
             } else {
                 "."
             },
@@ -42,7 +52,7 @@ impl Report {
         let with_reason = |kind: Kind| {
             let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
                 "the workers do not opt in (`fencepost new --worker` writes one that does)"
-            } else if findings.was_stopped {
+            } else if findings.was_stopped && options.server.supports(kind) {
                 "the search was stopped"
             } else {
                 "no request of these workers to this server allows it"
@@ -50,6 +60,38 @@ impl Report {
             (kind, reason)
         };
         kinds.map(with_reason).collect()
+    }
+
+    /// What the test would have done without the expectations file's older format.
+    fn old_file_warning(&self) -> Option<String> {
+        let (options, policy) = (&self.options, self.options.policy);
+        let mut current = options.clone();
+        current.policy = Policy::CURRENT;
+        let kinds = Kind::faults()
+            .filter(|it| options.faults > 0 && current.tries(*it) && !options.tries(*it));
+        let schedules = [
+            (current.yields() > options.yields(), "other orders"),
+            (
+                options.rounds() > 1 && !policy.varies_rests(),
+                "other rests",
+            ),
+            (
+                self.findings.has_untried_ends,
+                "some early ends of faults (a broken fence can pass)",
+            ),
+            (!policy.adds_worker(), "the schedules with an added worker"),
+        ];
+        let schedules = schedules
+            .into_iter()
+            .filter(|(is_omitted, _)| *is_omitted)
+            .map(|(_, name)| name.to_owned());
+        let notes = Property::all()
+            .filter(|it| !policy.knows(*it))
+            .map(Property::name);
+        (policy != Policy::CURRENT).then(|| format!(
+"Warning: the expectations file has no `{}`, so the search omits {}, and these properties are only \
+                 notes: {}. Set that format, or run with --save-expect instead.",
+Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedules), ", "), joined(notes, ", ")))
     }
 
     pub(super) fn warnings(&self) -> Vec<String> {
@@ -77,19 +119,7 @@ impl Report {
             "Warning: leaks were not tested, because the workers exit at once, which ends their sessions and \
              watchdogs. Let them sleep for FENCEPOST_LINGER_MS first.".to_owned()
         });
-        let old_file = if self.options.expects_format_1() {
-            Some("newer faults and orders were not tried, and newer properties are only notes")
-        } else {
-            findings.has_untried_ends.then_some(
-                "faults did not end after each request to the store, and a broken fence can pass",
-            )
-        };
-        let old_file = old_file.map(|consequence| {
-            format!(
-                "Warning: the expectations file has no `format = {FORMAT}`, so {consequence}. \
-                 Set that format, or run with --save-expect instead."
-            )
-        });
+        let old_file = self.old_file_warning();
         let undecoded = findings.undecoded.iter().map(|(server, schedule)| {
             format!(
                 "Warning: some traffic with {server} was forwarded without being decoded, first in {schedule}. \
@@ -105,12 +135,39 @@ impl Report {
             && options.schedule.is_none()
             && options.most_workers() < needed;
         let releases = lacks_worker.then(|| format!("Warning: without a key, a release of another's lock shows only with --workers {needed}."));
-        [diverged, releases, drops_late, exits, old_file, stopped]
-            .into_iter()
-            .flatten()
-            .chain(undecoded)
-            .chain(gave_up)
-            .collect()
+        let added_worker = findings.added_worker_obstacle.as_ref().map(|reason| {
+format!("Warning: no schedule has a second waiter, because {reason}. `--workers {needed}` shows its output, \
+                 and `--workers {}` turns this warning off.", needed - 1)
+});
+        [
+            diverged,
+            added_worker,
+            releases,
+            drops_late,
+            exits,
+            old_file,
+            stopped,
+        ]
+        .into_iter()
+        .flatten()
+        .chain(self.ignored_acquisition_warning())
+        .chain(
+            self.early_end()
+                .filter(|_| findings.was_stopped)
+                .map(|it| format!("Warning: {it}.")),
+        )
+        .chain(self.ambiguities())
+        .chain(undecoded)
+        .chain(gave_up)
+        .collect()
+    }
+
+    fn ignored_acquisition_warning(&self) -> Option<String> {
+        let mut names = self.options.server.file()?.ignored.names();
+        names.retain(|it| !self.findings.ignored_requests.contains(it));
+        (!names.is_empty() && self.schedules() > 0).then(|| format!(
+"Warning: the server file ignores requests with {}, but the acquisition is one, so they count like any other. \
+                 `ignored-patterns` can match only handshakes and heartbeats.", alternatives(&names)))
     }
 
     pub(super) fn bounds(&self) -> String {
@@ -141,6 +198,9 @@ impl Report {
         };
         let has_yields = options.yields() > 0 && options.faults > 0 && options.tries(Kind::Crash);
         let takeovers = match options.permits() + 2 {
+            needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
+                format!("; a second waiter in a few schedules (--workers {needed} has it in all)")
+            }
             needed if options.most_workers() < needed => {
                 format!("; one waiter (--workers {needed} lets two race)")
             }
@@ -167,18 +227,16 @@ impl Report {
             }
             false => "",
         };
-        let ignored = match options.server.file().map(|it| &it.ignored_requests[..]) {
-            None | Some([]) => String::new(),
-            Some(texts) => format!(
-                " Requests with {} got no faults.",
-                joined(
-                    texts.iter().map(|it| format!("`{}`", it.escape_debug())),
-                    " or "
-                )
-            ),
+        let ignored = match &findings.ignored_requests[..] {
+            [] => String::new(),
+            texts => format!(" Requests with {} got no faults.", alternatives(texts)),
+        };
+        let threads = match findings.traits.has_threads {
+            true => "two threads of A get faults only at their releases",
+            false => "races between a worker's threads are not explored",
         };
         format!(
-            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and races between a worker's threads are not explored.{keepalive}{ignored}"
+            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and {threads}.{keepalive}{ignored}"
         )
     }
 

@@ -61,8 +61,7 @@ fn report(options: &str, examples: &[&str]) -> Report {
 
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
-    (report.options.expectations_format, report.expectations) =
-        crate::expectations::parse(file).unwrap();
+    (report.options.policy, report.expectations) = crate::expectations::parse(file).unwrap();
     report
 }
 
@@ -185,4 +184,30 @@ fn the_manual_lists_every_defect() {
     for defect in Defect::value_variants() {
         assert!(manual.contains(&format!("`{defect}`")), "{defect}");
     }
+}
+
+#[test]
+fn an_older_file_keeps_the_faults_of_an_option_and_warns_of_the_others() {
+    let mut report = expecting("format = 2", &[]);
+    report.options.replicas = 1;
+    assert!(report.options.tries(crate::schedule::Kind::LagFailover));
+    let warnings = report.warnings().concat();
+    assert!(
+        warnings.contains("omits error-reply, cancel, shutdown, "),
+        "{warnings}"
+    );
+    assert!(!warnings.contains("failover"), "{warnings}");
+    assert!(!expecting("format = 4", &[]).text().contains("omits"));
+}
+
+#[test]
+fn a_stopped_search_names_the_busy_wait_that_took_its_time() {
+    let mut report = report("", &[]);
+    report.findings.was_stopped = true;
+    report.findings.cut_short = vec![(EarlyEnd::BusyWait, example("reset").schedule)];
+    assert!(
+        report
+            .text()
+            .starts_with("Unknown: a worker loops without sleeping in long,short/A:1:reset")
+    );
 }

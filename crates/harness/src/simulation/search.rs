@@ -8,6 +8,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::added_worker::AddedWorker;
 use super::calibration::calibrate;
 use super::order::{Priority, Queue, prioritised};
 use super::pool::{Pool, with_pool};
@@ -16,10 +17,10 @@ use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
-use crate::findings::{Class, EarlyEnd, Example, Findings, SingleRun, Violation};
+use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
 use crate::report::rules::Rules;
-use crate::schedule::{Fault, Kind, Schedule, Trigger, worker_name};
+use crate::schedule::{Fault, Kind, Schedule, Trigger, Work, worker_name};
 
 /// Findings are confirmed after each batch, so that a search that is stopped has few that are not.
 const BATCH: usize = 16;
@@ -33,7 +34,13 @@ pub(crate) fn search(
     let mut findings = Findings::default();
     let result = with_pool(options, stop, progress, |pool| {
         (findings.traits, findings.server) = calibrate(pool, options)?;
+        if options.server.file().is_some() {
+            findings.ignored_requests = pool
+                .map(vec![()], |lane, ()| Ok(lane.ignored.names()))?
+                .concat();
+        }
         let mut search = Search {
+            added_worker: None,
             options,
             expectations,
             pool,
@@ -71,6 +78,7 @@ struct Search<'a, 'b> {
     expectations: &'a Expectations,
     pool: &'a mut Pool<'b>,
     findings: &'a mut Findings,
+    added_worker: Option<AddedWorker>,
 }
 
 impl Search<'_, '_> {
@@ -105,6 +113,7 @@ impl Search<'_, '_> {
             &outcome.trial.schedule,
         );
         findings.schedules[schedule.fault_count().min(2)] += 1;
+        findings.observations.merge(&outcome.observations);
         findings.digest = digest((findings.digest, schedule, record.digest()));
         findings
             .diverged
@@ -165,7 +174,7 @@ impl Search<'_, '_> {
 
     fn explore(&mut self) -> Result<()> {
         let workloads = self.options.workloads();
-        let varies_rest = self.options.rounds() > 1 && self.options.expects_current_format();
+        let varies_rest = self.options.rounds() > 1 && self.options.policy.varies_rests();
         let rests = workloads
             .iter()
             .filter(|_| varies_rest)
@@ -179,11 +188,42 @@ impl Search<'_, '_> {
             .cloned()
             .map(Schedule::without_faults)
             .chain(rests)
-            .chain(starts);
-        let mut pairs = self.try_with_variations(roots.map(Trial::of).collect(), usize::MAX)?;
+            .chain(starts)
+            .chain(self.thread_schedules());
+        let mut roots: Vec<_> = roots.map(Trial::of).collect();
+        if let Some(added) = AddedWorker::of(self.options) {
+            let traits = self.findings.traits.clone();
+            let obstacles = self.pool.map(vec![added.clone()], move |lane, it| {
+                it.obstacle(lane, &traits)
+            })?;
+            self.findings.added_worker_obstacle = obstacles.into_iter().flatten().next();
+            if self.findings.added_worker_obstacle.is_none() {
+                roots.extend(added.roots());
+                self.added_worker = Some(added);
+            }
+        }
+        let mut pairs = self.try_with_variations(roots, usize::MAX)?;
         pairs.sort_by_cached_key(|it| digest(&it.schedule));
         self.try_with_variations(pairs, self.options.budget())
             .map(drop)
+    }
+
+    /// The first thread must finish, and within its lease, for the second to have a turn.
+    fn thread_schedules(&self) -> BTreeSet<Schedule> {
+        let traits = &self.findings.traits;
+        let longest = if traits.extends_lease {
+            Work::Long
+        } else {
+            Work::Short
+        };
+        let workloads = self
+            .options
+            .workloads()
+            .into_iter()
+            .filter(|_| traits.has_threads);
+        workloads
+            .flat_map(|it| Schedule::with_threads(&it, it.0[0].min(longest)))
+            .collect()
     }
 
     /// Runs up to `budget` of these trials and of those that they lead to. Returns those that add a second fault.
@@ -206,9 +246,19 @@ impl Search<'_, '_> {
                 .flat_map(|it| ending_early(it, self.options));
             early.rev().for_each(|it| queue.push_front(it));
             for outcome in &outcomes {
+                if let (Some(added), Priority::AddedWorker) =
+                    (&self.added_worker, outcome.trial.priority)
+                {
+                    let faults = added.further_faults(outcome, self.options).into_iter();
+                    queue.extend(extensions(
+                        outcome,
+                        faults.map(|(point, kind)| (point, kind, Priority::AddedWorker)),
+                    ));
+                    continue;
+                }
                 let mut ends = outcome.record.triggers.iter();
                 self.findings.has_untried_ends |=
-                    ends.any(|it| it.first_format() > self.options.expectations_format);
+                    ends.any(|it| !self.options.policy.tries_end(*it));
                 let (schedule, setup) =
                     (&outcome.trial.schedule, self.findings.traits.setup_requests);
                 if self.can_yield(schedule) {
@@ -260,21 +310,17 @@ impl Search<'_, '_> {
         let faults = points.flat_map(|point| Kind::faults().map(move |kind| (point, kind)));
         faults
             .filter(|it| self.options.tries(it.1) && it.0.admits(it.1))
+            .filter(|it| !schedule.has_threads || it.1.applies_to_threads())
             .collect()
     }
 
     /// Whether the violation would add a kind of fault to the report, or shorten an example.
     fn is_news(&self, schedule: &Schedule, violation: &Violation) -> bool {
         let class = violation.class();
-        // An older file lists no pair of faults of which one is enough, whatever the defects.
-        let is_alike = |it: &Class| match self.options.expects_current_format() {
-            true => *it == class,
-            false => (it.property, it.cause) == (class.property, class.cause),
-        };
         let known = &self.findings.examples;
         let mut alike = known
             .iter()
-            .filter(|it| is_alike(it.0))
+            .filter(|it| self.options.policy.is_same(it.0, &class))
             .flat_map(|it| it.1.values());
         let is_explained = |example: &Example| match example.schedule.faults[..] {
             [only] => schedule.fault_count() > 1 && schedule.has(|it| it == only.kind),
@@ -371,7 +417,7 @@ fn extensions(
 
 /// The same schedule, with its last fault ending at each event that happened during it.
 fn ending_early(outcome: &Outcome, options: &Options) -> impl DoubleEndedIterator<Item = Trial> {
-    let is_tried = |it: &&Trigger| it.first_format() <= options.expectations_format;
+    let is_tried = |it: &&Trigger| options.policy.tries_end(**it);
     outcome
         .record
         .triggers

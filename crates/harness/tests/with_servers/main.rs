@@ -8,6 +8,7 @@ mod common;
 /// The name by which CI selects these tests.
 #[path = "."]
 mod with_servers {
+    mod added_worker;
     mod compiled;
     mod contract;
     mod defects;
@@ -23,4 +24,6 @@ mod with_servers {
     mod server_files;
     mod services;
     mod stores;
+    mod support_files;
+    mod working;
 }

@@ -220,10 +220,8 @@ fn ignored_requests_are_reported_and_must_not_hide_the_acquisition() {
     let report = with_file(&file("'PING'"), "short,short").unwrap();
     assert!(report.text().contains("`PING`"), "{}", report.text());
     let any = String::from_iter(('!'..='~').map(|it| format!("{:?},", it.to_string())));
-    let error = with_file(&file(&any), "short,short")
-        .unwrap_err()
-        .to_string();
-    assert!(error.contains("must match only handshakes"), "{error}");
+    let text = with_file(&file(&any), "short,short").unwrap().text();
+    assert!(text.contains("Warning: the server file ignores"), "{text}");
 }
 
 #[test]
@@ -241,4 +239,31 @@ fn a_later_start_shows_a_lease_in_whole_seconds() {
         test("memcached", options, "correct").status(),
         Status::Passed
     );
+}
+
+#[test]
+#[ignore = "needs mongod"]
+fn a_lock_that_is_named_like_a_heartbeat_gets_its_faults() {
+    for (server, request, warns) in [
+        ("mongodb", 2, false),
+        (&worker("../released/servers/mongodb.toml"), 3, true),
+    ] {
+        let options =
+            format!("--server {server} --schedule short,short/A:{request}:delay-reply-until-hold");
+        let text = supported(&options, "server_files/named_lock.py say-hello").text();
+        assert!(text.starts_with("Failed: late-grant."), "{text}");
+        assert_eq!(text.contains("the server file ignores"), warns, "{text}");
+    }
+}
+
+#[test]
+#[ignore = "needs consul and dynalite"]
+fn a_rejected_request_gets_the_error_of_the_file() {
+    for (server, error) in [
+        ("consul", r#"→ 500 "No cluster leader""#),
+        ("dynamodb", "→ 400 ProvisionedThroughputExceededException"),
+    ] {
+        let text = test(server, "--schedule short,short/A:2:error-reply", "correct").text();
+        assert!(text.starts_with("Passed") && text.contains(error), "{text}");
+    }
 }

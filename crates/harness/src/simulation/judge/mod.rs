@@ -1,20 +1,27 @@
 //! Finds the violations of one run, each with the evidence for its defects or its excuse.
 
+mod errors;
 mod excuses;
+mod handover;
 mod holder;
 mod progress;
 mod release;
 mod safety;
+mod settings;
 #[cfg(test)]
 mod tests;
+mod waiting;
+mod work;
 
+pub(super) use self::release::is_lock_request;
+use self::settings::Settings;
 use super::record::{Applied, Change, Hold, Moment, Record};
+use super::run::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::{Action, Step, Traits, Violation};
-use crate::options::Options;
+use crate::findings::{Action, Observations, Step, Traits, Violation};
 use crate::property::{Cause, Property};
-use crate::schedule::{Kind, Millis, Schedule};
+use crate::schedule::{Kind, Millis, Schedule, worker_name};
 
 fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
     Evidence {
@@ -28,6 +35,14 @@ fn evidence(reason: Reason, worker: usize, at: Moment) -> Evidence {
 fn defect(defect: Defect, worker: usize, at: Moment) -> Evidence {
     evidence(Reason::Defect(defect), worker, at)
 }
+
+fn thread_name(worker: usize, is_second: bool) -> String {
+    let suffix = if is_second { "'s second thread" } else { "" };
+    format!("{}{suffix}", worker_name(worker))
+}
+
+/// Runs a schedule in which a holder falls silent, to compare a run with it.
+type Control<'a> = dyn FnMut(&Schedule, Silence) -> Result<Record> + 'a;
 
 /// Who could have prevented a violation, and what shows it.
 type Blame = (Cause, Vec<Evidence>);
@@ -101,21 +116,63 @@ pub(super) fn blame_clock(
 }
 
 pub(super) struct Judge<'a> {
-    pub(super) options: &'a Options,
+    pub(super) settings: Settings,
     pub(super) traits: &'a Traits,
     pub(super) schedule: &'a Schedule,
     pub(super) record: &'a Record,
 }
 
 impl Judge<'_> {
-    pub(super) fn violations(&self) -> Result<Vec<Violation>> {
+    pub(super) fn examine(
+        &self,
+        control: &mut Control<'_>,
+    ) -> Result<(Vec<Violation>, Observations)> {
+        let mut observations = Observations::default();
+        let holds = &self.record.holds;
+        // Nothing shows which of two holding threads has sent a request, so only their overlap can be judged.
+        if holds.iter().any(|it| self.sibling_hold(it).is_some()) {
+            let mut found = Vec::from_iter(holds.iter().filter_map(|it| self.belief_overlap(it)));
+            keep_first(&mut found);
+            return Ok((found, observations));
+        }
         let mut found = self.safety_violations()?;
+        found.extend(self.workers().flat_map(|it| self.unexpected_errors(it)));
+        found.extend(self.workers().filter_map(|it| self.spinning(it)));
         if self.record.early_end.is_none() {
             found.extend(self.progress_violations());
         }
+        // These compare times, which even another order may change for a correct lock.
+        if self.record.early_end.is_none() && self.record.applied.is_empty() {
+            found.extend(self.slow_handovers(control, &mut observations)?);
+            found.extend(self.leaked_connections(control)?);
+            observations.wait = self.wait();
+        }
+        observations.takeover = self.takeover();
+        let errors = self.workers().find_map(|it| self.ambiguous_error(it));
+        observations
+            .ambiguities
+            .extend(errors.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
         found.retain(|it| self.traits.obstacle(it.property).is_none());
         keep_first(&mut found);
-        Ok(found)
+        Ok((found, observations))
+    }
+
+    fn is_fault_free(&self) -> bool {
+        self.record
+            .applied
+            .iter()
+            .all(|it| it.fault.kind == Kind::Yield)
+    }
+
+    /// The hold of its worker's other thread, during which it began.
+    fn sibling_hold(&self, hold: &Hold) -> Option<&Hold> {
+        self.record
+            .holds_of(hold.worker)
+            .find(|it| it.is_second != hold.is_second && it.includes(hold.from))
+    }
+
+    fn length(&self, hold: &Hold) -> Millis {
+        self.end(hold).time - hold.from.time
     }
 
     /// The blame for a violation by these holds, which have no excuse.
@@ -126,7 +183,10 @@ impl Judge<'_> {
                 .iter()
                 .filter(|it| it.from <= at && it.fault.kind != Kind::Yield)
         };
-        if let Some(fault) = faults().find(|it| it.fault.kind.breaks_server()) {
+        let loses_data = |kind: Kind| {
+            kind.breaks_server() || kind == Kind::Restart && self.record.has_lost_unlogged_state
+        };
+        if let Some(fault) = faults().find(|it| loses_data(it.fault.kind)) {
             if defects.is_empty() {
                 let worker = holds.first().map_or(fault.fault.worker, |it| it.worker);
                 defects.push(defect(Defect::LostGrant, worker, at));
@@ -151,8 +211,7 @@ impl Judge<'_> {
         let may_have_lost_lock = |hold: &&Hold| {
             let mut faults = self.faults_in_round(hold, at);
             self.expiry(hold, at).is_some()
-                || self.options.expects_current_format()
-                    && self.disconnection(hold, at).is_none()
+                || self.disconnection(hold, at).is_none()
                     && !self.lacks_grant(hold)
                     && faults.any(|it| holder::breaks_connection(it) && hold.includes(it.from))
         };
@@ -174,7 +233,7 @@ impl Judge<'_> {
     }
 
     fn work_of(&self, worker: usize) -> Millis {
-        self.schedule.workload.0[worker].duration(self.options.lease)
+        self.schedule.workload.0[worker].duration(self.settings.lease)
     }
 
     /// The first step at or after a time, or else the end of the run.

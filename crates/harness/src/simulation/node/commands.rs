@@ -11,7 +11,7 @@ use nix::unistd::Uid;
 use super::{Node, START_RESOLUTION, with_free_ports};
 use crate::error::Result;
 use crate::schedule::Millis;
-use crate::server::{connect, free_ports, private_directory, tail};
+use crate::server::{PrivateDirectory, connect, free_ports, tail};
 use crate::server_file::{SavesData, ServerFile};
 use crate::simulation::clock::{self, Clock, Mechanism, Process};
 use crate::simulation::quiescence::{self, Tree};
@@ -87,6 +87,11 @@ impl Node {
     /// Starts the server again, so far in the past that it is ready about now. Its wall clock is then corrected.
     pub(super) fn restart_from_file(&mut self, file: &ServerFile, keeps_data: bool) -> Result<()> {
         let start = self.start;
+        // Requests take no time, so it may not yet have done what it put off with a timeout of zero.
+        let next_instant = self.time() + 1;
+        while keeps_data && self.end_next_wait(next_instant)? {
+            self.wait()?;
+        }
         if keeps_data && file.saves_data == SavesData::OnExit {
             // The end of the shell would kill the server.
             let processes = Tree::of(self.process_id()?).processes;
@@ -212,7 +217,7 @@ impl Node {
     /// Runs a command like a worker: as the user, with a clock of its own, and confined to the server's ports.
     fn run_client(&mut self, file: &ServerFile, key: &str, script: Option<&str>) -> Result<()> {
         let Some(script) = script else { return Ok(()) };
-        let directory = private_directory()?;
+        let directory = PrivateDirectory::create()?;
         let [page, library, log] =
             ["client.clock", "clock.so", "log"].map(|it| directory.path().join(it));
         fs::write(&page, [0; clock::SIZE])?;
