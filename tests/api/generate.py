@@ -63,9 +63,24 @@ def returns(signature):
     return f" -> {type_of(signature['output'])}" if signature["output"] else ""
 
 
+def alias_of(path):
+    """The public alias for an instance of a generic type that has no public path itself."""
+
+    def arguments(it):
+        return [type_of(arg["type"]) for arg in tagged(it["args"])[1]["args"]] if it["args"] else []
+
+    for key, paths in PATHS.items():
+        target = item(key)["inner"].get("type_alias", {}).get("type", {}).get("resolved_path")
+        if target and target["args"] and target["id"] == path["id"] and arguments(target) == arguments(path):
+            return paths[0]
+    return None
+
+
 def path_of(path):
     name = name_of(path["id"])
-    if not path["args"] or name == "_":
+    if name == "_":
+        return alias_of(path) or name
+    if not path["args"]:
         return name
     kind, args = tagged(path["args"])
     if kind == "parenthesized":
@@ -237,7 +252,10 @@ def implementations(path, it):
 def checks_of(path, definition, owners=()):
     match tagged(definition["inner"]):
         case "function", it:
-            yield function(path, it, owners)
+            # A generic argument without a public path cannot be inferred. Earlier releases pass a concrete one.
+            is_generic = any("type" in one["kind"] for one in it["generics"]["params"])
+            if not (is_generic and is_inferred(types(ty for _, ty in it["sig"]["inputs"]))):
+                yield function(path, it, owners)
         case "struct" | "enum", it:
             yield from data_type(path, definition, it)
         case "trait", it:

@@ -4,17 +4,13 @@ use super::*;
 
 const _: () = { fn f(a: &property::Monitors) { let _: Vec<_> = <property::Monitors>::acceptance(a); } };
 const _: () = { fn f(a: &property::Monitors) { let _: Vec<_> = <property::Monitors>::relaxed_acceptance(a); } };
-const _: () = { fn f(a: &property::Monitors) { let _: Vec<_> = <property::Monitors>::loops(a); } };
-const _: () = { fn f(a: &property::Monitors) { let _: Vec<_> = <property::Monitors>::relaxed_loops(a); } };
 
 use fencepost::{run_command_line as _};
 const _: () = { fn f() -> std::process::ExitCode { run_command_line() } };
 
 const _: () = { fn f(a: search::found::PropertySet) { let _: _ = <search::found::PropertySet>::checks(a); } };
 
-const _: () = { fn f<Key>(a: &[u64], b: &[search::lasso::Edge], d: impl Fn(Vec<usize>) -> Option<usize>) -> Option<search::lasso::Lasso> { search::lasso::find(a, b, any::<&_>(), d) } };
-
-const _: () = { fn f(x: &search::rules::Loop) { is::<_>(x); } };
+const _: () = { fn f(x: &search::rules::Loop) { is::<search::rules::Loop>(x); } };
 
 const _: () = { #[derive(Debug)] struct Own; impl search::rules::Rules for Own {
     fn slots(self: &Self) -> &[search::rules::Slot] { unreachable!() }
@@ -28,7 +24,7 @@ const _: () = { #[derive(Debug)] struct Own; impl search::rules::Rules for Own {
     fn tick_kind(self: &Self) -> search::rules::Kind { unreachable!() }
     fn violated(self: &Self) -> Option<(u16, Vec<Property>)> { unreachable!() }
     fn asked(self: &Self) -> search::found::PropertySet { unreachable!() }
-    fn loops(self: &Self) -> &[_] { unreachable!() }
+    fn loops(self: &Self) -> &[search::rules::Loop] { unreachable!() }
     fn facts(self: &Self, state: &search::rules::Slots) -> u64 { unreachable!() }
     fn like_clients(self: &Self) -> &[Vec<u8>] { unreachable!() }
     fn like_servers(self: &Self) -> &[u8] { unreachable!() }
@@ -47,7 +43,7 @@ const _: () = { #[derive(Debug)] struct Own; impl search::rules::Rules for Own {
     fn tick_kind(self: &Self) -> search::rules::Kind { unreachable!() }
     fn violated(self: &Self) -> Option<(u16, Vec<Property>)> { unreachable!() }
     fn asked(self: &Self) -> search::found::PropertySet { unreachable!() }
-    fn loops(self: &Self) -> &[_] { unreachable!() }
+    fn loops(self: &Self) -> &[search::rules::Loop] { unreachable!() }
     fn facts(self: &Self, state: &search::rules::Slots) -> u64 { unreachable!() }
     fn like_clients(self: &Self) -> &[Vec<u8>] { unreachable!() }
     fn like_servers(self: &Self) -> &[u8] { unreachable!() }
@@ -59,6 +55,7 @@ const _: () = { #[derive(Debug)] struct Own; impl search::rules::Rules for Own {
     fn is_due(self: &Self, index: usize, state: &search::rules::Slots) -> bool { unreachable!() }
     fn recurring_dues(self: &Self) -> Vec<usize> { unreachable!() }
     fn is_cut(self: &Self, _: &search::rules::Slots) -> bool { unreachable!() }
+    fn relaxed_loops(self: &Self) -> &[search::rules::Loop] { unreachable!() }
     fn fact_reads(self: &Self) -> search::rules::SlotSet { unreachable!() }
     fn lists(self: &Self) -> &[std::ops::Range<u16>] { unreachable!() }
     fn key_stride(self: &Self, _: u8) -> u16 { unreachable!() }
@@ -70,32 +67,6 @@ const _: () = { #[derive(Debug)] struct Own; impl search::rules::Rules for Own {
     fn execute(self: &Self, _: &[u8]) { unreachable!() }
 } };
 
-const _: () = { #[derive(Debug)] struct Own; impl search::space::Space for Own {
-    type State = u8;
-    fn initial(self: &Self) -> Self::State { unreachable!() }
-    fn transitions(self: &Self, state: &Self::State) -> Vec<search::space::Transition<Self::State>> { unreachable!() }
-    fn violated(self: &Self, state: &Self::State) -> search::found::PropertySet { unreachable!() }
-    fn facts(self: &Self, state: &Self::State) -> u64 { unreachable!() }
-    fn loops(self: &Self) -> Vec<_> { unreachable!() }
-    fn lagged(self: &Self) -> Option<language::program::ClassId> { unreachable!() }
-} };
-const _: () = { #[derive(Debug)] struct Own; impl search::space::Space for Own {
-    type State = u8;
-    fn initial(self: &Self) -> Self::State { unreachable!() }
-    fn transitions(self: &Self, state: &Self::State) -> Vec<search::space::Transition<Self::State>> { unreachable!() }
-    fn violated(self: &Self, state: &Self::State) -> search::found::PropertySet { unreachable!() }
-    fn facts(self: &Self, state: &Self::State) -> u64 { unreachable!() }
-    fn loops(self: &Self) -> Vec<_> { unreachable!() }
-    fn lagged(self: &Self) -> Option<language::program::ClassId> { unreachable!() }
-    fn stops_time(self: &Self, _: &Self::State, _: &[search::space::Transition<Self::State>]) -> Option<String> { unreachable!() }
-} };
-
-const _: () = { fn f(a: &trace::Trace) -> Option<usize> { <trace::Trace>::violation(a, any::<impl Into<_>>()) } };
-const _: () = { fn f(a: &trace::Trace) -> &'static str { <trace::Trace>::property_name(a, any::<impl Into<_>>()) } };
-
-const _: () = { fn f(a: &trace::Trace) -> String { trace::mermaid::draw(a, any::<impl Into<_>>()) } };
-
 const _: () = { fn f(a: &world::Checked) { let _: Vec<_> = <world::Checked>::acceptance(a); } };
-const _: () = { fn f(a: &world::Checked) { let _: Vec<_> = <world::Checked>::loops(a); } };
 
 const _: () = { fn f() { implements!(world::ClocksState: Send + Sync + Unpin + UnwindSafe + RefUnwindSafe + Debug + PartialEq + Eq + std::hash::Hash + Clone); } };
