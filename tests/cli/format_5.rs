@@ -40,7 +40,7 @@ fn a_finding_that_may_be_intended_only_warns_in_format_4() {
         ),
         ("two-threads-hold", 1, "add `under` where a thread joins it"),
         ("delegated-write", 3, "at `under` (model.toml:"),
-        ("first-one-out-unlocks", 3, "at `wait 2` (model.toml:"),
+        ("first-one-out-unlocks", 3, "can be at work"),
         ("section-skips-its-wait", 3, "at `hold` (model.toml:"),
         ("nested-without-end", 3, "keeps nesting holds in a loop"),
     ] {
@@ -295,12 +295,6 @@ fn an_overlap_fails_if_no_property_can_show_its_harm() {
 fn a_watchdog_that_may_hide_a_defect_gets_a_warning() {
     let correct = model("soundness/watchdog-stops-the-work");
     assert!(!assert_check(&correct, &[], 0, "passed").contains("warning: "));
-    assert_check(
-        &correct.replace("stop main", ""),
-        &[],
-        0,
-        "nothing ends its work",
-    );
     assert_check(
         &correct.replace("loop", "loop indefinitely"),
         &[],

@@ -80,7 +80,7 @@ fn a_hidden_section_and_a_late_callback_only_warn_in_format_4() {
     for (name, hint) in [
         (
             "job-drop-ends-sibling",
-            "at `wait 3` (model.toml:24), a thread is still",
+            "can be at work while another holds",
         ),
         (
             "callback-drops-and-releases",
@@ -100,7 +100,7 @@ fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
         0,
         "foreign-release is unknown, which does not fail a file of format 5",
     );
-    assert_hint(&told, 0, "put it in a thread that the holder starts");
+    assert_hint(&told, 0, "`main` can be at work when its client releases");
     assert_hint(
         &model("callback-shares-a-variable"),
         3,
@@ -112,8 +112,12 @@ fn a_watchdog_without_under_keeps_its_exit_code_but_gets_no_proof() {
 fn a_thread_that_may_be_a_timeout_keeps_its_exit_code_but_gets_no_proof() {
     let text = model("job-or-timeout");
     assert_hint(&text, 0, "belief-overlap is unknown");
-    assert_hint(&text, 0, "wait for that thread or `stop` it");
-    assert_hint(&model("job-calls-the-lock"), 3, "a thread is still");
+    assert_hint(&text, 0, "`other` can be at work while another holds");
+    assert_hint(
+        &model("job-calls-the-lock"),
+        3,
+        "`long` can be at work while another holds",
+    );
 }
 
 #[test]

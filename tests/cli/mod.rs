@@ -18,6 +18,7 @@ mod empty_checks;
 mod encodings;
 mod explore;
 mod format_5;
+mod format_6;
 mod hints;
 mod informational;
 mod limits;

@@ -266,7 +266,7 @@ fn client(rng: &mut Rng, features: &[Feature]) -> String {
     let idles = if rng.once_in(4) { "" } else { "wait any\n" };
     let mut text = nested("thread main", &nested("loop", &format!("{idles}{body}")));
     if has_helper {
-        text += "thread helper, stopped\n  save: lock.save\n";
+        text += "thread helper, stopped, background\n  save: lock.save\n";
     }
     features
         .iter()

@@ -76,7 +76,7 @@ pub fn text(seed: u64) -> String {
     code += rng.one(&[
         "",
         "",
-        "thread helper\n  wait 3\n  drop\n",
+        "thread helper, background\n  wait 3\n  drop\n",
         "thread helper\n  wait 3\n  hold\n",
         "on restart\n  send lock.release\n",
     ]);

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use fencepost_language::document::{Location, SpecError, harmless};
+use fencepost_semantics::interpreter::cutoff::Cutoff;
 use gen_lsp_types::{Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity};
 
 use super::{annotations, expectations};
@@ -18,7 +19,18 @@ pub(crate) fn all(workspace: &Workspace, analysis: &Analysis) -> Vec<Diagnostic>
     let annotations = annotations.filter_map(|it| it.diagnostic(analysis));
     let expectations = expectations::missing(analysis).into_iter();
     let expectations = expectations.map(|it| it.diagnostic(analysis));
-    let warnings = warnings(analysis).into_iter().chain(annotations);
+    let threads = annotations::undeclared_threads(analysis).into_iter();
+    let threads = threads.map(|it| {
+        analysis.diagnostic(
+            &it.span,
+            DiagnosticSeverity::Warning,
+            Cutoff::UndeclaredThread.reason(),
+        )
+    });
+    let warnings = warnings(analysis)
+        .into_iter()
+        .chain(annotations)
+        .chain(threads);
     errors.chain(warnings).chain(expectations).collect()
 }
 

@@ -161,3 +161,14 @@ fn missing_verdicts_are_added_in_the_style_of_the_table() {
         );
     }
 }
+
+#[test]
+fn a_thread_can_be_declared_background_in_every_format() {
+    let pool = include_str!("../../../../tests/cli/models/pool-thread.toml");
+    for text in [pool, &pool.replace("format  = 6", "format  = 5")] {
+        assert_eq!(
+            fixed(text, "Write `thread pool, background`"),
+            text.replace("thread pool", "thread pool, background")
+        );
+    }
+}

@@ -3,6 +3,7 @@
 mod front_end;
 mod refactoring;
 mod threads;
+mod work;
 
 use std::sync::Arc;
 

@@ -165,19 +165,25 @@ fn cutoffs_fail_an_assertion() {
 
 #[test]
 #[ignore = "needs spin and cc"]
-fn sections_and_callbacks_are_tracked_alike() {
+fn work_and_callbacks_are_tracked_alike() {
     for (name, cutoffs) in [
-        ("job-with-timer", vec![Cutoff::EndedHold]),
-        ("job-last-one-drops", vec![]),
-        ("callback-release-delayed", vec![Cutoff::LateCallback]),
-        ("callback-on-a-timer", vec![Cutoff::LateCallback]),
+        ("job-counted-with-timer", vec![]),
+        ("work-job-outlasts-timer", vec![]),
+        ("work-leader-without-drop", vec![]),
+        ("work-leader-without-drop-fixed", vec![]),
+        (
+            "callback-release-delayed",
+            vec![Cutoff::LateCallback, Cutoff::ReleaseDuringWork],
+        ),
         ("callback-with-key", vec![]),
         (
-            "callback-tells-the-holder",
-            vec![Cutoff::ReleaseWithoutGrant, Cutoff::PossibleSection],
+            "job-tests-the-lock",
+            vec![Cutoff::ReleaseDuringWork, Cutoff::OverlappingWork],
         ),
-        ("job-tests-the-lock", vec![Cutoff::PossibleSection]),
-        ("job-without-hold", vec![Cutoff::EndedHold]),
+        (
+            "job-without-hold",
+            vec![Cutoff::ReleaseDuringWork, Cutoff::OverlappingWork],
+        ),
     ] {
         let model = soundness_case(name);
         violations(name, &model, &Reference);

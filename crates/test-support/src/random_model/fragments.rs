@@ -365,7 +365,7 @@ pub(super) const CLIENT: &[Fragment] = &[
     },
     Fragment {
         variable: "awake: yes/no",
-        items: "thread heart, stopped\n  loop\n    awake = not awake\n    send lock.second to all\n    wait 1..2",
+        items: "thread heart, stopped, background\n  loop\n    awake = not awake\n    send lock.second to all\n    wait 1..2",
         statements: &["if heart is stopped\n  start heart", "stop heart"],
         conditions: &["awake", "heart is running"],
         ..EMPTY
@@ -412,7 +412,7 @@ pub(super) const CLIENT: &[Fragment] = &[
     },
     Fragment {
         variable: "busy: yes/no",
-        items: "thread helper\n  loop\n    @busy = not busy\n    BODY\n    wait any",
+        items: "thread helper, background\n  loop\n    @busy = not busy\n    BODY\n    wait any",
         statements: &["busy = no", "if busy\n  stop helper"],
         conditions: &["busy", "helper is stopped"],
         ..EMPTY
@@ -508,7 +508,7 @@ pub(super) const CLIENT: &[Fragment] = &[
     },
     Fragment {
         variable: "rung: yes/no",
-        items: "thread alarm, stopped\n  wait 1..3\n  rung = yes\nthread early\n  wait 1..2\n  rung = no",
+        items: "thread alarm, stopped, background\n  wait 1..3\n  rung = yes\nthread early, background\n  wait 1..2\n  rung = no",
         statements: &["if alarm is stopped\n  start alarm", "stop alarm"],
         conditions: &["rung"],
         ..EMPTY

@@ -11,7 +11,7 @@ use super::search_with;
 use crate::tests::explore::compare;
 use crate::tests::{assert_most_were_compared, confirm_all, effort, model};
 
-fn is_violated(text: &str, property: Property) -> Result<bool, String> {
+pub(super) fn is_violated(text: &str, property: Property) -> Result<bool, String> {
     let program = model(text)?.program;
 
     let findings = search_with(

@@ -32,11 +32,11 @@ const ACQUISITIONS: [Part; 8] = [
     ),
     (
         "token = none\nif asker is stopped\n  start asker\nwait until token is not none",
-        "thread asker, stopped\n  WANT\n  retry got = TOKEN.acquire ALL\n  token = got\n",
+        "thread asker, stopped, background\n  WANT\n  retry got = TOKEN.acquire ALL\n  token = got\n",
     ),
     (
         "token = none\nif asker is stopped\n  start asker\nwait 2\ndraw: if not lock.renew ALL\n        continue\nfetch: token = TOKEN.draw ALL",
-        "thread asker, stopped\n  WANT\n  send lock.request EACH\n",
+        "thread asker, stopped, background\n  WANT\n  send lock.request EACH\n",
     ),
 ];
 
@@ -72,19 +72,19 @@ const WORK: [Part; 28] = [
     ),
     (
         "load: store.read\nstart flush\nwait until flush is stopped MARK",
-        "thread flush, stopped\n  save: store.write(token)\n",
+        "thread flush, stopped, background\n  save: store.write(token)\n",
     ),
     (
         "if flush is stopped\n  start flush\nwait 1",
-        "thread flush, stopped\n  load: store.read\n  UNDER\n  save: store.write(token)\n",
+        "thread flush, stopped, background\n  load: store.read\n  UNDER\n  save: store.write(token)\n",
     ),
     (
         "start task\nloop\n  lead: if not lock.renew ALL\n          break\nstop task",
-        "thread task, stopped\n  loop MARK\n    save: retry store.write(token) WITHIN\n",
+        "thread task, stopped, background\n  loop MARK\n    save: retry store.write(token) WITHIN\n",
     ),
     (
         "start heart\nload: store.read\nsave: store.write(token)\nstop heart",
-        "thread heart, stopped\n  loop MARK\n    beat: lock.renew ALL\n",
+        "thread heart, stopped, background\n  loop MARK\n    beat: lock.renew ALL\n",
     ),
     (
         "loop MARK\n  lead: if not lock.renew ALL\n          break",
@@ -104,7 +104,7 @@ const WORK: [Part; 28] = [
     ("poll: retry store.take MARK\nsave: store.write(token)", ""),
     (
         "start watcher\nwait any MARK\nstop watcher",
-        "thread watcher, stopped\n  watch: lock.watch ALL MARK\n  drop lock.owner\n",
+        "thread watcher, stopped, background\n  watch: lock.watch ALL MARK\n  drop lock.owner\n",
     ),
     ("watch: lock.watch ALL MARK", ""),
     (
@@ -133,7 +133,7 @@ const WORK: [Part; 28] = [
         "load: store.read\nwait 1\nif valid is over\n  go to release\nsave: store.write(token)",
         "",
     ),
-    (ELECTOR, "thread application\n"),
+    (ELECTOR, "thread application, background\n"),
     (ELECTOR, ""),
 ];
 
@@ -282,8 +282,13 @@ fn worker(dice: &mut Rng, work: &str) -> String {
     );
     // After `repeat 1`, the thread can end with an open attempt.
     let rounds = dice.one(&["loop", "loop", "loop", "loop MARK", "repeat 1"]);
+    let role = if acquire.contains("hold ") {
+        ""
+    } else {
+        ", background"
+    };
     format!(
-        "{timer}{handler}thread main\n  {rounds}\n{}{items}",
+        "{timer}{handler}thread main{role}\n  {rounds}\n{}{items}",
         indented(&body, 4)
     )
 }

@@ -115,7 +115,7 @@ pub(super) fn add_idle_thread(source: &mut Source, rng: &mut Rng) {
         let is_last = rng.once_in(2) || has_delay && has_handler_that_sends(items);
         let body = Line::new("loop", [Line::new("wait any", [])]);
         let at = if is_last { items.len() } else { 0 };
-        items.insert(at, Line::new("thread bystander", [body]));
+        items.insert(at, Line::new("thread bystander, background", [body]));
     }
 }
 

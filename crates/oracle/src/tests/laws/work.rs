@@ -1,0 +1,73 @@
+//! The rule for threads at work, against the oracle and against an invariant that restates it.
+
+use fencepost_compiler::lockstep::{all, lockstep, whole};
+use fencepost_search::Fast;
+use fencepost_semantics::property::{CheckId, CheckSet, Property, PropertyId};
+use fencepost_test_support::effort::scale;
+use fencepost_test_support::rng::{each_seed, seeds};
+use fencepost_test_support::{FORMAT, random_work};
+
+use super::search_with;
+use super::threads::is_violated;
+use crate::tests::explore::compare;
+use crate::tests::{assert_most_were_compared, effort, model};
+
+fn is_proved(text: &str, id: PropertyId) -> Result<bool, String> {
+    let program = model(text)?.program;
+    let program = id.select(&program).unwrap_or(program);
+    let check = CheckId::of(&program, id);
+    let asked = CheckSet::from_iter([check]).into();
+    let findings = search_with(&Fast::default(), &program, asked, usize::MAX)
+        .map_err(|why| format!("{why}\n{text}"))?;
+    Ok(findings.unwrap().verdict(check, &[]).is_proof())
+}
+
+#[test]
+fn the_oracle_and_the_compiler_agree_on_random_work() {
+    assert_most_were_compared(&each_seed(seeds(4, 100), |seed| {
+        let text = random_work::text(seed, true);
+        let with_source = |why| format!("{why}\n{text}");
+        let program = model(&text)?.program;
+        lockstep(&program, all(), whole(), scale(100, 300)).map_err(with_source)?;
+        Ok(compare(&program, effort()).map_err(with_source)?.is_some())
+    }));
+}
+
+#[test]
+fn every_format_proves_no_overlap_exactly_if_the_invariant_holds() {
+    let proved = each_seed(seeds(10, 100), |seed| {
+        let text = random_work::text(seed, true);
+        let holds = is_proved(&text, PropertyId::from_name("exclusive"))?;
+        for text in [text.replace(FORMAT, "format = 5\n"), text] {
+            if is_proved(&text, Property::BeliefOverlap.into())? != holds {
+                return Err(format!("the invariant holds: {holds}\n{text}"));
+            }
+        }
+        Ok(holds)
+    });
+    assert!(proved.contains(&true) && proved.contains(&false));
+}
+
+#[test]
+fn a_wait_or_an_unrelated_call_hides_no_overlap() {
+    let broken = each_seed(seeds(4, 40), |seed| {
+        let text = random_work::text(seed, false);
+        if !is_violated(&text, Property::BeliefOverlap)? {
+            return Ok(false);
+        }
+        for (at, _) in text.match_indices(random_work::GAP) {
+            for steps in [
+                "wait 2 ",
+                "send lock.ping ",
+                "wait 1\n  lock.ping\n  wait 1 ",
+            ] {
+                let longer = [&text[..at], steps, &text[at..]].concat();
+                if !is_violated(&longer, Property::BeliefOverlap)? {
+                    return Err(format!("the overlap is hidden\n{longer}"));
+                }
+            }
+        }
+        Ok(true)
+    });
+    assert!(broken.contains(&true));
+}
