@@ -16,6 +16,8 @@ pub(super) struct Interval {
     until: Option<Position>,
     /// After the thread's own `hold`, whether its timer runs.
     holds: Option<bool>,
+    /// The contender with rivals whose separate hold has started the thread, directly or not.
+    job_of: Option<ThreadId>,
 }
 
 impl History<'_> {
@@ -44,17 +46,32 @@ impl History<'_> {
                 (it.worker.thread, it.worker.lock, it.until) == (thread, lock, None)
             })
         };
+        let index = open(thread);
+        let current = index.map(|it| all[it]);
+        let job_of = match self.records[at].what {
+            What::Signal(&Signal::Starts(Agent::Thread(starter), _))
+                if !self.program.is_rival(thread, lock) =>
+            {
+                open(starter).and_then(|it| {
+                    let is_separate = self.program.is_rival(starter, lock)
+                        && !self.role(starter, lock, at).shares;
+                    (is_separate && all[it].holds.is_some())
+                        .then_some(starter)
+                        .or(all[it].job_of)
+                })
+            }
+            _ => current.and_then(|it| it.job_of),
+        };
         let new = |holds| {
             Some(Interval {
                 worker,
                 from: at,
                 until: None,
                 holds,
+                job_of,
             })
         };
         let is_held = || self.believes(holder, lock, at);
-        let index = open(thread);
-        let current = index.map(|it| all[it]);
         let next = match self.records[at].what {
             What::Signal(&Signal::Work(t, l, change)) if (t, l) == (thread, lock) => match change {
                 Change::Holds(runs) => new(Some(runs)),
@@ -119,10 +136,10 @@ impl History<'_> {
             .map(|it| self.claim_of(it))
     }
 
-    /// The work of a thread by its own `hold`, just before a position.
+    /// The work of a thread by its own `hold`, or that of its job, just before a position.
     pub(super) fn own_work(&self, thread: ThreadId, lock: LockId, at: Position) -> Option<Claim> {
         let mut all = self.at_work(self.program.client_of(thread), lock, at);
-        all.find(|it| it.worker.thread == thread && it.holds.is_some())
+        all.find(|it| it.worker.thread == thread && it.holds.is_some() || it.job_of == Some(thread))
             .map(|it| self.claim_of(it))
     }
 

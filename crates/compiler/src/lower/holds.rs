@@ -135,7 +135,7 @@ impl<'a> Builder<'a> {
     pub(super) fn drop_hold(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let client = self.client(scope.actor);
         let Some((thread, own)) = self.contender(scope, lock) else {
-            self.end_work(scope, lock);
+            self.change_work(scope, pc, lock);
             return self.drop_belief(client, lock);
         };
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
@@ -149,11 +149,11 @@ impl<'a> Builder<'a> {
             Some(0) => {}
             Some(1) => b.set(depth, b.get(depth).minus(1)),
             Some(_) => {
-                b.end_work(scope, lock);
+                b.change_work(scope, pc, lock);
                 b.drop_belief(client, lock);
             }
             None => {
-                b.end_work(scope, lock);
+                b.change_work(scope, pc, lock);
                 b.close_sections(thread, lock, own);
                 b.set_belief(client, Believer::Client, lock, None);
                 b.when(b.any_acts(client, lock).not(), |b| {
@@ -245,7 +245,7 @@ impl<'a> Builder<'a> {
             self.when(since_source.or(since_hold), |b| {
                 b.assign(new, running.plus(1 + 2 * index));
                 b.switch(running, [false, true], |b, now| {
-                    b.report_belief(belief, now)
+                    b.report_belief(belief, now);
                 });
             });
         }

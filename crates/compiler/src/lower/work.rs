@@ -16,7 +16,7 @@ impl Builder<'_> {
         scope.actor.agent()?.thread()
     }
 
-    /// At a `want` or an `under`.
+    /// At a `want`, an `under` or a `drop`.
     pub(super) fn change_work(&mut self, scope: &Scope, pc: Pc, lock: LockId) {
         let change = self
             .program
@@ -25,7 +25,9 @@ impl Builder<'_> {
             .changes
             .get(&(scope.code, pc, lock));
         if let Some((thread, change)) = self.worker(scope, lock).zip(change) {
-            if *change != Change::Ends {
+            if *change == Change::Ends {
+                self.set_work_timer(thread, lock, None);
+            } else {
                 self.follow_work_timers(self.program.client_of(thread));
             }
             self.signal(Signal::Work(thread, lock, *change));
@@ -43,14 +45,6 @@ impl Builder<'_> {
                     b.signal(Signal::Work(thread, lock, Change::Holds(runs)));
                 },
             );
-        }
-    }
-
-    /// At a `drop`.
-    pub(super) fn end_work(&mut self, scope: &Scope, lock: LockId) {
-        if let Some(thread) = self.worker(scope, lock) {
-            self.set_work_timer(thread, lock, None);
-            self.signal(Signal::Work(thread, lock, Change::Ends));
         }
     }
 

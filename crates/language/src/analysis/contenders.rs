@@ -3,9 +3,11 @@
 //! A thread with a `want` is a *contender* for that lock. It needs state of its own only if it has *rivals*, which are
 //! other contenders of its client for that lock or a conflicting one, or if its holds can nest.
 
+use std::collections::BTreeSet;
+
 use super::missing_annotations::Site;
 use crate::program::annotations::{Contender, mode};
-use crate::program::control_flow::{reach, reach_from};
+use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::{
     ClientId, Code, Instruction, Literal, LockId, Pc, Program, ThreadId, Type, Variable,
 };
@@ -19,6 +21,51 @@ impl Code {
         let inner = lines
             .filter(|((_, it), is_held)| *is_held && **it == want && self.lines.contains(&drop));
         inner.map(|it| it.0.0).collect()
+    }
+
+    /// The lines that leave an outer section open on every path, whatever other code has done to the hold. Without two
+    /// successive `drop`s there are none: a second `want` then asks for a lock that was lost.
+    pub(super) fn inner_lines(
+        &self,
+        lock: LockId,
+        is_under: &dyn Fn(usize) -> bool,
+    ) -> BTreeSet<usize> {
+        let (lines, want, drop) = (
+            &self.lines,
+            Instruction::Want(lock),
+            Instruction::Drop(lock),
+        );
+        let mut after_drop = lines
+            .iter()
+            .zip(reach(lines, &|it| *it == drop, &|it| *it == want));
+        if !after_drop.any(|it| it == (&drop, true)) {
+            return BTreeSet::new();
+        }
+        let (mut inner, mut visited) = (BTreeSet::from_iter(0..lines.len()), BTreeSet::new());
+        let mut todo: Vec<(usize, i32, bool)> = vec![(0, 0, false)];
+        while let Some((at, depth, nests)) = todo.pop() {
+            let (depth, nests) = match &lines[at] {
+                line if *line == want => (depth, depth > 0),
+                line if line.holds(lock) => (
+                    (depth + i32::from(nests)).clamp(1, self.max_depth(lock)),
+                    false,
+                ),
+                line if *line == drop => {
+                    let ends_attempt =
+                        nests && Pc::try_from(at).is_ok_and(|it| self.is_inner_drop(it, lock));
+                    ((depth - i32::from(!ends_attempt)).max(0), false)
+                }
+                _ => (depth, nests && !is_under(at)),
+            };
+            if depth == 0 {
+                inner.remove(&at);
+            }
+            let next = successors(lines, at)
+                .into_iter()
+                .map(|it| (it, depth, nests));
+            todo.extend(next.filter(|it| visited.insert(*it)));
+        }
+        inner
     }
 
     /// How many open holds are counted. A loop that nests without end multiplies the states by this number.

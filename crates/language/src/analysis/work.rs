@@ -26,7 +26,7 @@ pub struct Work {
     pub workers: BTreeSet<(CodeId, LockId)>,
     /// For each of them that has a `hold while`, the number of that belief among those of its client.
     pub beliefs: BTreeMap<(CodeId, LockId), usize>,
-    /// What their `want`s and `under`s do.
+    /// What their `want`s, `under`s and `drop`s do.
     pub changes: BTreeMap<Site, Change>,
 }
 
@@ -122,16 +122,17 @@ impl Program {
             || self.changes(id, lock).any(|(_, it)| it != Change::Ends)
     }
 
-    /// What the `want`s and `under`s of a routine do. An `under` directly before a `drop` only names a grant.
+    /// What the `want`s, `under`s and `drop`s of a routine do. An `under` directly before a `drop` only names a grant.
     fn changes(&self, id: CodeId, lock: LockId) -> impl Iterator<Item = (Pc, Change)> {
         let code = self.code(id);
         let is_under = move |at| self.is_under(id, at, lock);
         let is_want = move |at: usize| code.lines[at] == Instruction::Want(lock);
         let is_drop = move |at: usize| code.lines[at] == Instruction::Drop(lock);
+        let inner = code.inner_lines(lock, &is_under);
         (0..=Pc::MAX).take(code.lines.len()).filter_map(move |pc| {
             let at = usize::from(pc);
-            if is_want(at) && !code.all_have(&code.statements_after(at), is_under) {
-                Some((pc, Change::Ends))
+            if is_drop(at) || is_want(at) && !code.all_have(&code.statements_after(at), is_under) {
+                (!inner.contains(&at)).then_some((pc, Change::Ends))
             } else if !is_under(at) || code.all_have(&code.statements_after(at), is_drop) {
                 None
             } else if code.all_have(&code.statements_before(at), is_want) {
@@ -215,7 +216,14 @@ impl Program {
             _ => can_work && joins.contains(&at),
         };
         let ends = |at: &usize| match &lines[*at] {
-            Instruction::Drop(lock) | Instruction::Want(lock) => locks.contains(lock),
+            Instruction::Drop(lock) | Instruction::Want(lock) => {
+                locks.contains(lock)
+                    && !(can_work
+                        && self
+                            .code(id)
+                            .inner_lines(*lock, &|it| self.is_under(id, it, *lock))
+                            .contains(at))
+            }
             line => !can_work && (line.ends_step() || line.can_wait()),
         };
         let entry = (!(can_work && is_job)).then_some(0);

@@ -188,7 +188,8 @@ impl Reads {
         self.bases.signal(&mut printer, signal);
         self.rivals.signal(&mut printer, signal);
         let believes = |_: &Printer<'_>, client, lock| Expression(believes(client, lock));
-        self.workers.signal(&mut printer, signal, believes);
+        self.workers
+            .signal(&mut printer, signal, &self.rivals, believes);
         self.older
             .signal(&mut printer, signal, &self.workers, believes);
         printer.block

@@ -168,6 +168,7 @@ fn cutoffs_fail_an_assertion() {
 fn work_and_callbacks_are_tracked_alike() {
     for (name, cutoffs) in [
         ("job-counted-with-timer", vec![]),
+        ("work-of-a-contenders-job", vec![]),
         ("work-job-outlasts-timer", vec![]),
         ("work-leader-without-drop", vec![]),
         ("work-leader-without-drop-fixed", vec![]),

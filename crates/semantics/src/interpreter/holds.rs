@@ -153,7 +153,7 @@ impl<'a> Run<'a> {
             }
             only = (mode != mode::SHARING).then_some(thread);
         }
-        self.set_work(frame, lock, Change::Ends, None);
+        self.change_work(frame, pc, lock)?;
         for (thread, it) in program.contenders(client, lock) {
             if only.is_none_or(|only| only == thread) {
                 *self.variable_of(client, it.depth) = 0;

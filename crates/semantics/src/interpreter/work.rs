@@ -16,7 +16,7 @@ impl Run<'_> {
         self.agent(frame)?.thread()
     }
 
-    /// At a `want` or an `under`.
+    /// At a `want`, an `under` or a `drop`.
     pub(super) fn change_work(&mut self, frame: &Frame, pc: Pc, lock: LockId) -> Fallible<()> {
         let change = self
             .program()
@@ -25,15 +25,17 @@ impl Run<'_> {
             .changes
             .get(&(frame.code, pc, lock));
         if let Some((thread, change)) = self.worker(frame, lock).zip(change) {
-            if *change != Change::Ends {
+            if *change == Change::Ends {
+                self.set_work(frame, lock, *change, None);
+            } else {
                 self.follow_work_timers(Some(frame), self.program().client_of(thread))?;
+                self.signal(Signal::Work(thread, lock, *change));
             }
-            self.signal(Signal::Work(thread, lock, *change));
         }
         Ok(())
     }
 
-    /// At a `hold` or a `drop`.
+    /// Signals a change that replaces the timer of the work.
     pub(super) fn set_work(
         &mut self,
         frame: &Frame,

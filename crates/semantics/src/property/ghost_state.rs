@@ -162,7 +162,7 @@ impl GhostState {
 
     fn signal_work<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);
-        self.workers.signal(store, signal, believes);
+        self.workers.signal(store, signal, &self.rivals, believes);
         self.older.signal(store, signal, &self.workers, believes);
     }
 

@@ -10,7 +10,7 @@ use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, Thre
 use super::basis::{Allocate, Store, Term};
 use super::layout::{Footprint, SlotIndex, of_lock};
 use super::release_tags::ReleaseTags;
-use super::{CheckSet, Property, Uses};
+use super::{CheckSet, Property, Rivals, Uses};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
 use crate::next_state::Owner;
@@ -36,6 +36,8 @@ struct Worker {
     holder: ClientId,
     node: u8,
     state: SlotIndex,
+    /// For each contender with rivals, whether this thread is a job of its separate hold.
+    job_of: Vec<(ThreadId, SlotIndex)>,
     /// The starters that pass on the hold of their client.
     inherits_from: Vec<Agent>,
     /// The thread and the messages on its connections. `None` if no other code releases the lock.
@@ -45,6 +47,18 @@ struct Worker {
 }
 
 impl Worker {
+    fn is_job_of<S: Store + ?Sized>(&self, store: &S, rival: ThreadId) -> S::Term {
+        let slot = self.job_of.iter().find(|(it, _)| *it == rival);
+        slot.map_or(Term::number(0), |(_, it)| store.get(*it))
+    }
+
+    fn end<S: Store + ?Sized>(&self, store: &mut S) {
+        store.set(self.state, Term::number(IDLE));
+        for (_, slot) in &self.job_of {
+            store.set(*slot, Term::number(0));
+        }
+    }
+
     fn is_at_work<S: Store + ?Sized>(&self, store: &S) -> S::Term {
         store
             .get(self.state)
@@ -89,6 +103,14 @@ impl Workers {
                     lock,
                     holder: worker.holder,
                     node: program.node_of(thread),
+                    job_of: program
+                        .rivals(client, lock)
+                        .filter(|_| !program.is_rival(thread, lock))
+                        .map(|it| {
+                            let name = format!("{name} for {}", program.thread_code(it).name);
+                            (it, allocate(name, 1, Owner::Client(client)))
+                        })
+                        .collect(),
                     state: allocate(name, EXPIRED, Owner::Client(client)),
                     inherits_from: Agent::all_of(program, worker.holder)
                         .filter(|it| inherits_hold(program, it.thread(), thread, lock))
@@ -148,22 +170,29 @@ impl Workers {
             .map_or(Term::number(0), |it| it.is_at_work(store))
     }
 
-    /// Whether a thread is at work by its own `hold`.
+    /// Whether a contender is at work by its own `hold`, or a job of that hold is.
     pub(super) fn holds<S: Store + ?Sized>(
         &self,
         store: &S,
         thread: ThreadId,
         lock: LockId,
     ) -> S::Term {
-        self.find(thread, lock)
-            .map_or(Term::number(0), |it| store.get(it.state).is(HOLDS))
+        let Some(own) = self.find(thread, lock) else {
+            return Term::number(0);
+        };
+        let jobs = self
+            .of(own.holder, lock)
+            .map(|it| it.is_job_of(store, thread).and(it.is_at_work(store)));
+        jobs.fold(store.get(own.state).is(HOLDS), Term::or)
     }
 
     /// Adds what the queries above read.
     pub(crate) fn add_reads(&self, client: ClientId, lock: LockId, footprint: &mut Footprint) {
-        footprint
-            .reads
-            .extend(self.of(client, lock).map(|it| it.state));
+        for it in self.of(client, lock) {
+            footprint
+                .reads
+                .extend(it.job_of.iter().map(|(_, slot)| *slot).chain([it.state]));
+        }
     }
 
     /// The thread, holder and lock of the work that a signal can begin. That of a `hold` is checked with its observation.
@@ -216,7 +245,7 @@ impl Workers {
                 _ => false,
             };
             if ends {
-                store.set(it.state, Term::number(IDLE));
+                it.end(store);
             }
             if let Some(tags) = &it.of_handler {
                 tags.record(store, seen);
@@ -229,19 +258,39 @@ impl Workers {
         &self,
         store: &mut S,
         signal: &Signal,
+        rivals: &Rivals,
         believes: impl Fn(&S, ClientId, LockId) -> S::Term,
     ) {
         for it in &self.all {
-            let is_held = || believes(store, it.holder, it.lock);
+            let is_held = |store: &S| believes(store, it.holder, it.lock);
             match *signal {
+                Signal::Work(thread, lock, Change::Ends)
+                    if (thread, lock) == (it.thread, it.lock) =>
+                {
+                    it.end(store);
+                }
                 Signal::Work(thread, lock, change) if (thread, lock) == (it.thread, it.lock) => {
-                    store.set(it.state, changed(&store.get(it.state), change, is_held));
+                    store.set(
+                        it.state,
+                        changed(&store.get(it.state), change, || is_held(store)),
+                    );
                 }
                 Signal::Starts(starter, thread) if thread == it.thread => {
                     // The starter's timer does not limit the new thread, even if it is already over.
                     let own = starter.thread().and_then(|id| self.find(id, it.lock));
+                    for (own, &(rival, slot)) in own.into_iter().cycle().zip(&it.job_of) {
+                        let has_held = store
+                            .get(own.state)
+                            .is(HOLDS)
+                            .or(store.get(own.state).is(EXPIRED));
+                        let is_job = match own.thread == rival {
+                            true => has_held.and(rivals.is_separate(store, rival, it.lock)),
+                            false => own.is_job_of(store, rival),
+                        };
+                        store.set(slot, is_job);
+                    }
                     let own = own.map(|it| store.get(it.state).is(IDLE).is(0));
-                    let of_client = it.inherits_from.contains(&starter).then(is_held);
+                    let of_client = it.inherits_from.contains(&starter).then(|| is_held(store));
                     let inherits: S::Term = own
                         .into_iter()
                         .chain(of_client)
