@@ -116,6 +116,8 @@ pub(crate) struct Traits {
     pub(crate) stops_alone: bool,
     /// Whether it holds equally long whatever its work, which a worker without a support file may.
     pub(crate) ignores_work: bool,
+    /// Whether every worker has a support file that reports errors, and so has agreed to the rules of a working lock.
+    pub(crate) reports_errors: bool,
     /// Whether A can run two threads that contend.
     pub(crate) has_threads: bool,
     /// The [patterns](Step::pattern) of a worker that is alone, up to the end of its first lease.

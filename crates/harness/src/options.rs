@@ -358,11 +358,11 @@ impl Options {
     }
 
     pub(crate) fn tries(&self, kind: Kind) -> bool {
+        // `--replicas` asks for failovers.
         let is_default = !kind.breaks_server()
- && self.has_servers_for(kind)
- // `--replicas` asks for failovers.
- && (self.policy.tries(kind) || kind.promotes_replica())
- && self.server.supports(kind);
+            && self.has_servers_for(kind)
+            && (self.policy.tries(kind) || kind.promotes_replica())
+            && self.server.supports(kind);
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 

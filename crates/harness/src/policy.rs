@@ -2,6 +2,8 @@
 //!
 //! A file is held only to what its format knew. No other module compares formats, and the judge never sees a policy.
 
+use std::collections::BTreeSet;
+
 use fencepost_audit::Property as Audited;
 
 use crate::defect::Defect;
@@ -62,6 +64,11 @@ impl Policy {
         self.format >= 4
     }
 
+    /// Whether a key that is renewed for ever is taken for the lock's without `--lock-key`.
+    pub(crate) fn watches_leaked_key(self) -> bool {
+        self.format >= 3
+    }
+
     pub(crate) fn knows_defects(self) -> bool {
         self.format >= 3
     }
@@ -104,6 +111,17 @@ impl Policy {
         } else {
             class.cause
         }
+    }
+
+    /// Whether a file's kinds of fault include an example. Before format 3, a file may leave out one of unknown cause
+    /// if it lists the same property with one fault less.
+    pub(crate) fn lists(self, listed: &BTreeSet<String>, example: &Example) -> bool {
+        let kinds = example.schedule.kinds();
+        let mut fewer = kinds.split('+').chain(["none"]);
+        listed.contains(&kinds)
+            || self.format < 3
+                && example.violation.cause == Cause::Unknown
+                && fewer.any(|it| listed.contains(it))
     }
 
     /// Whether a file would list both as one finding.

@@ -62,6 +62,11 @@ impl Property {
         }
     }
 
+    /// Whether it states what a working lock does. The contract of `hold` and `drop` alone does not demand that.
+    pub(crate) fn needs_support_file(self) -> bool {
+        (Property::UnexpectedError..=Property::WaitingCost).contains(&self)
+    }
+
     /// Whether its violation damages the data.
     pub(crate) fn is_effect(self) -> bool {
         matches!(

@@ -1,9 +1,12 @@
 //! The first lines of the report for people.
 
+use std::collections::BTreeSet;
+
 use super::rules::Standing;
 use super::wording::{joined, paragraph, wrapped};
 use super::{Report, Status, Verdict};
 use crate::defect::Defect;
+use crate::findings::Class;
 use crate::property::{Cause, Property};
 
 /// A further sentence for the first line, unless there are no defects.
@@ -12,6 +15,18 @@ fn labelled(label: &str, defects: impl IntoIterator<Item = Defect>) -> String {
         "" => String::new(),
         names => format!(" {label}: {names}."),
     }
+}
+
+/// The legitimate design that no run can tell from this finding.
+fn similar_design(class: &Class) -> Option<&'static str> {
+    Some(match (class.property, class.defects.first()) {
+        (Property::UnfinishedWork, Some(Defect::AbandonedWork)) => "a maximum holding time",
+        (Property::SlowHandover, Some(Defect::StalledWaiter)) => "a waiter that only polls",
+        (Property::SlowHandover, _) => "a minimum holding time",
+        (_, Some(Defect::LeakedConnection)) => "a pool that is still filling",
+        (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
+        _ => return None,
+    })
 }
 
 impl Report {
@@ -37,7 +52,7 @@ impl Report {
             if self.options.expect.is_some() {
                 self.differences()
             } else {
-                self.advice()
+                self.advice() + &self.design_advice()
             }
         )
     }
@@ -111,6 +126,23 @@ impl Report {
             Some(format!("  Gone: {} {what}", it.name()))
         });
         new.chain(gone).map(|it| wrapped(&it, 8)).collect()
+    }
+
+    fn design_advice(&self) -> String {
+        let failures = self
+            .findings
+            .examples
+            .keys()
+            .filter(|it| self.rules().decides(it));
+        let sentences = failures.filter_map(|class| {
+            let design = similar_design(class)?;
+            let option = match class.defects.first() {
+                Some(defect) => format!("--accept {defect}"),
+                None => "--save-expect and then --expect".to_owned(),
+            };
+            Some(paragraph(&format!("If you intend {design}, use {option}.")))
+        });
+        joined(BTreeSet::from_iter(sentences), "")
     }
 
     fn advice(&self) -> String {

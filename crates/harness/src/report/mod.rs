@@ -241,6 +241,10 @@ impl Report {
         unconfirmed.or_else(|| self.early_end())
     }
 
+    fn is_complete(&self) -> bool {
+        !self.findings.was_stopped && self.findings.cut_short.is_empty()
+    }
+
     /// Why the first run that ended before its horizon did.
     fn early_end(&self) -> Option<String> {
         self.findings.cut_short.first().map(|(why, it)| match why {
@@ -300,6 +304,7 @@ impl Report {
             return (Status::Failed, format!("violated with {kinds}{remark}"));
         }
         let expected = self.expectations.properties.get(&property);
+        let is_note = expected.is_none() && !self.rules().enforces(property);
         let (missing, schedules) = (self.missing(property), self.contested_schedules());
         match (self.verdict(property), self.doubt(property), missing) {
             (Verdict::NotAsked(reason), ..) if expected.is_some() => (
@@ -307,6 +312,11 @@ impl Report {
                 format!("has an expectation, but is not asked: {reason}"),
             ),
             (Verdict::NotAsked(reason), ..) => (Status::Passed, format!("not asked: {reason}")),
+            // A note that did not recur cannot decide more than one that did.
+            (Verdict::Unknown(reason), ..) if is_note && self.is_complete() => (
+                Status::Passed,
+                format!("unknown, which does not fail the test: {reason}"),
+            ),
             (Verdict::Unknown(reason), ..) | (_, Some(reason), _) => {
                 (Status::Unknown, format!("unknown: {reason}"))
             }

@@ -6,6 +6,23 @@ use super::Report;
 use super::timeline::seconds;
 use crate::findings::Ambiguity;
 
+fn advice(ambiguity: Ambiguity) -> &'static str {
+    match ambiguity {
+        Ambiguity::UndeclaredError => {
+            "That may only mean that the lock is taken. Declare which errors do, as with `job.taken` in Python, \
+             and the others will fail the test"
+        }
+        Ambiguity::UnreportedError => {
+            "The test cannot tell whether that is an error of the lock. The support file of \
+             `fencepost new --worker` reports those"
+        }
+        Ambiguity::LateHandover => {
+            "That is right for slow polling or a minimum holding time. With a longer --lease, the test can \
+             see whether the release works"
+        }
+    }
+}
+
 impl Report {
     fn requests_per_lease(&self) -> Option<u64> {
         let wait = self.findings.observations.wait.filter(|it| !it.spins)?;
@@ -49,16 +66,8 @@ impl Report {
                 .to_owned()
         });
         let warnings = seen.ambiguities.iter().map(|(kind, (schedule, what))| {
-let advice = match kind {
-Ambiguity::UndeclaredError => "That may only mean that the lock is taken. Declare which errors do, as with `job.taken` in Python, \
-                     and the others will fail the test",
-Ambiguity::UnreportedError => "The test cannot tell whether that is an error of the lock. The support file of \
-                     `fencepost new --worker` reports those",
-Ambiguity::LateHandover => "That is right for slow polling or a minimum holding time. With a longer --lease, the test can \
-                     see whether the release works",
-};
-format!("Warning: in {schedule}, {what}. {advice}.")
-});
+            format!("Warning: in {schedule}, {what}. {}.", advice(*kind))
+        });
         warnings.chain(spin)
     }
 }

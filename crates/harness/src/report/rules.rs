@@ -59,7 +59,7 @@ impl<'a> Rules<'a> {
         let has_one_server = options.nodes == 1 && options.replicas == 0;
         match (property, policy.cause(class, traits)) {
             (_, Cause::Lease) => property.is_effect() && !options.accepts_lease(),
-            _ if !class.defects.is_empty() && self.unaccepted(class).next().is_none() => false,
+            _ if self.is_accepted(class) => false,
             // A worker with a token relies on its fence, which is there for just this case, and which its writes test.
             (Property::Audited(Audited::HoldAfterExpiry), _) => {
                 !traits.has_tokens || traits.writers.is_empty()
@@ -67,8 +67,29 @@ impl<'a> Rules<'a> {
             (_, Cause::Server) if has_one_server && !policy.counts_data_loss() => {
                 property.is_effect()
             }
-            _ => policy.knows(property),
+            _ => self.enforces(property),
         }
+    }
+
+    /// Whether both the expectations file and the workers' contract know the property.
+    pub(super) fn enforces(self, property: Property) -> bool {
+        self.options.policy.knows(property)
+            && (self.findings.traits.reports_errors || !property.needs_support_file())
+    }
+
+    /// The violated properties that are notes because the workers do not report errors.
+    pub(super) fn unenforced_departures(self) -> BTreeSet<Property> {
+        let classes = self.findings.examples.keys().filter(|it| {
+            !self.findings.traits.reports_errors
+                && it.property.needs_support_file()
+                && !self.is_accepted(it)
+                && !self.expectations.properties.contains_key(&it.property)
+        });
+        classes.map(|it| it.property).collect()
+    }
+
+    fn is_accepted(self, class: &Class) -> bool {
+        !class.defects.is_empty() && self.unaccepted(class).next().is_none()
     }
 
     fn unaccepted(self, class: &Class) -> impl Iterator<Item = Defect> {
@@ -113,7 +134,7 @@ impl<'a> Rules<'a> {
             _ if is_listed == Some(false) && self.decides(&class) => true,
             Some(Expected::NotFound) => true,
             Some(Expected::Violated) => false,
-            Some(Expected::ViolatedBy(kinds)) => !kinds.contains(&example.schedule.kinds()),
+            Some(Expected::ViolatedBy(kinds)) => !self.options.policy.lists(kinds, example),
             None => self.decides(&class) && (is_listed.is_none() || class.defects.is_empty()),
         }
     }

@@ -88,10 +88,25 @@ impl Report {
         let notes = Property::all()
             .filter(|it| !policy.knows(*it))
             .map(Property::name);
-        (policy != Policy::CURRENT).then(|| format!(
-"Warning: the expectations file has no `{}`, so the search omits {}, and these properties are only \
-                 notes: {}. Set that format, or run with --save-expect instead.",
-Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedules), ", "), joined(notes, ", ")))
+        let omitted = joined(kinds.map(|it| name_of(&it)).chain(schedules), ", ");
+        let (format, notes) = (Policy::CURRENT.format_line(), joined(notes, ", "));
+        (policy != Policy::CURRENT).then(|| {
+            format!(
+                "Warning: the expectations file has no `{format}`, so the search omits {omitted}, and these \
+                 properties are only notes: {notes}. Set that format, or run with --save-expect instead."
+            )
+        })
+    }
+
+    fn old_contract_warning(&self) -> Option<String> {
+        let properties = self.rules().unenforced_departures();
+        let first = properties.first()?.name();
+        let names = joined(properties.iter().map(|it| it.name()), ", ");
+        Some(format!(
+            "Warning: the lock violates {names}. That may be its design, and is only a note for a worker with no \
+             support file or an older one. To fail on it, call `serve` of the file that `fencepost new --worker` \
+             writes, or use --expect with a line such as `{first} = \"not found\"`."
+        ))
     }
 
     pub(super) fn warnings(&self) -> Vec<String> {
@@ -136,10 +151,14 @@ Policy::CURRENT.format_line(), joined(kinds.map(|it| name_of(&it)).chain(schedul
             && options.most_workers() < needed;
         let releases = lacks_worker.then(|| format!("Warning: without a key, a release of another's lock shows only with --workers {needed}."));
         let added_worker = findings.added_worker_obstacle.as_ref().map(|reason| {
-format!("Warning: no schedule has a second waiter, because {reason}. `--workers {needed}` shows its output, \
-                 and `--workers {}` turns this warning off.", needed - 1)
-});
+            format!(
+                "Warning: no schedule has a second waiter, because {reason}. `--workers {needed}` shows its output, \
+                 and `--workers {}` turns this warning off.",
+                needed - 1
+            )
+        });
         [
+            self.old_contract_warning(),
             diverged,
             added_worker,
             releases,
@@ -165,9 +184,13 @@ format!("Warning: no schedule has a second waiter, because {reason}. `--workers 
     fn ignored_acquisition_warning(&self) -> Option<String> {
         let mut names = self.options.server.file()?.ignored.names();
         names.retain(|it| !self.findings.ignored_requests.contains(it));
-        (!names.is_empty() && self.schedules() > 0).then(|| format!(
-"Warning: the server file ignores requests with {}, but the acquisition is one, so they count like any other. \
-                 `ignored-patterns` can match only handshakes and heartbeats.", alternatives(&names)))
+        (!names.is_empty() && self.schedules() > 0).then(|| {
+            format!(
+                "Warning: the server file ignores requests with {}, but the acquisition is one, so they count like \
+                 any other. `ignored-patterns` can match only handshakes and heartbeats.",
+                alternatives(&names)
+            )
+        })
     }
 
     pub(super) fn bounds(&self) -> String {

@@ -211,3 +211,34 @@ fn a_stopped_search_names_the_busy_wait_that_took_its_time() {
             .starts_with("Unknown: a worker loops without sleeping in long,short/A:1:reset")
     );
 }
+
+#[test]
+fn a_departure_from_a_working_lock_decides_only_with_a_support_file_or_an_expectation() {
+    let mut example = example("yield abandoned-work");
+    example.violation.property = Property::UnfinishedWork;
+    let class = example.violation.class();
+    for (file, reports_errors, decides) in [
+        ("format = 4", true, true),
+        ("format = 4", false, false),
+        ("format = 3", true, false),
+        ("format = 4\nunfinished-work = 'not found'", false, true),
+    ] {
+        let mut report = expecting(file, &[]);
+        report.findings.traits.reports_errors = reports_errors;
+        report
+            .findings
+            .unconfirmed
+            .extend([(class.clone(), example.schedule.clone())]);
+        assert_eq!(report.status() == Status::Unknown, decides, "{file}");
+        report.findings.examples.insert(
+            class.clone(),
+            [(example.schedule.kinds(), example.clone())].into(),
+        );
+        assert_eq!(report.status().exit_code(), u8::from(decides), "{file}");
+        assert_eq!(
+            report.warnings().concat().contains("unfinished-work"),
+            !decides,
+            "{file}"
+        );
+    }
+}

@@ -28,6 +28,7 @@ struct SoloRun {
     first_renewal: Option<Millis>,
     stops_alone: bool,
     ignores_work: bool,
+    reports_errors: bool,
     accepts_threads: bool,
     usual_exchanges: Vec<String>,
     heartbeats: Vec<String>,
@@ -99,6 +100,7 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         extends_lease,
         stops_alone,
         has_threads,
+        reports_errors: solos.iter().all(|it| it.reports_errors),
         ignores_work: solos.iter().any(|it| it.ignores_work),
         usual_exchanges: solos
             .iter()
@@ -195,7 +197,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
         hold.until
             .is_some_and(|drop| it.at.time > drop.time + lane.options.lease)
     });
-    if candidates.is_empty() && is_leaking {
+    if candidates.is_empty() && is_leaking && lane.options.policy.watches_leaked_key() {
         let expires = |key: &&Vec<u8>| {
             lane.nodes[1]
                 .keys
@@ -236,6 +238,7 @@ fn run_alone(lane: &mut Lane<'_>, worker: usize) -> Result<SoloRun> {
             .collect(),
         stops_alone: longest.is_some(),
         ignores_work: longest == length(&hold) && !short.workers[worker].reports_errors,
+        reports_errors: short.workers[worker].reports_errors,
         accepts_threads: short.workers[worker].accepts_threads,
         usual_exchanges: usual_steps.filter_map(|it| it.pattern.clone()).collect(),
         setup_requests: setup_requests(&short, &hold),

@@ -1,10 +1,11 @@
 //! The files in `tests/released` were written by 0.3.0, for `seeded.py` without a defect. `format-2` has the Python
-//! template of 0.4.0, and the expectations that 0.4.0 saved for it. Never edit them.
+//! template of 0.4.0, and the expectations that 0.4.0 saved for it. `format-3` has the support file of 0.5.0, a
+//! worker for it, and what 0.5.0 saved in format 2 for its leak. Never edit them.
 
 use fencepost_harness::Status;
 use serde_json::Value;
 
-use crate::common::{json, python, seeded, verdict};
+use crate::common::{json, python, run, seeded, supported, verdict};
 
 const RELEASED: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released");
 
@@ -37,4 +38,51 @@ fn a_released_worker_meets_its_released_expectations() {
     assert_eq!(verdict(&report, "lost-update"), "violated");
     let warnings = json(&report)["warnings"].to_string();
     assert!(warnings.contains("omits error-reply"), "{warnings}");
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_design_that_resembles_a_defect_needs_an_option_only_with_the_current_support_file() {
+    let directory = tempfile::tempdir().unwrap();
+    let script = directory.path().join("worker.py");
+    std::fs::copy(format!("{RELEASED}/format-3/worker.py"), &script).unwrap();
+    let support = include_str!("../../templates/fencepost_job.py");
+    std::fs::write(directory.path().join("fencepost_job.py"), support).unwrap();
+    for (design, work, defect) in [
+        ("maximum-time", "long", "abandoned-work"),
+        ("minimum-time", "short", "failed-release"),
+        ("large-pool", "long", "leaked-connection"),
+    ] {
+        let options = format!("--schedule {work},short");
+        let old = supported(
+            &options,
+            &format!("../released/format-3/worker.py {design}"),
+        );
+        assert_eq!(old.status(), Status::Passed, "{}", old.text());
+        assert!(
+            old.text().contains("Warning: the lock violates"),
+            "{}",
+            old.text()
+        );
+
+        let command = ["python3", script.to_str().unwrap(), design];
+        let (new, option) = (
+            run(&options, &command).unwrap(),
+            format!("--accept {defect}"),
+        );
+        assert_eq!(new.status(), Status::Failed, "{}", new.text());
+        assert!(new.text().contains(&option), "{}", new.text());
+        let accepted = run(&format!("{options} {option}"), &command).unwrap();
+        assert_eq!(accepted.status(), Status::Passed, "{}", accepted.text());
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_lock_that_leaks_its_key_meets_its_released_expectations() {
+    let options = format!(
+        "--workload short --kinds isolate,delay-reply,reset --expect {RELEASED}/format-3/leaks.toml"
+    );
+    let report = supported(&options, "../released/format-3/worker.py leaks");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
 }

@@ -120,10 +120,15 @@ impl Judge<'_> {
         let [only] = self.record.applied[..] else {
             return false;
         };
-        matches!(only.fault.kind, Kind::ErrorReply | Kind::LoseRequest | Kind::LoseReply)
-&& only.fault.worker == hold.worker && hold.includes(only.from) && !self.traits.stops_alone
-&& !self.is_stale(hold, self.end(hold))
-// The server learns of a broken connection after the worker.
-&& self.disconnection(hold, self.record.moment()).is_none()
+        // The server learns of a broken connection after the worker.
+        let keeps_session = self.disconnection(hold, self.record.moment()).is_none();
+        matches!(
+            only.fault.kind,
+            Kind::ErrorReply | Kind::LoseRequest | Kind::LoseReply
+        ) && only.fault.worker == hold.worker
+            && hold.includes(only.from)
+            && !self.traits.stops_alone
+            && !self.is_stale(hold, self.end(hold))
+            && keeps_session
     }
 }
