@@ -72,7 +72,9 @@ impl New {
         let support = match self.worker.map(Runtime::support_file) {
             None => String::new(),
             Some((name, _)) if Path::new(name).exists() => {
-                format!("Kept {name}, which already exists\n")
+                format!(
+                    "Kept {name}, which already exists. If an older release wrote it, delete it and create a worker again\n"
+                )
             }
             Some((name, text)) => {
                 create(Path::new(name), text)?;

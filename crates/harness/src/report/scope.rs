@@ -105,7 +105,7 @@ impl Report {
         Some(format!(
             "Warning: the lock violates {names}. That may be its design, and is only a note for a worker with no \
              support file or an older one. To fail on it, call `serve` of the file that `fencepost new --worker` \
-             writes, or use --expect with a line such as `{first} = \"not found\"`."
+             writes in an empty directory, or use --expect with a line such as `{first} = \"not found\"`."
         ))
     }
 
