@@ -116,7 +116,7 @@ impl Defect {
                 "Stop the work, wait for its writes, and only then release.",
             ),
             Defect::FailedRelease => (
-                "sends a release that changes nothing on the server",
+                "sends a release that does not free the lock",
                 "Release with the grant's current owner, version and connection, and check the answer.",
             ),
             Defect::LeakedGrant => (
@@ -133,7 +133,8 @@ impl Defect {
             ),
             Defect::StalledWaiter => (
                 "does not take a lock that has become free",
-                "Check the lock again after subscribing or reconnecting, and at least once in each lease.",
+                "Make each release wake the waiters and unlock any local mutex. Let a dead waiter's place in a queue expire. \
+                 Check the lock again after subscribing or reconnecting.",
             ),
             Defect::AbandonedWork => (
                 "abandons its work without a fault",
@@ -169,7 +170,8 @@ impl Defect {
             ),
             Defect::LeakedConnection => (
                 "opens more and more connections while it waits",
-                "Close the connection of a refused attempt, or return it to its pool.",
+                "Close the connection of a refused attempt, or return it to its pool. If the pool is bounded, \
+                 let it fill with a longer --lease, or use --accept leaked-connection.",
             ),
             Defect::UnretriedError => (
                 "stops its work after one error, although it still has the lock",

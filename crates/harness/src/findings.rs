@@ -201,6 +201,7 @@ pub(crate) enum Ambiguity {
     UndeclaredError,
     UnreportedError,
     LateHandover,
+    EarlyStop,
 }
 
 /// What runs show besides violations. Each measurement is the longest.

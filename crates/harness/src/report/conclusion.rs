@@ -23,7 +23,6 @@ fn similar_design(class: &Class) -> Option<&'static str> {
         (Property::UnfinishedWork, Some(Defect::AbandonedWork)) => "a maximum holding time",
         (Property::SlowHandover, Some(Defect::StalledWaiter)) => "a waiter that only polls",
         (Property::SlowHandover, _) => "a minimum holding time",
-        (_, Some(Defect::LeakedConnection)) => "a pool that is still filling",
         (_, Some(Defect::SpinningWaiter)) => "polling without a sleep",
         _ => return None,
     })

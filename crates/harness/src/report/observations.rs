@@ -17,9 +17,10 @@ fn advice(ambiguity: Ambiguity) -> &'static str {
              `fencepost new --worker` reports those"
         }
         Ambiguity::LateHandover => {
-            "That is right for slow polling or a minimum holding time. With a longer --lease, the test can \
-             see whether the release works"
+            "That is right for slow polling or a minimum holding time. If it stays so with a longer --lease, \
+             check that the release works, and that the waiter does not sleep until the lease ends"
         }
+        Ambiguity::EarlyStop => "Unless you intend so wide a margin, check the holder's deadline",
     }
 }
 
@@ -33,13 +34,17 @@ impl Report {
         let seen = &self.findings.observations;
         let parts = [
             seen.handover
-                .map(|it| format!("a handover takes up to {}", seconds(it))),
+                .map(|it| format!("the longest handover took {}", seconds(it))),
             seen.takeover
-                .map(|it| format!("a takeover after a crash takes up to {}", seconds(it))),
-            seen.wait.map(|_| match self.requests_per_lease() {
-                Some(1) => "a waiter sends 1 request per lease".to_owned(),
-                Some(rate) => format!("a waiter sends {rate} requests per lease"),
-                None => "a waiter sends requests as fast as it can".to_owned(),
+                .map(|it| format!("the longest takeover after a crash took {}", seconds(it))),
+            seen.wait.map(|wait| match self.requests_per_lease() {
+                Some(0) => format!(
+                    "a waiter sent no further request in {}",
+                    seconds(wait.length)
+                ),
+                Some(1) => "a waiter sent 1 request per lease".to_owned(),
+                Some(rate) => format!("a waiter sent {rate} requests per lease"),
+                None => "a waiter sent requests as fast as it could".to_owned(),
             }),
         ];
         let parts = Vec::from_iter(parts.into_iter().flatten());

@@ -38,14 +38,14 @@ impl Judge<'_> {
     }
 
     /// Its end without a fault, unless `worker-failure` reports it. Without a support file, a worker may exit to give up.
-    fn death(&self, worker: usize) -> Option<ReportedError> {
+    pub(super) fn death(&self, worker: usize) -> Option<ReportedError> {
         let conduct = &self.record.workers[worker];
         let (at, status) = conduct
             .exit
             .filter(|(_, status)| conduct.reports_errors || status.code().is_none())?;
         let kind = match self.record.has_round_left(worker, self.settings.rounds) {
             true => ErrorKind::Acquire,
-            false if status.success() => return None,
+            false if status.success() && self.has_sent_release(worker) => return None,
             false => ErrorKind::Release,
         };
         (self.is_fault_free() && self.worker_failure(worker).is_none()).then(|| ReportedError {
@@ -54,6 +54,17 @@ impl Judge<'_> {
             text: format!("it {}", ending(status)),
             at,
         })
+    }
+
+    /// Whether a request follows its last hold. Other rules judge whether that works.
+    fn has_sent_release(&self, worker: usize) -> bool {
+        self.record
+            .holds_of(worker)
+            .next_back()
+            .is_some_and(|hold| {
+                self.contacts(worker, self.end(hold), self.record.moment())
+                    .any(|it| self.may_concern_lock(it))
+            })
     }
 
     /// Whether the error follows a hold that has done its work and still had the lock.

@@ -7,12 +7,18 @@ use crate::defect::{Defect, Evidence};
 use crate::error::Result;
 use crate::findings::{Action, Ambiguity, Observations};
 use crate::property::Property;
-use crate::schedule::{Kind, Millis, worker_name};
-use crate::simulation::record::{End, Hold, Moment, nanos};
+use crate::schedule::{Kind, Millis, Work, worker_name};
+use crate::simulation::record::{End, Hold, Moment, Record, nanos};
 use crate::simulation::run::Silence;
 
 /// The words of requests that ask for notifications.
 const SUBSCRIPTIONS: [&str; 4] = ["subscribe", "psubscribe", "ssubscribe", "listen"];
+
+/// The time from a `drop` to the end of its grant, if they come in that order.
+fn time_kept(record: &Record, hold: &Hold) -> Option<Millis> {
+    let (end, _) = record.end_of_grant(hold)?;
+    end.time.checked_sub(hold.until?.time)
+}
 
 impl Judge<'_> {
     /// The first hold of a rival that was waiting when this one ended, if nobody holds in between.
@@ -54,7 +60,9 @@ impl Judge<'_> {
             };
             let dropped = self.end(hold);
             let delay = next.from.time - dropped.time;
-            observations.handover = observations.handover.max(Some(delay));
+            if self.outlives(hold) && self.death(hold.worker).is_none() {
+                observations.handover = observations.handover.max(Some(delay));
+            }
             if delay <= self.settings.reaction_time()
                 || !self.should_release(hold)
                 || self.is_stale(hold, dropped)
@@ -67,7 +75,7 @@ impl Judge<'_> {
             if silent
                 .holds
                 .get(position)
-                .is_none_or(|it| next.from.time < it.from.time)
+                .is_none_or(|it| next.from.time + self.settings.rounding() < it.from.time)
             {
                 continue;
             }
@@ -76,7 +84,10 @@ impl Judge<'_> {
                 "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
                 show_duration(nanos(delay))
             );
-            match self.defects_of_handover(hold, next) {
+            // After a whole lease of work, a minimum holding time is over.
+            let may_keep_minimum = self.length(hold) < self.settings.lease
+                && !self.expires_from_drop(index, control)?;
+            match self.defects_of_handover(hold, next, may_keep_minimum) {
                 Some(evidence) => found.push(Violation::of_library(
                     Property::SlowHandover,
                     evidence,
@@ -91,8 +102,36 @@ impl Judge<'_> {
         Ok(found)
     }
 
+    /// Whether a grant expires a fixed time after its `drop`. A minimum holding time counts from the grant instead,
+    /// so longer work leaves less of it.
+    fn expires_from_drop(&self, index: usize, control: &mut Control<'_>) -> Result<bool> {
+        let (record, hold) = (self.record, &self.record.holds[index]);
+        let (Some(kept), Some((_, End::Expired))) =
+            (time_kept(record, hold), record.end_of_grant(hold))
+        else {
+            return Ok(false);
+        };
+        let mut schedule = self.schedule.clone();
+        schedule.workload.0[hold.worker] = Work::Long;
+        let longer = control(&schedule, Silence::AtDrop(index + 1))?;
+        let later = self.end(hold).time + self.settings.reaction_time();
+        // If it cannot hold for longer, only a whole new lease is evidence.
+        let expected = longer
+            .holds
+            .get(index)
+            .filter(|it| it.until.is_some_and(|end| end.time > later))
+            .and_then(|it| time_kept(&longer, it))
+            .unwrap_or(self.settings.lease);
+        Ok(kept.abs_diff(expected) <= self.settings.rounding())
+    }
+
     /// `None` if slow polling or a minimum holding time explains the delay.
-    fn defects_of_handover(&self, hold: &Hold, next: &Hold) -> Option<Vec<Evidence>> {
+    fn defects_of_handover(
+        &self,
+        hold: &Hold,
+        next: &Hold,
+        may_keep_minimum: bool,
+    ) -> Option<Vec<Evidence>> {
         let dropped = self.end(hold);
         let listens = self.listens(next.worker, dropped);
         if let Some((freed, End::Released)) = self.record.end_of_grant(hold) {
@@ -110,8 +149,7 @@ impl Judge<'_> {
         let has_written = changes.any(|it| {
             it.worker == hold.worker && it.at > dropped && (it.is_of_lock || !self.sees_grants())
         });
-        // After a whole lease of work, a minimum holding time is over.
-        if has_written && self.length(hold) < self.settings.lease {
+        if has_written && may_keep_minimum {
             return None;
         }
         let mut requests = self.contacts(hold.worker, dropped, next.from);
@@ -139,13 +177,12 @@ impl Judge<'_> {
 
     /// Whether the waiter repeats a request after the release, and still has to wait. Its heartbeats do not count.
     fn is_refused_after(&self, release: Moment, next: &Hold) -> bool {
-        let request = |it| self.pattern(it).split(" → ").next();
         self.contacts(next.worker, release, next.from).any(|it| {
             let mut earlier = self.contacts(next.worker, Moment::default(), release);
             it.time + self.settings.reaction_time() < next.from.time
                 && self.may_concern_lock(it)
                 && !self.traits.heartbeats.contains(self.pattern(it))
-                && earlier.any(|earlier| request(earlier) == request(it))
+                && earlier.any(|earlier| self.request(earlier) == self.request(it))
         })
     }
 }

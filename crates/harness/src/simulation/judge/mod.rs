@@ -149,9 +149,11 @@ impl Judge<'_> {
         }
         observations.takeover = self.takeover();
         let errors = self.workers().find_map(|it| self.ambiguous_error(it));
+        let stop = (0..holds.len()).find_map(|it| self.early_stop(it));
+        let ambiguities = errors.into_iter().chain(stop);
         observations
             .ambiguities
-            .extend(errors.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
+            .extend(ambiguities.map(|(kind, text)| (kind, (self.schedule.clone(), text))));
         found.retain(|it| self.traits.obstacle(it.property).is_none());
         keep_first(&mut found);
         Ok((found, observations))
@@ -232,6 +234,12 @@ impl Judge<'_> {
         hold.until.unwrap_or(self.record.moment())
     }
 
+    /// Whether its worker is still alive when it ends.
+    fn outlives(&self, hold: &Hold) -> bool {
+        let exit = self.record.workers[hold.worker].exit;
+        exit.is_none_or(|(at, _)| at > self.end(hold))
+    }
+
     fn work_of(&self, worker: usize) -> Millis {
         self.schedule.workload.0[worker].duration(self.settings.lease)
     }
@@ -259,6 +267,14 @@ impl Judge<'_> {
 
     fn pattern(&self, contact: Moment) -> &str {
         self.step(contact).pattern.as_deref().unwrap_or_default()
+    }
+
+    /// The pattern without its answer.
+    fn request(&self, contact: Moment) -> &str {
+        self.pattern(contact)
+            .split(" → ")
+            .next()
+            .unwrap_or_default()
     }
 
     fn is_answer(&self, worker: usize, contact: Moment) -> bool {

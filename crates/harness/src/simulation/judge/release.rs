@@ -76,7 +76,7 @@ impl Judge<'_> {
     /// A holder may skip the release of a lease that is about to end. Before its last round, its next acquisition would
     /// look like a release.
     pub(super) fn should_release(&self, hold: &Hold) -> bool {
-        let (record, end) = (self.record, self.end(hold));
+        let record = self.record;
         let is_last = record
             .holds_of(hold.worker)
             .all(|it| it.from <= hold.from || it.is_second != hold.is_second)
@@ -85,7 +85,7 @@ impl Judge<'_> {
         let length = self.length(hold);
         let is_fresh = length < self.settings.fresh_lease()
             || self.traits.renews && (is_shut_down || length >= self.work_of(hold.worker));
-        is_fresh && is_last && record.workers[hold.worker].exit.is_none_or(|it| it.0 > end)
+        is_fresh && is_last && self.outlives(hold)
     }
 
     pub(super) fn may_concern_lock(&self, contact: Moment) -> bool {
@@ -107,7 +107,25 @@ impl Judge<'_> {
                     && !(keeps_period && self.traits.heartbeats.contains(self.pattern(contact)))
             }
         };
-        is_due_to_drop && self.may_concern_lock(contact)
+        is_due_to_drop
+            && self.may_concern_lock(contact)
+            && !self.is_of_waiting_thread(hold, contact)
+    }
+
+    /// Whether a contact after a hold belongs to the other thread's acquisition: it repeats the request that took the lock,
+    /// or follows the first repetition, which a local mutex has held back until the `drop`.
+    fn is_of_waiting_thread(&self, hold: &Hold, contact: Moment) -> bool {
+        let (record, worker) = (self.record, hold.worker);
+        let is_waiting = record.workers[worker].has_second_thread
+            && record.holds_of(worker).any(|it| it.from > contact);
+        let granted = hold.grant.map_or(hold.from, |it| record.grants[it].from);
+        let mut earlier = self.contacts(worker, Moment::default(), granted);
+        let Some(acquisition) = earlier.next_back().filter(|_| is_waiting) else {
+            return false;
+        };
+        let repeats = |it: &Moment| self.request(*it) == self.request(acquisition);
+        let first = self.contacts(worker, hold.from, contact).find(repeats);
+        repeats(&contact) || first.is_some_and(|it| it > self.end(hold))
     }
 
     /// The grant that is left at the end, if it has long had neither a holder nor a fault, with that number of leases.

@@ -69,6 +69,11 @@ impl Settings {
         self.lease / 20
     }
 
+    /// Two times this close count as equal, since expiries and sleeps are each rounded to milliseconds.
+    pub(super) fn rounding(self) -> Millis {
+        self.lease.div_ceil(200)
+    }
+
     /// The leases after which a state counts as permanent. The other half of the horizon is for getting into it.
     pub(super) fn lasting_leases(self) -> u64 {
         self.horizon / 2

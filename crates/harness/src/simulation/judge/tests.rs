@@ -44,16 +44,17 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
     let (worker, is_second) = (usize::from(session), name.ends_with('2'));
     ledger.sessions.insert(session.into(), worker);
     record.now = now;
+    record.workers[worker].has_second_thread |= is_second;
     record.message(
         worker,
         Action::Call,
         "server".to_owned(),
         matches!(
             verb,
-            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe"
+            "sets" | "locks" | "deletes" | "asks" | "ping" | "is-refused" | "subscribe" | "tries"
         ),
         step.to_owned(),
-        format!("{node} {verb}"),
+        format!("{node} {}", verb.replace("tries", "sets → nil")),
     );
     let request = Origin::Worker { worker, sent: now };
     let mut observe = |key: Option<Key>, origin| {
@@ -91,8 +92,9 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
         "writes" => {
             assert!(ledger.observe_data(words[3].into(), worker, record.last_hold(worker), record));
         }
-        "fails" => {
-            record.workers[worker].exit = Some((record.moment(), ExitStatus::from_raw(1 << 8)));
+        "fails" | "exits" => {
+            let status = ExitStatus::from_raw(i32::from(verb == "fails") << 8);
+            record.workers[worker].exit = Some((record.moment(), status));
         }
         "raises" => {
             let error = ReportedError {
@@ -115,7 +117,7 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
             record.workers[worker].is_on_old_primary = true;
         }
         "reports-errors" => record.workers[worker].reports_errors = true,
-        "asks" | "ping" | "is-refused" | "subscribe" | "waits" => {}
+        "asks" | "ping" | "is-refused" | "subscribe" | "tries" | "waits" => {}
         kind => {
             let fault: Fault = format!("{name}:1:{kind}").parse().unwrap();
             record.apply(fault, node, number.unwrap_or(0));
@@ -124,8 +126,8 @@ fn play(step: &str, ledger: &mut Ledger, record: &mut Record) {
 }
 
 /// `setup` has options, `unobserved` for a lock without a key, and `fixed` for one that never renews.
-/// The steps after a `|` are those of the control run.
-fn violations(setup: &str, steps: &str) -> Vec<Violation> {
+/// The steps after a `|` are those of a control run. The last of these repeats.
+fn examine(setup: &str, steps: &str) -> (Vec<Violation>, Observations) {
     let flags = setup.split(' ').filter(|it| it.starts_with("--"));
     let Arguments { options } = Arguments::parse_from(
         ["test", "--workload=long"]
@@ -157,7 +159,7 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         }
         record
     };
-    let (steps, control) = steps.split_once('|').unwrap_or((steps, ""));
+    let (steps, mut controls) = steps.split_once('|').unwrap_or((steps, ""));
     let record = record_of(steps);
     let schedule = Schedule::without_faults(options.workloads().remove(0));
     let judge = Judge {
@@ -166,7 +168,12 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
         schedule: &schedule,
         record: &record,
     };
-    let (mut found, _) = judge.examine(&mut |_, _| Ok(record_of(control))).unwrap();
+    let mut control = |_: &Schedule, _| {
+        let (next, rest) = controls.split_once('|').unwrap_or((controls, controls));
+        controls = rest;
+        Ok(record_of(next))
+    };
+    let (mut found, observations) = judge.examine(&mut control).unwrap();
     if let Some(fault) = record
         .applied
         .iter()
@@ -174,7 +181,11 @@ fn violations(setup: &str, steps: &str) -> Vec<Violation> {
     {
         blame_clock(&mut found, &record, fault, &[]);
     }
-    found
+    (found, observations)
+}
+
+fn violations(setup: &str, steps: &str) -> Vec<Violation> {
+    examine(setup, steps).0
 }
 
 /// Compares the defects or the excuse of each violation of a property. `?` stands for neither.

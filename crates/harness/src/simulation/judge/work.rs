@@ -4,6 +4,7 @@ use fencepost_audit::show_duration;
 
 use super::{Judge, Violation, defect, thread_name};
 use crate::defect::Defect;
+use crate::findings::Ambiguity;
 use crate::property::Property;
 use crate::schedule::{Kind, Work, worker_name};
 use crate::simulation::record::{Hold, nanos};
@@ -100,6 +101,24 @@ impl Judge<'_> {
             message,
             at,
         ))
+    }
+
+    /// A holder that does not renew chooses its own margin, but one of more than half the lease may be a mistake.
+    pub(super) fn early_stop(&self, index: usize) -> Option<(Ambiguity, String)> {
+        let hold = &self.record.holds[index];
+        let is_early = self.is_fault_free()
+            && self.is_cut_short(index)
+            && self.length(hold) < self.settings.fresh_lease()
+            && self.stops_for_fixed_lease(hold)
+            && !self.is_stale(hold, hold.until?);
+        is_early.then(|| {
+            let message = format!(
+                "{} leaves its work unfinished after {}, less than half of its lease",
+                thread_name(hold.worker, hold.is_second),
+                show_duration(nanos(self.length(hold)))
+            );
+            (Ambiguity::EarlyStop, message)
+        })
     }
 
     /// Whether the end of a lease that nothing extends explains why it stops.

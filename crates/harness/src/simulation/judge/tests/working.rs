@@ -1,6 +1,7 @@
 //! The limits of the rules for a run without faults.
 
 use super::*;
+use crate::findings::Ambiguity;
 
 #[test]
 fn only_the_end_of_a_fixed_lease_excuses_unfinished_work() {
@@ -119,4 +120,86 @@ fn closing_its_connection_releases_a_session() {
     let steps = format!("{start}; 600 A connects 0; 2100 B holds | {start}; 2100 B holds");
     assert_names("unobserved connection-bound", &steps, "slow-handover", "");
     assert_names("unobserved", &steps, "slow-handover", "no-release");
+}
+
+#[test]
+fn a_minimum_holding_time_counts_from_the_grant() {
+    let start = format!("{A_HOLDS}; 0 B tries");
+    let run = |drop: u64, kept: u64| {
+        let end = drop + kept + 1;
+        format!(
+            "{start}; {drop} A drops; {drop} A sets {kept}; {drop} B tries; {end} A expires; {end} B sets; {end} B holds"
+        )
+    };
+    let overrun = format!("{start}; {B_TAKES_OVER}; 5000 A drops");
+    for (kept, longer, name) in [
+        (2000, &run(1800, 2000), "failed-release"),
+        (3400, &run(1800, 3400), "failed-release"),
+        (2000, &run(1800, 800), ""),
+        (2000, &overrun, "failed-release"),
+        (3400, &overrun, ""),
+    ] {
+        let steps = format!("{} | {start}; {B_TAKES_OVER} | {longer}", run(600, kept));
+        assert_names("fixed", &steps, "slow-handover", name);
+    }
+}
+
+#[test]
+fn exit_code_0_does_not_excuse_a_death_before_the_release() {
+    for (contract, release, name) in [
+        ("reports-errors", "waits", "release-error"),
+        ("reports-errors", "deletes", ""),
+        ("waits", "waits", ""),
+    ] {
+        let steps = format!(
+            "0 A {contract}; {A_HOLDS}; 600 A writes A; 600 A drops; 600 A {release}; 600 A exits"
+        );
+        assert_names("fixed", &steps, "unexpected-error", name);
+    }
+}
+
+#[test]
+fn the_other_threads_acquisition_is_no_release() {
+    for (steps, name) in [
+        ("600 A drops; 600 A2 tries; 600 A2 subscribe", "no-release"),
+        ("500 A2 tries; 600 A drops; 600 A2 tries", "no-release"),
+        (
+            "600 A drops; 600 A is-refused; 600 A2 tries",
+            "failed-release",
+        ),
+        (
+            "500 A2 tries; 600 A drops; 600 A2 tries; 600 A is-refused",
+            "failed-release",
+        ),
+    ] {
+        let steps = format!("{A_HOLDS}; {steps}; 2001 A expires; 2100 A2 sets 2000; 2100 A2 holds");
+        assert_names("fixed", &steps, "unreleased-lock", name);
+    }
+}
+
+#[test]
+fn a_stop_in_the_first_half_of_a_fixed_lease_gets_a_warning() {
+    for (end, warns) in [(700, true), (1000, false)] {
+        let (_, seen) = examine("fixed working", &format!("{A_HOLDS}; {end} A drops"));
+        assert_eq!(seen.ambiguities.contains_key(&Ambiguity::EarlyStop), warns);
+    }
+}
+
+#[test]
+fn a_millisecond_before_the_expiry_is_no_sooner() {
+    let start = format!("{A_HOLDS}; 0 B tries; 600 A drops");
+    for (at, warns) in [(2000, true), (1900, false)] {
+        let steps =
+            format!("{start}; 600 A deletes; {at} B sets; {at} B holds | {start}; 2001 B holds");
+        let warnings = examine("fixed", &steps).1.ambiguities;
+        assert_eq!(warnings.contains_key(&Ambiguity::LateHandover), warns);
+    }
+}
+
+#[test]
+fn a_takeover_after_a_death_is_no_handover() {
+    for (event, handover) in [("fails", None), ("waits", Some(1500))] {
+        let steps = format!("{A_HOLDS}; 0 B tries; 600 A {event}; 600 A drops; {B_TAKES_OVER}");
+        assert_eq!(examine("fixed", &steps).1.handover, handover);
+    }
 }
