@@ -44,6 +44,8 @@ fn a_missing_annotation_names_its_line_and_fails_only_format_4() {
 #[ignore = "exhaustive"]
 fn older_cases_warn_about_a_branching_loop_and_a_shared_release() {
     let leader = include_str!("../../models/cases/released-while-the-work-runs.toml");
+    // Only format 6 has this violation.
+    let leader = &*leader.replace("release    = \"violated\"", "release = \"proved\"");
     let heartbeat = include_str!("../../models/cases/heartbeat-revives-a-released-lock.toml");
     for (current, annotation, advice) in [
         (leader, " indefinitely", "with `indefinitely`"),

@@ -46,7 +46,7 @@ use self::pair::{Instance, Pair};
 use self::scope::Scope;
 use crate::cancel::Deadline;
 use crate::failure::{Cause, Failure};
-use crate::findings::{Bound, Findings};
+use crate::findings::{Bound, Findings, Undecided};
 use crate::limits::{Limit, Limits};
 use crate::sequential::guarded;
 
@@ -274,10 +274,12 @@ fn close(
         findings
             .cutoffs
             .extend(closure.pair.instance.model.cutoffs().met());
+        // In an older file, a warning about `background` must not end the search for a violation.
+        let is_final = |why| !matches!(why, Undecided::Cutoff(it) if it.may_lack_background());
         let obstructed = findings
             .asked
             .iter()
-            .filter(|it| findings.obstacle(*it).is_some());
+            .filter(|it| findings.obstacle(*it).is_some_and(is_final));
         let lost = closure.violated.union(obstructed.collect());
         if !lost.is_empty() {
             return Ok(lost);
