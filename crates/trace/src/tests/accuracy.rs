@@ -49,14 +49,19 @@ fn witness_words(witness: &Witness) -> Vec<(usize, &'static [&'static str])> {
             &["[", "is copied"],
             match witness {
                 Witness::TokenOrder(_) => &["token"],
-                Witness::ForeignRelease(..) => &["ends"],
+                Witness::ForeignRelease(..) | Witness::ReleaseDuringWork(..) => &["ends"],
                 Witness::DuplicateEffect(..) => &["performs"],
                 Witness::FalseRejection(..) => &["refused", "writes", "no answer"],
                 _ => &[" '", "serves"],
             },
         ),
     };
-    let mut words: Vec<_> = witness.claims().iter().map(|it| (it.step, claim)).collect();
+    // Work can begin at an `under`, which has a row but no word of its own.
+    let mut words: Vec<_> = witness
+        .claims()
+        .iter()
+        .map(|it| (it.step, it.at_work.map_or(claim, |_| &[""])))
+        .collect();
     for it in witness.actions() {
         words.push((it.step, action));
         words.extend((it.issued != it.step).then_some((it.issued, &["sends", "calls"][..])));

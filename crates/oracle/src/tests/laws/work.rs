@@ -34,14 +34,16 @@ fn the_oracle_and_the_compiler_agree_on_random_work() {
 }
 
 #[test]
-fn every_format_proves_no_overlap_exactly_if_the_invariant_holds() {
+fn belief_overlap_is_proved_exactly_if_the_invariant_holds() {
     let proved = each_seed(seeds(10, 100), |seed| {
         let text = random_work::text(seed, true);
         let holds = is_proved(&text, PropertyId::from_name("exclusive"))?;
-        for text in [text.replace(FORMAT, "format = 5\n"), text] {
-            if is_proved(&text, Property::BeliefOverlap.into())? != holds {
-                return Err(format!("the invariant holds: {holds}\n{text}"));
-            }
+        let overlap = Property::BeliefOverlap.into();
+        let in_format_5 = is_proved(&text.replace(FORMAT, "format = 5\n"), overlap)?;
+        // A release during a helper's work also keeps an older file from this proof.
+        let may_differ = holds && is_violated(&text, Property::ForeignRelease)?;
+        if is_proved(&text, overlap)? != holds || in_format_5 != holds && !may_differ {
+            return Err(format!("the invariant holds: {holds}\n{text}"));
         }
         Ok(holds)
     });
