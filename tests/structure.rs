@@ -92,7 +92,14 @@ fn only_adapters_use_the_released_result_types() {
 #[test]
 fn core_crates_name_no_protocol_step() {
     let steps = ["acquire", "fencing", "redlock", "renew"];
-    for name in ["language", "semantics", "compiler", "search", "promela"] {
+    for name in [
+        "document",
+        "language",
+        "semantics",
+        "compiler",
+        "search",
+        "promela",
+    ] {
         assert_never_mentions(&Path::new("crates").join(name), &containing(&steps));
     }
 }

@@ -1,47 +1,6 @@
 //! Declarations of keys, and the numeric ranges that models, schedules and sweeps share.
 
-/// A key of a table. `S` is `()` unless the key is part of a schema.
-#[derive(Clone, Copy, Debug)]
-pub struct Key<S = ()> {
-    /// The key as it is written.
-    pub name: &'static str,
-    /// A right-hand side that is allowed, for error messages.
-    pub example: &'static str,
-    /// What editors show about it.
-    pub description: &'static str,
-    /// Builds the schema of its values.
-    pub schema: S,
-}
-
-/// A key with its example.
-pub const fn key(name: &'static str, example: &'static str) -> Key {
-    Key {
-        name,
-        example,
-        description: "",
-        schema: (),
-    }
-}
-
-impl Key {
-    /// Adds the description.
-    pub const fn about(self, description: &'static str) -> Key {
-        Key {
-            description,
-            ..self
-        }
-    }
-
-    /// Adds the schema of its values.
-    pub const fn takes<T>(self, schema: fn() -> T) -> Key<fn() -> T> {
-        Key {
-            name: self.name,
-            example: self.example,
-            description: self.description,
-            schema,
-        }
-    }
-}
+pub use fencepost_document::keys::{Key, key, names};
 
 /// The inclusive ranges of numeric keys. Durations are in ticks.
 pub mod range {
@@ -61,9 +20,4 @@ pub mod range {
     pub const ROUNDS: RangeInclusive<u16> = 1..=100;
     /// `attempts` of a client in one round.
     pub const ATTEMPTS: RangeInclusive<u16> = 1..=100;
-}
-
-/// The names of these keys.
-pub fn names<S>(keys: &[Key<S>]) -> impl Iterator<Item = &'static str> {
-    keys.iter().map(|key| key.name)
 }

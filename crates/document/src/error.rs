@@ -10,7 +10,7 @@ use annotate_snippets::{
     Annotation, AnnotationKind, Element, Group, Level, Origin, Renderer, Snippet,
 };
 
-use super::text::{Location, SourceText, harmless, harmless_line};
+use crate::text::{Location, SourceText, harmless, harmless_line};
 
 /// An error in a model file, an override or a model name.
 ///

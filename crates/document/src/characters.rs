@@ -1,6 +1,6 @@
 //! Characters that word processors and web pages put in place of ASCII spaces and quotes.
 
-use super::text::is_harmful;
+use crate::text::is_harmful;
 
 /// The no-break spaces. They count as spaces.
 pub const NO_BREAK_SPACES: [char; 3] = ['\u{a0}', '\u{2007}', '\u{202f}'];
@@ -12,11 +12,12 @@ pub fn with_plain_spaces(text: &str) -> String {
 }
 
 /// Whether the character separates tokens within a line.
-pub(crate) fn is_space(character: char) -> bool {
+pub fn is_space(character: char) -> bool {
     matches!(character, ' ' | '\t') || NO_BREAK_SPACES.contains(&character)
 }
 
-pub(crate) fn is_typographic_quote(character: char) -> bool {
+/// Whether the character is a quotation mark outside ASCII.
+pub fn is_typographic_quote(character: char) -> bool {
     matches!(
         character,
         '\u{2018}'..='\u{201f}' | '«' | '»' | '‹' | '›' | '′' | '″' | '´' | '＂' | '＇'
@@ -24,7 +25,7 @@ pub(crate) fn is_typographic_quote(character: char) -> bool {
 }
 
 /// The title and the help of an error about a character that cannot be seen, or told from a space.
-pub(crate) fn invisible(character: char) -> Option<(String, &'static str)> {
+pub fn invisible(character: char) -> Option<(String, &'static str)> {
     let (kind, help) = match character {
         _ if character.is_ascii() => return None,
         _ if character.is_whitespace() => ("special space", "replace each with an ordinary space"),

@@ -20,7 +20,7 @@ enum Scheme {
 
 /// Why bytes are not text.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum DecodeError {
+pub(crate) enum DecodeError {
     /// The offset of the first invalid byte.
     Utf8(usize),
     Utf16,
@@ -30,7 +30,7 @@ pub(super) enum DecodeError {
 /// The text without a byte order mark, and with a newline for a carriage return if the file has no other line end.
 ///
 /// UTF-16 needs no mark if it starts with two ASCII characters, since no valid input contains a NUL.
-pub(super) fn decode(bytes: &[u8]) -> Result<(String, Encoding), DecodeError> {
+pub(crate) fn decode(bytes: &[u8]) -> Result<(String, Encoding), DecodeError> {
     let (scheme, mut text) = match bytes {
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => return Err(DecodeError::Utf32),
         [0xff, 0xfe, ..] | [1..0x80, 0, 1..0x80, 0, ..] => {

@@ -123,7 +123,7 @@ pub fn harmless(content: &str) -> String {
 }
 
 /// As [`harmless`], for a name that must stay on one line.
-pub(super) fn harmless_line(name: &str) -> String {
+pub(crate) fn harmless_line(name: &str) -> String {
     harmless(&name.replace(['\n', '\t'], "?"))
 }
 

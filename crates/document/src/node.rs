@@ -1,9 +1,9 @@
 //! The TOML document tree. Every key and value keeps its own source location, so errors point to
 //! the right text even after overrides are merged in.
 
-use super::fraction::Fraction;
-use super::text::Location;
-use super::wording::quoted;
+use crate::fraction::Fraction;
+use crate::text::Location;
+use crate::wording::quoted;
 
 /// A value with its location.
 #[derive(Clone, Debug)]

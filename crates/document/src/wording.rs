@@ -1,7 +1,7 @@
 //! Text helpers for messages: quoting, plurals, lists, and spelling suggestions by
 //! Damerau–Levenshtein distance.
 
-use super::text::{harmless, harmless_line};
+use crate::text::{harmless, harmless_line};
 
 const MAX_QUOTE_LEN: usize = 40;
 

@@ -7,13 +7,13 @@ use std::sync::Arc;
 use toml_parser::Source;
 use toml_parser::lexer::TokenKind;
 
-use super::SpecError;
-use super::characters::{NO_BREAK_SPACES, invisible, is_typographic_quote};
-use super::text::{Location, SourceText};
-use super::wording::quoted;
+use crate::SpecError;
+use crate::characters::{NO_BREAK_SPACES, invisible, is_typographic_quote};
+use crate::text::{Location, SourceText};
+use crate::wording::quoted;
 
 /// The text with spaces for the no-break spaces outside strings. It has the same length, so that spans stay valid.
-pub(super) fn normalised(written: &str) -> String {
+pub(crate) fn normalised(written: &str) -> String {
     let mut text = written.to_string();
     for space in NO_BREAK_SPACES {
         text = text.replace(space, &" ".repeat(space.len_utf8()));
@@ -32,7 +32,7 @@ pub(super) fn normalised(written: &str) -> String {
 }
 
 /// The text with spaces for each line that begins with a key that no `=` follows. The parser would stop there.
-pub(super) fn without_lone_keys(text: &str) -> String {
+pub(crate) fn without_lone_keys(text: &str) -> String {
     let mut repaired = text.to_string();
     let tokens: Vec<_> = tokens(text)
         .filter(|it| it.0 != TokenKind::Whitespace)
@@ -81,15 +81,15 @@ fn quotes(kind: TokenKind) -> Option<&'static str> {
 }
 
 /// The [`normalised`] end of a text, from `offset`, that is not TOML.
-pub(super) struct Invalid<'a> {
-    pub(super) source: &'a Arc<SourceText>,
-    pub(super) offset: usize,
-    pub(super) text: &'a str,
+pub(crate) struct Invalid<'a> {
+    pub(crate) source: &'a Arc<SourceText>,
+    pub(crate) offset: usize,
+    pub(crate) text: &'a str,
 }
 
 impl Invalid<'_> {
     /// The first unclosed multi-line string, typographic quote, invisible character or Markdown fence.
-    pub(super) fn cause(&self) -> Option<SpecError> {
+    pub(crate) fn cause(&self) -> Option<SpecError> {
         let mut previous = TokenKind::Newline;
         for (kind, span) in tokens(self.text) {
             let cause = match quotes(kind) {
@@ -111,7 +111,7 @@ impl Invalid<'_> {
     }
 
     /// Whether every multi-line string is the value of a key.
-    pub(super) fn has_paired_quotes(&self) -> bool {
+    pub(crate) fn has_paired_quotes(&self) -> bool {
         tokens(self.text).all(|(kind, span)| {
             quotes(kind).is_none_or(|it| it.len() == 1)
                 || self.line_before(span.start).1.trim_end().ends_with('=')

@@ -4,9 +4,9 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use super::SpecError;
-use super::encoding::{DecodeError, Encoding, decode};
-use super::text::{Location, SourceText};
+use crate::SpecError;
+use crate::encoding::{DecodeError, Encoding, decode};
+use crate::text::{Location, SourceText};
 
 /// Keeps a wrong path, such as a disk image, from exhausting memory.
 const MAX_FILE_BYTES: u64 = 1 << 20;

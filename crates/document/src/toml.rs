@@ -5,10 +5,10 @@ use std::sync::Arc;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue, Error};
 
-use super::SpecError;
-use super::node::{Entry, Node, Table, Value};
-use super::text::{Location, SourceText};
-use super::toml_tokens::{Invalid, normalised, without_lone_keys};
+use crate::SpecError;
+use crate::node::{Entry, Node, Table, Value};
+use crate::text::{Location, SourceText};
+use crate::toml_tokens::{Invalid, normalised, without_lone_keys};
 
 /// More syntax errors than this probably have a common cause.
 const MAX_RECOVERED: usize = 60;

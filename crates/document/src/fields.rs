@@ -2,12 +2,12 @@
 
 use std::ops::RangeInclusive;
 
-use super::SpecError;
-use super::characters::with_plain_spaces;
-use super::keys::{Key, key, names};
-use super::node::{Entry, Node, Table, Value};
-use super::text::Location;
-use super::wording::{did_you_mean, listed, nearest, quoted};
+use crate::SpecError;
+use crate::characters::with_plain_spaces;
+use crate::keys::{Key, key, names};
+use crate::node::{Entry, Node, Table, Value};
+use crate::text::Location;
+use crate::wording::{did_you_mean, listed, nearest, quoted};
 
 /// Longer lists of allowed values go in the label instead of the title.
 const MAX_TITLE_LEN: usize = 64;
@@ -36,7 +36,7 @@ pub struct Field<'a> {
 
 impl<'a> Fields<'a> {
     /// The fields of a table, and one error per unknown key. `path` is empty for the root.
-    pub(super) fn of_table<S>(
+    pub(crate) fn of_table<S>(
         path: impl Into<String>,
         file: &'static str,
         node: &'a Node,

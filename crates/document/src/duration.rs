@@ -1,7 +1,7 @@
 //! Parses and formats durations with units.
 
-use crate::document::fraction::Fraction;
-use crate::document::wording::quoted;
+use crate::fraction::Fraction;
+use crate::wording::quoted;
 
 /// A duration or an instant, in nanoseconds.
 pub type Nanos = i64;

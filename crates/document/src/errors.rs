@@ -1,9 +1,9 @@
 //! Error accumulation, so that one run reports all errors of a file.
 
-use super::SpecError;
-use super::fields::Fields;
-use super::keys::Key;
-use super::node::Node;
+use crate::SpecError;
+use crate::fields::Fields;
+use crate::keys::Key;
+use crate::node::Node;
 
 const MAX_REPORTED: usize = 100;
 
