@@ -4,6 +4,7 @@ use fencepost_audit::{
     Finding, Nanos, NearMiss, NearMissKind, Outcome, Property, PropertyResult, Verdict,
     show_duration,
 };
+use fencepost_language::document::wording::counted;
 use fencepost_trace::escape::printable;
 
 use super::{Audit, conclusion};
@@ -81,10 +82,6 @@ pub(super) fn counts(result: &PropertyResult) -> String {
             format!("{}, and possibly {possible} more", counted(certain, "time"))
         }
     }
-}
-
-fn counted(count: usize, noun: &str) -> String {
-    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
 pub(super) fn title(result: &PropertyResult) -> String {

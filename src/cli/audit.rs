@@ -111,12 +111,20 @@ impl Audit {
         dialect.zone = self.time_zone;
         dialect.precision = self.precision;
         dialect.max_memory = self.max_memory.map(|it| it.get().saturating_mul(1 << 20));
-        let profile = self.profile.as_deref().map(Profile::load).transpose();
-        dialect.profile = profile.map_err(|error| self.reported(&error))?;
+        let profile = self
+            .profile
+            .as_deref()
+            .map(Profile::load_with_diagnostic)
+            .transpose();
+        dialect.profile =
+            profile.map_err(|error| self.reported(&error.clone().into(), format!("{error}\n")))?;
         let began = Instant::now();
-        let audit = request
-            .run_with(dialect)
-            .map_err(|error| self.reported(&error))?;
+        let audit = request.run_with(dialect).map_err(|error| {
+            self.reported(
+                &error,
+                format!("error: {}\n", printable(&error.to_string())),
+            )
+        })?;
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
@@ -131,9 +139,8 @@ impl Audit {
         Ok(audit.conclusion().exit_code())
     }
 
-    /// Writes an error to the reports that have a form for it, and returns it.
-    fn reported(&self, error: &Error) -> CliError {
-        let message = format!("error: {}\n", printable(&error.to_string()));
+    /// Writes an error to the reports that have a form for it, and returns it. `message` is its form for people.
+    fn reported(&self, error: &Error, message: String) -> CliError {
         let file = self.files[0].display().to_string();
         let written = self.outputs.write_each(|format, to_file| {
             Ok(match format {

@@ -42,6 +42,7 @@ mod sweep;
 mod text_report;
 mod timed;
 mod timed_search;
+mod toml_files;
 mod trace_files;
 mod user_properties;
 mod watch;

@@ -37,7 +37,7 @@ fn bad_options_are_refused_before_a_server_starts() {
         ("--server postgres --nodes 3", "only Redis"),
         ("--fork", "needs a Python script"),
         ("--workers 3 --workload long,short", "does not have 3"),
-        ("--expect missing.toml", "missing.toml cannot be read"),
+        ("--expect missing.toml", "cannot be read\n--> missing.toml"),
         ("--history run.jsonl", "--schedule"),
     ] {
         let arguments = format!("test {options} -- worker");

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use fencepost_document::SpecError;
+
 use crate::place::Place;
 
 /// A defect of the input or the options.
@@ -40,3 +42,20 @@ impl fmt::Display for Error {
 }
 
 impl std::error::Error for Error {}
+
+/// The diagnostic on one line, without its excerpt.
+impl From<SpecError> for Error {
+    fn from(error: SpecError) -> Error {
+        let (place, label) = error.primary().unzip();
+        let mut parts = vec![error.title()];
+        parts.extend(label.filter(|it| !it.is_empty()));
+        parts.extend(error.suggestions().iter().map(String::as_str));
+        Error {
+            place: place.map(|it| Place {
+                file: Some(it.text().origin.clone()),
+                line: it.line_and_column().0.try_into().unwrap_or(u32::MAX),
+            }),
+            message: parts.join("; "),
+        }
+    }
+}

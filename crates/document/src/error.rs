@@ -12,7 +12,7 @@ use annotate_snippets::{
 
 use crate::text::{Location, SourceText, harmless, harmless_line};
 
-/// An error in a model file, an override or a model name.
+/// An error in a file, an override or a model name.
 ///
 /// [`fmt::Display`] renders a multi-line report without colour.
 #[derive(Clone, Debug, PartialEq, Eq)]

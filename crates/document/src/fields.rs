@@ -12,7 +12,7 @@ use crate::wording::{did_you_mean, listed, nearest, quoted};
 /// Longer lists of allowed values go in the label instead of the title.
 const MAX_TITLE_LEN: usize = 64;
 
-/// The keys and values of one table of a model file.
+/// The keys and values of one table.
 pub struct Fields<'a> {
     /// Its dotted name, as in an override; empty for the file as a whole.
     path: String,
@@ -145,6 +145,12 @@ impl<'a> Fields<'a> {
 }
 
 impl<'a> Field<'a> {
+    /// An error at the value. `problem` continues a sentence that starts with the key.
+    pub fn error(&self, problem: &str) -> SpecError {
+        let title = format!("{} {problem}", quoted(&self.path));
+        SpecError::at(&self.node.place, title, "")
+    }
+
     /// The error for a value that is not allowed.
     pub fn must_be(&self, allowed: &str) -> SpecError {
         must_be(&quoted(&self.path), allowed, self.node)

@@ -100,6 +100,13 @@ impl Table {
         self.entries.iter().find(|entry| entry.key == key)
     }
 
+    /// The entries in the order of their keys.
+    pub fn sorted(&self) -> Vec<&Entry> {
+        let mut entries = Vec::from_iter(&self.entries);
+        entries.sort_by_key(|entry| &entry.key);
+        entries
+    }
+
     /// The value of this key.
     pub fn get_mut(&mut self, key: &str) -> Option<&mut Node> {
         let entry = self.entries.iter_mut().find(|entry| entry.key == key);

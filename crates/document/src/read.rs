@@ -30,6 +30,17 @@ pub fn text_and_encoding(path: &Path, what: &str) -> Result<(String, Encoding), 
     text_of(File::open(path), &path.display().to_string(), what)
 }
 
+/// As [`text`], for a format without a size limit. The limit still applies if the first MiB has a NUL byte.
+///
+/// # Errors
+/// As [`text`].
+pub fn long_text(path: &Path, what: &str) -> Result<String, SpecError> {
+    let origin = path.display().to_string();
+    let is_text = |start: &[u8]| !start.contains(&0);
+    let bytes = bytes(File::open(path), &origin, what, is_text)?;
+    decoded(&bytes, &origin, what).map(|(text, _)| text)
+}
+
 /// Reads standard input.
 ///
 /// # Errors
@@ -51,11 +62,14 @@ fn text_of(
     origin: &str,
     what: &str,
 ) -> Result<(String, Encoding), SpecError> {
-    let bytes = bytes(from, origin, what)?;
-    decode(&bytes).map_err(|error| {
+    decoded(&bytes(from, origin, what, |_| false)?, origin, what)
+}
+
+fn decoded(bytes: &[u8], origin: &str, what: &str) -> Result<(String, Encoding), SpecError> {
+    decode(bytes).map_err(|error| {
         let whole = |cause| SpecError::new(format!("{what} is {cause}")).in_file(origin);
         let error = match error {
-            DecodeError::Utf8(offset) => not_utf8(origin, what, &bytes, offset),
+            DecodeError::Utf8(offset) => not_utf8(origin, what, bytes, offset),
             DecodeError::Utf16 => whole("not valid UTF-16"),
             DecodeError::Utf32 => whole("UTF-32"),
         };
@@ -63,19 +77,28 @@ fn text_of(
     })
 }
 
-fn bytes(from: io::Result<impl Read>, origin: &str, what: &str) -> Result<Vec<u8>, SpecError> {
+fn bytes(
+    from: io::Result<impl Read>,
+    origin: &str,
+    what: &str,
+    may_be_longer: fn(&[u8]) -> bool,
+) -> Result<Vec<u8>, SpecError> {
+    let failed = |cause| SpecError::new(format!("{what} {cause}")).in_file(origin);
+    let unreadable = |error: io::Error| failed("cannot be read").note(error.to_string());
+    let mut start = from.map_err(unreadable)?.take(MAX_FILE_BYTES + 1);
     let mut bytes = Vec::new();
-    from.and_then(|from| from.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(|error| {
-            SpecError::new(format!("{what} cannot be read"))
-                .in_file(origin)
-                .note(error.to_string())
-        })?;
-    if bytes.len() as u64 > MAX_FILE_BYTES {
-        let kind = what.strip_prefix("the ").unwrap_or(what);
-        return Err(SpecError::new(format!("{what} is longer than 1 MiB"))
-            .in_file(origin)
-            .help([format!("is it a {kind}?")]));
+    start.read_to_end(&mut bytes).map_err(unreadable)?;
+    if start.limit() == 0 {
+        if !may_be_longer(&bytes) {
+            let kind = what.strip_prefix("the ").unwrap_or(what);
+            let is_vowel = kind.starts_with(['a', 'e', 'i', 'o']);
+            let article = if is_vowel { "an" } else { "a" };
+            return Err(failed("is longer than 1 MiB").help([format!("is it {article} {kind}?")]));
+        }
+        start
+            .get_mut()
+            .read_to_end(&mut bytes)
+            .map_err(unreadable)?;
     }
     Ok(bytes)
 }

@@ -13,7 +13,7 @@ use crate::toml_tokens::{Invalid, normalised, without_lone_keys};
 /// More syntax errors than this probably have a common cause.
 const MAX_RECOVERED: usize = 60;
 
-/// The tree of a whole model file.
+/// The tree of a whole file.
 ///
 /// # Errors
 /// If the text is not TOML.
@@ -90,9 +90,12 @@ fn syntax(text: &Arc<SourceText>, offset: usize, content: &str, error: &Error) -
     }
     let span = error.span().unwrap_or(0..0);
     let place = Location::new(text, span.start + offset..span.end + offset);
-    let help = opens_text(&text.content[..place.span().start]);
-    SpecError::at(&place, "this is not TOML", error.message())
-        .help(help.then_some("put multi-line text, such as code, between `'''` and `'''`"))
+    let help = match error.message().contains("escape") {
+        true => Some("put text with backslashes, such as a pattern, in single quotes"),
+        false => opens_text(&text.content[..place.span().start])
+            .then_some("put multi-line text, such as code, between `'''` and `'''`"),
+    };
+    SpecError::at(&place, "this is not TOML", error.message()).help(help)
 }
 
 /// Whether one of the last two lines has an unterminated single-line string.

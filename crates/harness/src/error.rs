@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use fencepost_document::SpecError;
+
 /// A result with this crate's [`Error`].
 pub type Result<T, E = Error> = std::result::Result<T, E>;
 
@@ -34,5 +36,18 @@ impl std::error::Error for Error {}
 impl From<std::io::Error> for Error {
     fn from(error: std::io::Error) -> Error {
         Error::new(error)
+    }
+}
+
+impl From<SpecError> for Error {
+    fn from(error: SpecError) -> Error {
+        vec![error].into()
+    }
+}
+
+impl From<Vec<SpecError>> for Error {
+    fn from(errors: Vec<SpecError>) -> Error {
+        let text = Vec::from_iter(errors.iter().map(SpecError::to_string)).join("\n\n");
+        Error::new(text.strip_prefix("error: ").unwrap_or(&text))
     }
 }

@@ -1,16 +1,22 @@
 //! The expectations file: the findings with which a test passes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 use std::path::Path;
 
-use toml::de::{DeTable, DeValue};
+use clap::ValueEnum;
+use fencepost_document::fields::{Field, must_be};
+use fencepost_document::keys::key;
+use fencepost_document::node::{Node, Value};
+use fencepost_document::wording::did_you_mean;
+use fencepost_document::{Errors, SourceText, SpecError, toml};
 
 use crate::defect::Defect;
-use crate::error::{Error, Result};
+use crate::error::Result;
 use crate::policy::Policy;
 use crate::property::Property;
-use crate::schedule::{Schedule, named};
+use crate::schedule::{Kind, Schedule, name_of, named};
+
+const WHAT: &str = "the expectations file";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Expected {
@@ -29,100 +35,107 @@ pub(crate) struct Expectations {
 }
 
 pub(crate) fn read(path: &Path) -> Result<(Policy, Expectations)> {
-    let shown = path.display();
-    let text = std::fs::read_to_string(path)
-        .map_err(|error| Error::new(format!("{shown} cannot be read: {error}")))?;
-    parse(&text).map_err(|(line, message)| Error::new(format!("{shown}:{line}: {message}")))
+    let text = fencepost_document::read::long_text(path, WHAT)?;
+    parse(&path.display().to_string(), &text)
 }
 
-pub(crate) fn parse(text: &str) -> Result<(Policy, Expectations), (usize, String)> {
-    let line = |span: Range<usize>| {
-        text.bytes()
-            .take(span.start)
-            .filter(|it| *it == b'\n')
-            .count()
-            + 1
+pub(crate) fn parse(path: &str, text: &str) -> Result<(Policy, Expectations)> {
+    let root = toml::parse(&SourceText::file(path, text))?;
+    let names = ["format", "defects"]
+        .into_iter()
+        .chain(Property::all().map(Property::name));
+    let keys = Vec::from_iter(names.map(|name| key(name, "")));
+    let mut errors = Errors::default();
+    let Some(fields) = errors.fields("", WHAT, &root, &keys) else {
+        return Err(errors.sorted().into());
     };
-    let table = DeTable::parse(text)
-        .map_err(|error| (error.span().map_or(1, line), error.message().to_owned()))?;
-    let policy = match table.get_ref().get("format") {
-        None => Policy::OLDEST,
-        Some(value) => (value
-            .get_ref()
-            .as_integer()
-            .and_then(|it| it.as_str().parse().ok()))
-        .and_then(Policy::of_format)
-        .ok_or_else(|| {
-            (
-                line(value.span()),
-                format!(
-                    "this version reads `{}` and older; a newer file needs a newer Fencepost",
-                    Policy::CURRENT.format_line()
-                ),
-            )
-        })?,
-    };
-    let defects = table.get_ref().get("defects").map(|value| {
-        let line = line(value.span());
-        let names = defects(value.get_ref(), policy).map_err(|message| (line, message))?;
-        Ok::<_, (usize, String)>((names, line))
-    });
-    let entries = table
-        .get_ref()
-        .iter()
-        .filter(|it| it.0.get_ref() != "format" && it.0.get_ref() != "defects");
-    let entries = entries.map(|(key, value)| {
-        let line = line(key.span());
-        let property = Property::all()
-            .find(|it| it.name() == key.get_ref())
-            .ok_or_else(|| {
-                let names: Vec<_> = Property::all().map(Property::name).collect();
-                (
-                    line,
-                    format!(
-                        "`{}` is not a property; list defects as in `defects = [\"late-grant\"]`, or use one of {}",
-                        key.get_ref(),
-                        names.join(", ")
-                    ),
-                )
-            })?;
-        let expected = expected(value.get_ref()).map_err(|message| (line, message))?;
-        Ok((property, (expected, line)))
+    let policy = fields
+        .optional("format")
+        .map_or(Ok(Policy::OLDEST), |it| policy(&it))?;
+    let line = |value: &Field<'_>| value.node.place.line_and_column().0;
+    let properties = Property::all().filter_map(|property| {
+        let value = fields.optional(property.name())?;
+        Some((property, (errors.take(expected(&value))?, line(&value))))
     });
     let expectations = Expectations {
-        properties: entries.collect::<Result<_, (usize, String)>>()?,
-        defects: defects.transpose()?,
+        properties: properties.collect(),
+        defects: fields
+            .optional("defects")
+            .and_then(|it| Some((errors.take(defects(&it, policy))?, line(&it)))),
     };
-    Ok((policy, expectations))
+    let result = errors.unless(|| (policy, expectations));
+    result.map_err(|errors| Vec::from_iter(errors.into_iter().map(with_defect_hint)).into())
 }
 
-fn defects(value: &DeValue<'_>, policy: Policy) -> Result<BTreeSet<Defect>, String> {
-    let usage = r#"write a list of names, as in ["late-grant", "hung-renewal"]"#;
+/// Adds the fix for a defect that is written as a key.
+fn with_defect_hint(error: SpecError) -> SpecError {
+    let help = error.primary().and_then(|(place, _)| {
+        let name = &place.text().content[place.span()];
+        let is_defect = Defect::from_str(name, false).is_ok();
+        is_defect.then(|| format!(r#"list defects as in `defects = ["{name}"]`"#))
+    });
+    error.help(help)
+}
+
+fn policy(format: &Field<'_>) -> Result<Policy, SpecError> {
+    let number = format.node.whole().and_then(|it| it.try_into().ok());
+    number.and_then(Policy::of_format).ok_or_else(|| {
+        let title = format!(
+            "this version reads `{}` and older",
+            Policy::CURRENT.format_line()
+        );
+        SpecError::at(&format.node.place, title, "").help(["a newer file needs a newer Fencepost"])
+    })
+}
+
+fn defects(value: &Field<'_>, policy: Policy) -> Result<BTreeSet<Defect>, SpecError> {
     if !policy.knows_defects() {
-        return Err("`defects` needs `format = 3` or later".to_owned());
+        return Err(value.error("needs `format = 3` or later"));
     }
-    let items = value.as_array().ok_or(usage)?.iter();
-    items
-        .map(|it| named(it.get_ref().as_str().ok_or(usage)?, "a defect"))
-        .collect()
+    let items = value.list(r#"names, as in ["late-grant", "hung-renewal"]"#)?;
+    let defect = |item| parse_item::<Defect, _>(item, |it| named(it, "a defect"));
+    items.iter().map(defect).collect()
 }
 
-fn expected(value: &DeValue<'_>) -> Result<Expected, String> {
-    let usage = || {
-        r#"write "violated", "not found", or the kinds of fault that violate it, as in ["pause", "delay"]"#.to_owned()
-    };
-    match value {
-        DeValue::String(text) if text == "violated" => Ok(Expected::Violated),
-        DeValue::String(text) if text == "not found" => Ok(Expected::NotFound),
-        DeValue::Array(items) if !items.is_empty() => {
-            let kinds = items.iter().map(|item| {
-                let kinds = item.get_ref().as_str().ok_or_else(usage)?;
-                Schedule::normalised_kinds(kinds)
-            });
-            kinds.collect::<Result<_, _>>().map(Expected::ViolatedBy)
+fn expected(value: &Field<'_>) -> Result<Expected, SpecError> {
+    match &value.node.value {
+        Value::Text(text) if text == "violated" => Ok(Expected::Violated),
+        Value::Text(text) if text == "not found" => Ok(Expected::NotFound),
+        Value::List(items) if !items.is_empty() => {
+            let kinds = |item| parse_item::<Kind, _>(item, Schedule::normalised_kinds);
+            items
+                .iter()
+                .map(kinds)
+                .collect::<Result<_, _>>()
+                .map(Expected::ViolatedBy)
         }
-        _ => Err(usage()),
+        _ => {
+            let allowed = r#""violated", "not found", or kinds of fault, as in ["pause", "delay"]"#;
+            let text = value.node.text().unwrap_or_default();
+            Err(value
+                .must_be(allowed)
+                .help(did_you_mean(text, ["violated", "not found"])))
+        }
     }
+}
+
+/// Parses a string of `Name`s, joined by `+`. The error suggests a spelling for the first unknown one.
+fn parse_item<Name: ValueEnum, T>(
+    item: &Node,
+    parse: impl Fn(&str) -> Result<T, String>,
+) -> Result<T, SpecError> {
+    let text = item
+        .text()
+        .ok_or_else(|| must_be("a name", "a string", item))?;
+    parse(text).map_err(|message| {
+        let (title, label) = message.rsplit_once("; ").unwrap_or((&message, ""));
+        let unknown = text
+            .split('+')
+            .find(|it| Name::from_str(it, false).is_err());
+        let names = Name::value_variants().iter().map(name_of);
+        SpecError::at(&item.place, title, label)
+            .help(unknown.and_then(|it| did_you_mean(it, names)))
+    })
 }
 
 #[cfg(test)]
@@ -131,8 +144,11 @@ mod tests {
 
     #[test]
     fn each_expectation_keeps_its_line() {
-        let (policy, read) =
-            parse("stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]").unwrap();
+        let (policy, read) = parse(
+            "e.toml",
+            "stuck-lock = \"not found\"\n\nwork-done = [\"none\", \"crash+pause\"]",
+        )
+        .unwrap();
         assert_eq!(policy, Policy::OLDEST);
         let kinds = ["none", "pause+crash"].map(str::to_owned).into();
         assert_eq!(
@@ -148,7 +164,14 @@ mod tests {
     #[test]
     fn a_mistake_is_reported_with_its_line() {
         for (text, message) in [
-            ("\nstuck = \"violated\"", "is not a property"),
+            ("\nstuck = \"violated\"", "unknown key `stuck`"),
+            ("\nlate-grant = 'violated'", r#"defects = ["late-grant"]"#),
+            ("\nstuck-lock = 'not-found'", "did you mean `not found`?"),
+            ("\nstuck-lock = ['pause+crahs']", "did you mean `crash`?"),
+            (
+                "format = 3\ndefects = ['late-grnt']",
+                "did you mean `late-grant`?",
+            ),
             ("\nstuck-lock = \"proved\"", "not found"),
             ("\nstuck-lock = []", "kinds of fault"),
             ("\nstuck-lock = [\"nap\"]", "not a kind of fault"),
@@ -158,11 +181,10 @@ mod tests {
             ("format = 3\ndefects = \"late-grant\"", "a list of names"),
             ("\nformat = 5", "newer Fencepost"),
         ] {
-            let error = parse(text).unwrap_err();
+            let error = parse("e.toml", text).unwrap_err().to_string();
             assert!(
-                error.0 == 2 && error.1.contains(message),
-                "{text}: {}",
-                error.1
+                error.contains("e.toml:2:") && error.contains(message),
+                "{text}: {error}"
             );
         }
     }

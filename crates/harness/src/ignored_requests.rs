@@ -33,10 +33,7 @@ impl IgnoredRequests {
             .map_err(|error| {
                 let error = error.to_string();
                 let reason = error.rsplit("error: ").next().unwrap_or_default();
-                format!(
-                    "has an invalid regular expression for `{}`: {reason}",
-                    name.escape_debug()
-                )
+                format!("is not a valid regular expression: {reason}")
             })?;
         self.entries.push(Entry {
             name: name.to_owned(),

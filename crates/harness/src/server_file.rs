@@ -3,13 +3,16 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use clap::ValueEnum;
-use toml::de::{DeTable, DeValue};
+use fencepost_document::fields::{Field, must_be};
+use fencepost_document::keys::{Key, key, names};
+use fencepost_document::node::Value;
+use fencepost_document::wording::quoted;
+use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 
 use crate::error::Error;
 use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
-use crate::schedule::{Kind, Millis, name_of};
+use crate::schedule::{Kind, Millis};
 
 /// The commented server file that `fencepost new --server` writes.
 pub const SERVER_TEMPLATE: &str = include_str!("../servers/template.toml");
@@ -21,11 +24,32 @@ pub(crate) const SHIPPED: [(&str, &str); 4] = [
     ("mongodb", include_str!("../servers/mongodb.toml")),
 ];
 
-const KEYS: &str = "start, ready, prepare, setup, reset, protocol, ignored-requests, ignored-patterns, error-reply, \
-    ends-with-connection, saves-data, timer-resolution, shortest-lease, trace, worker-env, name, version-after, install, format";
+const WHAT: &str = "the server file";
+/// Only a required key needs an example.
+const KEYS: &[Key] = &[
+    key("start", r#""my-server --bind 127.0.0.1 --port $PORT""#),
+    key("ready", ""),
+    key("prepare", ""),
+    key("setup", ""),
+    key("reset", ""),
+    key("protocol", ""),
+    key("ignored-requests", ""),
+    key("ignored-patterns", ""),
+    key("error-reply", ""),
+    key("ends-with-connection", ""),
+    key("saves-data", ""),
+    key("timer-resolution", ""),
+    key("shortest-lease", ""),
+    key("trace", ""),
+    key("worker-env", ""),
+    key("name", ""),
+    key("version-after", ""),
+    key("install", ""),
+    key("format", ""),
+];
 const DEFAULT_RESOLUTION: Millis = 10;
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Protocol {
     #[default]
     Opaque,
@@ -36,14 +60,29 @@ pub(crate) enum Protocol {
     Etcd,
 }
 
+const PROTOCOLS: &[(&str, Protocol)] = &[
+    ("opaque", Protocol::Opaque),
+    ("http", Protocol::Http),
+    ("redis", Protocol::Redis),
+    ("postgres", Protocol::Postgres),
+    ("zookeeper", Protocol::Zookeeper),
+    ("etcd", Protocol::Etcd),
+];
+
 /// When the server writes its data to disk, which decides how it can restart with that data.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum SavesData {
     #[default]
     Never,
     OnExit,
     Always,
 }
+
+const SAVES_DATA: &[(&str, SavesData)] = &[
+    ("never", SavesData::Never),
+    ("on-exit", SavesData::OnExit),
+    ("always", SavesData::Always),
+];
 
 /// `docs/reference/servers.md` describes the keys.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -74,20 +113,26 @@ pub(crate) struct ServerFile {
 
 impl ServerFile {
     pub(crate) fn read(path: &str) -> Result<ServerFile, String> {
-        let text = std::fs::read_to_string(path);
-        ServerFile::parse(
-            path,
-            &text.map_err(|error| format!("the file cannot be read: {error}"))?,
-        )
+        let text = read::long_text(Path::new(path), WHAT);
+        ServerFile::parse(path, &text.map_err(|it| Error::from(it).to_string())?)
     }
 
     pub(crate) fn parse(path: &str, text: &str) -> Result<ServerFile, String> {
-        let at = |offset: usize, message: &str| {
-            let line = text.bytes().take(offset).filter(|it| *it == b'\n').count() + 1;
-            format!("{}:{line}: {message}", path.escape_debug())
+        ServerFile::from_toml(path, text).map_err(|error| error.to_string())
+    }
+
+    fn from_toml(path: &str, text: &str) -> crate::Result<ServerFile> {
+        let root = toml::parse(&SourceText::file(path, text))?;
+        let mut errors = Errors::default();
+        let Some(fields) = errors.fields("", WHAT, &root, KEYS) else {
+            return Err(errors.sorted().into());
         };
-        let table = DeTable::parse(text)
-            .map_err(|error| at(error.span().map_or(0, |it| it.start), error.message()))?;
+        if let Some(format) = fields.optional("format")
+            && format.node.whole() != Some(1)
+        {
+            let help = "a newer server file needs a newer Fencepost";
+            return Err(format.must_be("1").help([help]).into());
+        }
         let mut file = ServerFile {
             path: path.to_owned(),
             name: Path::new(path)
@@ -98,44 +143,24 @@ impl ServerFile {
             timer_resolution: DEFAULT_RESOLUTION,
             ..ServerFile::default()
         };
-        let mut entries: Vec<_> = table.get_ref().iter().collect();
-        entries.sort_by_key(|it| it.0.span().start);
-        for (key, value) in entries {
-            file.set(key.get_ref(), value.get_ref())
-                .map_err(|problem| {
-                    at(
-                        key.span().start,
-                        &format!("`{}` {problem}", key.get_ref().escape_debug()),
-                    )
-                })?;
+        let mut values = Vec::from_iter(names(KEYS).filter_map(|key| fields.optional(key)));
+        values.sort_by_key(|it| it.node.place.span().start);
+        for value in values {
+            errors.take(file.set(&value));
         }
         file.ignored.has_lines = file.protocol == Protocol::Opaque;
-        if let Some(value) = table.get_ref().get("error-reply")
+        if let Some(reply) = fields.optional("error-reply")
             && file.protocol != Protocol::Http
+            && errors.is_empty()
         {
-            return Err(at(
-                value.span().start,
-                r#"`error-reply` needs `protocol = "http"`"#,
-            ));
+            errors.push(reply.error(r#"needs `protocol = "http"`"#));
         }
-        match file.start.is_empty() {
-            true => Err(at(
-                0,
-                "`start` is missing; it is the command that runs the server on 127.0.0.1 at $PORT",
-            )),
-            false => Ok(file),
-        }
+        errors.take(fields.required("start"));
+        Ok(errors.unless(|| file)?)
     }
 
-    fn set(&mut self, key: &str, value: &DeValue<'_>) -> Result<(), String> {
-        let flag = || {
-            value
-                .as_bool()
-                .ok_or("must be true or false, without quotes")
-        };
-        match key {
-            "format" if value.as_integer().is_some_and(|it| it.as_str() == "1") => {}
-            "format" => return Err("must be 1; a newer server file needs a newer Fencepost".into()),
+    fn set(&mut self, value: &Field<'_>) -> Result<(), SpecError> {
+        match value.path.as_str() {
             "name" => self.name = string(value)?,
             "version-after" => self.version_after = Some(string(value)?),
             "install" => self.install = Some(string(value)?),
@@ -144,33 +169,30 @@ impl ServerFile {
             "ready" => self.ready = string(value)?,
             "setup" => self.setup = Some(string(value)?),
             "reset" => self.reset = Some(string(value)?),
-            "protocol" => self.protocol = choice(value)?,
+            "protocol" => self.protocol = value.choice(PROTOCOLS)?,
             "ignored-requests" => {
-                let texts = strings(value)
-                    .ok_or(r#"must be a list of strings that are not empty, as in ["PING"]"#)?;
-                for text in texts {
-                    self.ignored.add(&text, &regex::escape(&text))?;
+                for item in value.list(r#"strings, as in ["PING"]"#)? {
+                    let text = item.text().filter(|it| !it.is_empty());
+                    let text =
+                        text.ok_or_else(|| must_be("a request", "a non-empty string", item))?;
+                    let added = self.ignored.add(text, &regex::escape(text));
+                    added.map_err(|problem| value.error(&problem))?;
                 }
             }
             "ignored-patterns" => {
-                let usage =
-                    "must be a table of names and regular expressions, as in { ping = '^PING' }";
-                for (name, pattern) in value.as_table().ok_or(usage)? {
-                    refuse_key(name.get_ref())?;
-                    self.ignored.add(
-                        name.get_ref(),
-                        &string(pattern.get_ref()).map_err(|_| usage)?,
-                    )?;
+                for (name, pattern) in entries(value, "{ ping = '^PING' }")? {
+                    let added = self.ignored.add(name, &string(&pattern)?);
+                    added.map_err(|problem| pattern.error(&problem))?;
                 }
             }
             "error-reply" => self.error_reply = Some(http_error(value)?),
-            "ends-with-connection" => self.ends_with_connection = Some(flag()?),
-            "saves-data" => self.saves_data = choice(value)?,
+            "ends-with-connection" => self.ends_with_connection = Some(value.flag()?),
+            "saves-data" => self.saves_data = value.choice(SAVES_DATA)?,
             "timer-resolution" => self.timer_resolution = duration(value)?,
             "shortest-lease" => self.shortest_lease = duration(value)?,
-            "trace" => self.trace = flag()?,
+            "trace" => self.trace = value.flag()?,
             "worker-env" => self.worker_env = variables(value)?,
-            _ => return Err(format!("is not a key of a server file; use one of {KEYS}")),
+            _ => {}
         }
         Ok(())
     }
@@ -222,97 +244,71 @@ impl ServerFile {
     }
 }
 
-fn string(value: &DeValue<'_>) -> Result<String, &'static str> {
-    match value.as_str() {
-        None => Err("must be one string, in quotes"),
-        Some(text) if text.trim().is_empty() => Err("must not be empty"),
-        Some(text) => Ok(text.replace("\r\n", "\n")),
-    }
+fn string(value: &Field<'_>) -> Result<String, SpecError> {
+    Ok(value.text()?.replace("\r\n", "\n"))
 }
 
-fn strings(value: &DeValue<'_>) -> Option<Vec<String>> {
-    let items = value.as_array()?.iter();
-    items
-        .map(|it| {
-            it.get_ref()
-                .as_str()
-                .filter(|it| !it.is_empty())
-                .map(str::to_owned)
-        })
-        .collect()
-}
-
-fn choice<T: ValueEnum>(value: &DeValue<'_>) -> Result<T, String> {
-    value
-        .as_str()
-        .and_then(|it| T::from_str(it, false).ok())
-        .ok_or_else(|| {
-            let names: Vec<_> = T::value_variants().iter().map(name_of).collect();
-            format!("must be one of \"{}\"", names.join("\", \""))
-        })
-}
-
-fn duration(value: &DeValue<'_>) -> Result<Millis, &'static str> {
+/// Server files allow spellings that models do not, such as `1 000ms`.
+fn duration(value: &Field<'_>) -> Result<Millis, SpecError> {
     (value
-        .as_str()
+        .node
+        .text()
         .and_then(|it| humantime::parse_duration(it).ok()))
     .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
     .and_then(|it| Millis::try_from(it.as_millis()).ok())
     .filter(|it| (1..=600_000).contains(it))
-    .ok_or(r#"must be a duration from "1ms" to "10m", in whole milliseconds"#)
+    .ok_or_else(|| value.must_be(r#"a duration from "1ms" to "10m", in whole milliseconds"#))
 }
 
-fn http_error(value: &DeValue<'_>) -> Result<String, &'static str> {
+fn http_error(value: &Field<'_>) -> Result<String, SpecError> {
     let text = string(value)?;
     let mut head = text.lines().take_while(|it| !it.is_empty());
     let status = head
         .next()
         .and_then(|it| it.split_once(' ')?.0.parse().ok());
     if !matches!(status, Some(400..600)) || !head.clone().all(|it| it.contains(": ")) {
-        Err(
-            r#"must be a status from 400 to 599, any headers, an empty line and a body, as in "503 Busy\nRetry-After: 1\n\nlater""#,
-        )
+        let problem = "must be a status from 400 to 599, any headers, an empty line and a body";
+        Err(value
+            .error(problem)
+            .help([r#"write for example "503 Busy\nRetry-After: 1\n\nlater""#]))
     } else if head.any(|it| it.to_lowercase().starts_with("content-length:")) {
-        Err("must leave out Content-Length, which the test adds")
+        Err(value.error("must leave out Content-Length, which the test adds"))
     } else {
         Ok(text)
     }
 }
 
-/// In TOML, a key below the header of a table belongs to that table.
-fn refuse_key(name: &str) -> Result<(), String> {
-    match KEYS.split(", ").any(|it| it == name) {
-        true => Err(format!(
-            "contains the key `{name}`; move that above the table"
-        )),
-        false => Ok(()),
-    }
-}
-
-fn variables(value: &DeValue<'_>) -> Result<Vec<(String, Option<String>)>, String> {
-    let table = value
-        .as_table()
-        .ok_or(r#"must be a table, as in { URL = "http://127.0.0.1:$PORT" }"#)?;
-    let entries = table.iter().map(|(name, value)| {
-        let name = name.get_ref().to_string();
-        refuse_key(&name)?;
-        match value.get_ref() {
-            DeValue::String(text)
-                if text.replace("${PORT}", "").split('$').skip(1).any(|it| {
-                    it.split(|it: char| !it.is_alphanumeric()).next() != Some("PORT")
-                }) =>
-            {
-                Err("can use no variable but $PORT".to_owned())
-            }
-            DeValue::String(text) => Ok((name, Some(text.to_string()))),
-            DeValue::Boolean(false) => Ok((name, None)),
-            _ => Err(format!(
-                "must give `{}` a string, or false to remove it",
-                name.escape_debug()
-            )),
+/// The names and values of a table, sorted by name: the order in which `worker-env` applies.
+fn entries<'a>(value: &Field<'a>, example: &str) -> Result<Vec<(&'a str, Field<'a>)>, SpecError> {
+    let Some(table) = value.node.table() else {
+        return Err(value.must_be(&format!("a table, as in {example}")));
+    };
+    let entries = table.sorted().into_iter().map(|entry| {
+        let (name, node) = (entry.key.as_str(), &entry.node);
+        // In TOML, a key below the header of a table belongs to that table.
+        if names(KEYS).any(|it| it == name) {
+            let title = format!("{} contains the key `{name}`", quoted(&value.path));
+            return Err(
+                SpecError::at(&entry.key_place, title, "").help(["move that above the table"])
+            );
         }
+        let path = format!("{}.{name}", value.path);
+        Ok((name, Field { path, node }))
     });
     entries.collect()
+}
+
+fn variables(table: &Field<'_>) -> Result<Vec<(String, Option<String>)>, SpecError> {
+    let is_port = |it: &str| it.split(|it: char| !it.is_alphanumeric()).next() == Some("PORT");
+    let uses_only_port = |it: &str| it.replace("${PORT}", "").split('$').skip(1).all(is_port);
+    let entries = entries(table, r#"{ URL = "http://127.0.0.1:$PORT" }"#)?.into_iter();
+    let variables = entries.map(|(name, value)| match &value.node.value {
+        Value::Text(text) if uses_only_port(text) => Ok((name.to_owned(), Some(text.clone()))),
+        Value::Text(_) => Err(value.error("can use no variable but $PORT")),
+        Value::Flag(false) => Ok((name.to_owned(), None)),
+        _ => Err(value.must_be("a string, or `false` to remove it")),
+    });
+    variables.collect()
 }
 
 #[cfg(test)]
@@ -343,7 +339,7 @@ mod tests {
                 .find(|it| it.starts_with(&format!("{key} = ")))
                 .expect(key)
         };
-        let text = KEYS.split(", ").map(example).collect::<Vec<_>>().join("\n");
+        let text = names(KEYS).map(example).collect::<Vec<_>>().join("\n");
         assert!(
             ServerFile::parse("a.toml", &text.replace("opaque", "http"))
                 .unwrap()
@@ -409,23 +405,36 @@ mod tests {
     }
 
     #[test]
+    fn unusual_values_keep_their_released_meaning() {
+        let text = "start = 'a\u{a0}b'\nshortest-lease = '1 000ms'\nignored-requests = [' ']\n\
+            worker-env = { A_URL = '', 'A_*' = false }";
+        let file = ServerFile::parse("a", text).unwrap();
+        assert_eq!((&*file.start, file.shortest_lease), ("a\u{a0}b", 1000));
+        assert!(file.ignored.matches(b"a b"));
+        assert_eq!(
+            file.worker_env,
+            [("A_*".into(), None), ("A_URL".into(), Some(String::new()))]
+        );
+    }
+
+    #[test]
     fn a_mistake_is_reported_with_its_line() {
         for (text, message) in [
-            ("", "a.toml:1: `start` is missing"),
-            ("\nstrat = 'x'", "a.toml:2: `strat` is not a key"),
-            ("\nstart = ['x']", ":2: `start` must be one string"),
-            ("\nstart = 'x", ":2: "),
-            ("ready = ''", "must not be empty"),
-            ("protocol = 'nats'", r#"one of "opaque", "http""#),
+            ("", "has no `start`"),
+            ("\nstrat = 'x'", "did you mean `start`?"),
+            ("\nstart = ['x']", "a.toml:2:9"),
+            ("\nstart = 'x", "a.toml:2:"),
+            ("ready = ''", "non-empty string"),
+            ("protocol = 'nats'", "`opaque`, `http`"),
             ("timer-resolution = 5", "must be a duration"),
             ("timer-resolution = '0s'", "must be a duration"),
-            ("trace = 'yes'", "true or false"),
-            ("ignored-requests = ['']", "list of strings"),
-            ("ignored-patterns.a = '('", "for `a`: unclosed group"),
+            ("trace = 'yes'", "`true` or `false`"),
+            ("ignored-requests = ['']", "non-empty string"),
+            ("ignored-patterns.a = '('", "expression: unclosed group"),
             ("ignored-patterns = ['a']", "must be a table"),
             ("[ignored-patterns]\nreset = 'x'", "move that above"),
             ("error-reply = '200 OK'", "from 400 to 599"),
-            ("\nerror-reply = '500 Oops'", ":2: `error-reply` needs"),
+            ("\nerror-reply = '500 Oops'", "`error-reply` needs"),
             ("[worker-env]\nreset = 'x'", "move that above"),
             ("worker-env.A = '$PORT2'", "no variable but $PORT"),
             ("format = 2\na = 1", "newer Fencepost"),

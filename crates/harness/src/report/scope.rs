@@ -235,7 +235,7 @@ impl Report {
             None => format!(
                 "{}; {faults}{kinds}; without faults, orders with up to {}{takeovers}",
                 self.workloads(),
-                count(options.yields().into(), "yield")
+                count(options.yields(), "yield")
             ),
         };
         let [rounds, permits] = [

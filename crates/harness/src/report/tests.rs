@@ -61,7 +61,8 @@ fn report(options: &str, examples: &[&str]) -> Report {
 
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
-    (report.options.policy, report.expectations) = crate::expectations::parse(file).unwrap();
+    (report.options.policy, report.expectations) =
+        crate::expectations::parse("e.toml", file).unwrap();
     report
 }
 

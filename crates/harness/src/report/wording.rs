@@ -1,8 +1,6 @@
 //! Phrases that the parts of a report share.
 
-pub(super) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
-}
+pub(super) use fencepost_document::wording::counted as count;
 
 pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: &str) -> String {
     let items: Vec<_> = items.into_iter().map(|it| it.to_string()).collect();

@@ -1,96 +1,65 @@
 //! Parses a profile file.
 
-use regex::Regex;
-use toml::Spanned;
-use toml::de::{DeTable, DeValue};
+use std::sync::Arc;
 
-use super::{Definition, Meaning, Rule, Template};
-use crate::error::Error;
+use fencepost_document::fields::Field;
+use fencepost_document::node::{Entry, Node, Table};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{SourceText, SpecError, toml};
+use regex::Regex;
+
+use super::{Definition, Meaning, Profile, Rule, Template};
 use crate::event::Op;
-use crate::place::Place;
 use crate::read::names::{NAMES, OP, index_of};
-use crate::read::syntax::line_after;
 use crate::time::{FOREVER, Unit};
 
-type Value<'a> = Spanned<DeValue<'a>>;
-/// An error has its offset in the file.
-type Parsed<T> = Result<T, (usize, String)>;
+type Parsed<T> = Result<T, SpecError>;
 
-pub(super) fn parse(file: &str, text: &str) -> Result<Definition, Error> {
-    definition(file, text).map_err(|(offset, message)| {
-        let line = line_after(1, &text.as_bytes()[..offset.min(text.len())]);
-        Error::at(
-            Place {
-                file: Some(file.to_owned()),
-                line,
-            },
-            message,
-        )
-    })
-}
+const PROFILE_KEYS: &[&str] = &["name", "assumes", "skew", "writer", "rule", "when"];
+const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
+const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
 
-fn definition(file: &str, text: &str) -> Parsed<Definition> {
-    let root = DeTable::parse(text).map_err(|error| {
-        let advice = if error.message().contains("escape") {
-            "; put a pattern in single quotes"
-        } else {
-            ""
-        };
-        (
-            error.span().map_or(0, |it| it.start),
-            format!("not valid TOML: {}{advice}", error.message()),
-        )
-    })?;
+pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
+    let root = toml::parse(&SourceText::file(file, text.trim_start_matches('\u{feff}')))?;
     let mut profile = Definition {
         name: file.to_owned(),
         ..Definition::default()
     };
-    for (key, value) in root.get_ref() {
-        match &**key.get_ref() {
-            "name" => profile.name = string(value)?.to_owned(),
-            "assumes" => profile.assumes = Some(string(value)?.to_owned()),
-            "skew" => match Unit::default().duration(string(value)?) {
+    for entry in entries(&root) {
+        let (path, node) = (entry.key.clone(), &entry.node);
+        let value = Field { path, node };
+        match entry.key.as_str() {
+            "name" => profile.name = string(node)?.to_owned(),
+            "assumes" => profile.assumes = Some(string(node)?.to_owned()),
+            "skew" => match Unit::default().duration(string(node)?) {
                 Ok(skew) if (0..FOREVER).contains(&skew) => profile.skew = Some(skew),
-                _ => return wrong(value, "`skew` must be a duration such as \"50ms\""),
+                _ => return Err(value.must_be("a duration such as \"50ms\"")),
             },
-            "writer" => match string(value)? {
-                writer @ ("client" | "server") => profile.is_server = writer == "server",
-                _ => return wrong(value, "`writer` must be \"client\" or \"server\""),
-            },
-            "rule" => profile.rules = list(value).iter().map(rule).collect::<Parsed<_>>()?,
-            key => add_key(
-                &mut profile.common,
-                key,
-                value,
-                "name, assumes, skew, writer, rule",
-            )?,
+            "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
+            "rule" => profile.rules = list(node).iter().map(rule).collect::<Parsed<_>>()?,
+            _ => add_key(&mut profile.common, entry, PROFILE_KEYS)?,
         }
     }
-    match profile.rules.is_empty() {
-        true => Err((
-            0,
-            "the profile has no rule; add a `[[rule]]` with `match` and `op`".to_owned(),
-        )),
-        false => Ok(profile),
+    if profile.rules.is_empty() {
+        let help = "add a `[[rule]]` with `match` and `op`";
+        return Err(error(&root, "the profile has no rule").help([help]));
     }
+    Ok(Profile(Arc::new(profile)))
 }
 
-fn rule(table: &Value<'_>) -> Parsed<Rule> {
-    let Some(entries) = table
-        .get_ref()
-        .as_table()
-        .filter(|it| it.contains_key("op") || it.contains_key("error"))
-    else {
-        return wrong(table, "a `[[rule]]` needs an `op`, such as \"hold\"");
-    };
+fn rule(table: &Node) -> Parsed<Rule> {
     let mut rule = Rule::default();
-    for (key, value) in entries {
-        match &**key.get_ref() {
+    for entry in entries(table) {
+        let value = &entry.node;
+        match entry.key.as_str() {
             "match" => rule.pattern = Some(pattern(value, string(value)?)?),
             "error" => rule.error = Some(string(value)?.to_owned()),
             "op" => rule.meaning = meaning(value)?,
-            key => add_key(&mut rule, key, value, "match, op, error")?,
+            _ => add_key(&mut rule, entry, RULE_KEYS)?,
         }
+    }
+    if table.entry("op").is_none() && rule.error.is_none() {
+        return Err(error(table, "a `[[rule]]` needs an `op`, such as \"hold\""));
     }
     for group in rule.pattern.iter().flat_map(Regex::capture_names).flatten() {
         let is_used = rule
@@ -104,13 +73,12 @@ fn rule(table: &Value<'_>) -> Parsed<Rule> {
                 .push((field, Template(vec![String::new(), group.to_owned()]))),
             None if is_used => {}
             None => {
-                return wrong(
-                    table,
-                    &format!(
-                        "the rule does not use its group `{group}`; write `{{{group}}}` in a field, or name it after {}",
-                        fields()
-                    ),
-                );
+                let title = format!("the rule does not use its group `{group}`");
+                let fields = listed(FIELDS, "or");
+                let help = format!("write `{{{group}}}` in a field, or name it {fields}");
+                return Err(error(table, &title)
+                    .help(did_you_mean(group, FIELDS))
+                    .help([help]));
             }
         }
     }
@@ -118,18 +86,16 @@ fn rule(table: &Value<'_>) -> Parsed<Rule> {
 }
 
 /// Reads a key that both a rule and the whole profile can have.
-fn add_key(rule: &mut Rule, key: &str, value: &Value<'_>, other_keys: &str) -> Parsed<()> {
+fn add_key(rule: &mut Rule, entry: &Entry, keys: &[&str]) -> Parsed<()> {
+    let (key, value) = (&entry.key, &entry.node);
     if key == "when" {
         return add_conditions(rule, "", value);
     }
     let Some(field) = field(key) else {
-        return wrong(
-            value,
-            &format!(
-                "unknown key `{key}`; expected {other_keys}, when, or {}",
-                fields()
-            ),
-        );
+        let allowed = [keys, FIELDS].concat();
+        let title = format!("unknown key {}", quoted(key));
+        let label = format!("allowed here: {}", listed(&allowed, "and"));
+        return Err(SpecError::at(&entry.key_place, title, label).help(did_you_mean(key, allowed)));
     };
     for item in list(value) {
         let text = string(item)?;
@@ -137,10 +103,8 @@ fn add_key(rule: &mut Rule, key: &str, value: &Value<'_>, other_keys: &str) -> P
             .replace("{}", "")
             .is_empty()
         {
-            return wrong(
-                item,
-                "the braces do not match; write a value as in \"{name}\"",
-            );
+            let help = "write a value as in \"{name}\"";
+            return Err(error(item, "the braces do not match").help([help]));
         }
         rule.templates.push((
             field,
@@ -150,24 +114,25 @@ fn add_key(rule: &mut Rule, key: &str, value: &Value<'_>, other_keys: &str) -> P
     Ok(())
 }
 
-fn add_conditions(rule: &mut Rule, path: &str, value: &Value<'_>) -> Parsed<()> {
-    match (value.get_ref().as_table(), path.strip_prefix('.')) {
-        (Some(table), _) => table.iter().try_for_each(|(key, it)| {
-            add_conditions(rule, &format!("{path}.{}", key.get_ref()), it)
-        }),
+fn add_conditions(rule: &mut Rule, path: &str, value: &Node) -> Parsed<()> {
+    match (value.table(), path.strip_prefix('.')) {
+        (Some(table), _) => table
+            .entries
+            .iter()
+            .try_for_each(|it| add_conditions(rule, &format!("{path}.{}", it.key), &it.node)),
         (None, Some(path)) => {
             let whole = pattern(value, &format!("^(?s:{})$", string(value)?))?;
             rule.conditions.push((path.to_owned(), whole));
             Ok(())
         }
-        (None, None) => wrong(
+        (None, None) => Err(error(
             value,
             "`when` must be a table, such as { level = \"info\" }",
-        ),
+        )),
     }
 }
 
-fn meaning(value: &Value<'_>) -> Parsed<Meaning> {
+fn meaning(value: &Node) -> Parsed<Meaning> {
     let words = list(value).iter().map(string).collect::<Parsed<Vec<_>>>()?;
     match (
         &words[..],
@@ -179,25 +144,23 @@ fn meaning(value: &Value<'_>) -> Parsed<Meaning> {
         (["alive"], _) => Ok(Meaning::Alive),
         (["skip"], _) => Ok(Meaning::Skip),
         _ => {
-            let events = Op::ALL.map(Op::name).join(", ");
-            wrong(
-                value,
-                &format!("`op` must be {events}, idle, alive, skip or [\"idle\", \"hold\"]"),
-            )
+            let names = [&Op::ALL.map(Op::name)[..], &["idle", "alive", "skip"]].concat();
+            let title = format!("`op` must be {} or [\"idle\", \"hold\"]", names.join(", "));
+            Err(error(value, &title).help(value.text().and_then(|it| did_you_mean(it, names))))
         }
     }
 }
 
-fn pattern(value: &Value<'_>, text: &str) -> Parsed<Regex> {
-    Regex::new(text).or_else(|error| {
+fn pattern(value: &Node, text: &str) -> Parsed<Regex> {
+    Regex::new(text).map_err(|cause| {
         // The lines before the last repeat the pattern.
-        let error = error.to_string();
-        let why = error
+        let cause = cause.to_string();
+        let why = cause
             .lines()
             .last()
             .unwrap_or_default()
             .trim_start_matches("error: ");
-        wrong(value, &format!("not a valid regular expression: {why}"))
+        error(value, &format!("not a valid regular expression: {why}"))
     })
 }
 
@@ -205,25 +168,23 @@ fn field(name: &str) -> Option<usize> {
     index_of(name).filter(|it| *it != OP)
 }
 
-fn fields() -> String {
-    format!("a field ({})", NAMES[OP + 1..].join(", "))
+/// Sorted by key, which decides between two spellings of one field.
+fn entries(table: &Node) -> Vec<&Entry> {
+    table.table().map(Table::sorted).unwrap_or_default()
 }
 
 /// A single value counts as a list of one.
-fn list<'a>(value: &'a Value<'a>) -> &'a [Value<'a>] {
+fn list(value: &Node) -> &[Node] {
+    value.list().unwrap_or(std::slice::from_ref(value))
+}
+
+/// Unlike [`Field::text`], it may be blank.
+fn string(value: &Node) -> Parsed<&str> {
     value
-        .get_ref()
-        .as_array()
-        .map_or(std::slice::from_ref(value), |it| it)
+        .text()
+        .ok_or_else(|| error(value, "expected a string").help(["put the value in quotes"]))
 }
 
-fn string<'a>(value: &'a Value<'_>) -> Parsed<&'a str> {
-    value.get_ref().as_str().map_or_else(
-        || wrong(value, "expected a string; put the value in quotes"),
-        Ok,
-    )
-}
-
-fn wrong<T>(value: &Value<'_>, message: &str) -> Parsed<T> {
-    Err((value.span().start, message.to_owned()))
+fn error(value: &Node, title: &str) -> SpecError {
+    SpecError::at(&value.place, title, "")
 }

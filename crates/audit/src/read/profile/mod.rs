@@ -13,6 +13,7 @@ use std::io::{BufReader, Read};
 use std::path::Path;
 use std::sync::Arc;
 
+use fencepost_document::SpecError;
 use regex::{Captures, Regex};
 
 use super::encoding;
@@ -86,12 +87,21 @@ impl Profile {
     /// # Errors
     /// If the file cannot be read, or is no valid profile.
     pub fn load(path: &Path) -> Result<Profile, Error> {
+        Ok(Profile::load_with_diagnostic(path)?)
+    }
+
+    /// As [`Profile::load`], with an error that shows an excerpt of the file.
+    ///
+    /// # Errors
+    /// As [`Profile::load`].
+    pub fn load_with_diagnostic(path: &Path) -> Result<Profile, SpecError> {
         if let Some(profile) = builtin::PROFILES
             .iter()
             .find(|it| path == Path::new(it.name()))
         {
             return Ok(profile.clone());
         }
+        // Like a log, a profile may be compressed.
         let read = || {
             let file = BufReader::new(std::fs::File::open(path)?);
             let mut input = encoding::decoded(file, &mut Memory::default())?.take(LARGEST_FILE);
@@ -102,12 +112,12 @@ impl Profile {
         };
         let name = path.display().to_string();
         let text = read().map_err(|why| {
-            Error::new(format!(
+            SpecError::new(format!(
                 "cannot read the profile {name}: {why}; the built-in profiles are {}",
                 builtin_names()
             ))
         })?;
-        Profile::parse(&name, &text)
+        file::parse(&name, &text)
     }
 
     /// Reads the text of a profile file.
@@ -115,7 +125,7 @@ impl Profile {
     /// # Errors
     /// At the first line that is not valid.
     pub fn parse(file: &str, text: &str) -> Result<Profile, Error> {
-        file::parse(file, text).map(|it| Profile(Arc::new(it)))
+        Ok(file::parse(file, text)?)
     }
 
     pub(super) fn name(&self) -> &str {
