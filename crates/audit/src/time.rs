@@ -129,7 +129,7 @@ impl Unit {
 }
 
 fn with_unit(text: &str) -> Option<Nanos> {
-    humantime::parse_duration(text)
+    fencepost_document::duration::parse_lenient(text)
         .ok()?
         .as_nanos()
         .try_into()

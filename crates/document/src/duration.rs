@@ -50,6 +50,16 @@ pub fn parse(text: &str) -> Result<Nanos, String> {
     }
 }
 
+/// Unlike [`parse`], accepts all that `humantime` does: months, spaces within a number, and more than 365 days.
+///
+/// # Errors
+/// If the text is no duration, or too long for the type.
+pub fn parse_lenient(text: &str) -> Result<std::time::Duration, humantime::DurationError> {
+    // humantime panics on a sum of exactly 2^64 seconds.
+    std::panic::catch_unwind(|| humantime::parse_duration(text))
+        .unwrap_or(Err(humantime::DurationError::NumberOverflow))
+}
+
 fn is_numeral(c: char) -> bool {
     c.is_ascii_digit() || c == '.'
 }
@@ -126,6 +136,12 @@ mod tests {
             assert_eq!(parse(text), Ok(30_000_000_000), "{text}");
         }
         assert_eq!(parse("1m30s"), parse("90s"));
+    }
+
+    #[test]
+    fn lenient_parsing_reports_an_overflow() {
+        assert_eq!(parse_lenient("1 000d").unwrap().as_secs(), 86_400_000);
+        assert!(parse_lenient("18446744073709551615s1000ms").is_err());
     }
 
     #[test]

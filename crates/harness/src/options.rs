@@ -187,7 +187,8 @@ pub struct Options {
 }
 
 fn lease(text: &str) -> Result<Millis, String> {
-    let duration = humantime::parse_duration(text).map_err(|error| error.to_string())?;
+    let duration =
+        fencepost_document::duration::parse_lenient(text).map_err(|error| error.to_string())?;
     let whole = Millis::try_from(duration.as_millis()).ok();
     whole
         .filter(|it| Duration::from_millis(*it) == duration && (100..=600_000).contains(it))
@@ -197,7 +198,9 @@ fn lease(text: &str) -> Result<Millis, String> {
 /// A bare number is seconds, as in the other commands.
 fn timeout(text: &str) -> Result<Duration, String> {
     let seconds = text.parse().map(Duration::from_secs);
-    seconds.or_else(|_| humantime::parse_duration(text).map_err(|error| error.to_string()))
+    seconds.or_else(|_| {
+        fencepost_document::duration::parse_lenient(text).map_err(|error| error.to_string())
+    })
 }
 
 impl Options {

@@ -253,7 +253,7 @@ fn duration(value: &Field<'_>) -> Result<Millis, SpecError> {
     (value
         .node
         .text()
-        .and_then(|it| humantime::parse_duration(it).ok()))
+        .and_then(|it| fencepost_document::duration::parse_lenient(it).ok()))
     .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
     .and_then(|it| Millis::try_from(it.as_millis()).ok())
     .filter(|it| (1..=600_000).contains(it))
