@@ -202,6 +202,8 @@ pub(crate) enum Ambiguity {
     UnreportedError,
     LateHandover,
     EarlyStop,
+    IgnoredRenewal,
+    AddedWorker,
 }
 
 /// What runs show besides violations. Each measurement is the longest.

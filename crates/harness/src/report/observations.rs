@@ -21,6 +21,13 @@ fn advice(ambiguity: Ambiguity) -> &'static str {
              check that the release works, and that the waiter does not sleep until the lease ends"
         }
         Ambiguity::EarlyStop => "Unless you intend so wide a margin, check the holder's deadline",
+        Ambiguity::IgnoredRenewal => {
+            "These renewals get no faults, so a broken lock can pass. Narrow `ignored-requests` or `ignored-patterns`"
+        }
+        Ambiguity::AddedWorker => {
+            "The search has added the last of these workers, and one without the current support file may be \
+             written for fewer. State their number with --workers: if it includes that worker, this counts"
+        }
     }
 }
 

@@ -119,7 +119,7 @@ impl<'a> Rules<'a> {
             .unwrap_or_default()
     }
 
-    pub(super) fn fails(self, example: &Example) -> bool {
+    pub(crate) fn fails(self, example: &Example) -> bool {
         let class = example.violation.class();
         let listed = self.expectations.defects.as_ref();
         let is_listed =

@@ -131,8 +131,13 @@ impl Report {
             "Warning: a worker releases the lock before it prints `drop`, which looks like an overlap. Print `drop` first.".to_owned()
         });
         let exits = (!findings.traits.lingers && self.schedules() > 0).then(|| {
-            "Warning: leaks were not tested, because the workers exit at once, which ends their sessions and \
-             watchdogs. Let them sleep for FENCEPOST_LINGER_MS first.".to_owned()
+            let cause = match findings.traits.reports_errors {
+                true => "a worker exits before its support file can let it linger. Check that the release does not \
+                         end the process",
+                false => "the workers exit at once, which ends their sessions and watchdogs. Let them sleep for \
+                          FENCEPOST_LINGER_MS first",
+            };
+            format!("Warning: leaks were not tested, because {cause}.")
         });
         let old_file = self.old_file_warning();
         let undecoded = findings.undecoded.iter().map(|(server, schedule)| {

@@ -9,8 +9,9 @@ use super::record::{FaultPoint, Record};
 use super::run::{Setup, run};
 use super::trial::{Outcome, Trial};
 use crate::error::{Error, Result};
-use crate::findings::Traits;
+use crate::findings::{Action, Ambiguity, Traits};
 use crate::options::Options;
+use crate::report::rules::Rules;
 use crate::schedule::{Kind, Schedule, Work, Workload, worker_name};
 
 /// At how many of its last requests behind the holder a waiter leaves. By then the other has queued behind it.
@@ -41,11 +42,7 @@ impl AddedWorker {
     /// Why the command cannot run as the added worker, if it cannot. It may know only the names A and B.
     pub(super) fn obstacle(&self, lane: &mut Lane<'_>, traits: &Traits) -> Result<Option<String>> {
         let worker = self.racing.0.len() - 1;
-        let setup = Setup {
-            alone: Some(worker),
-            ..Setup::ONE_ROUND
-        };
-        let record = match run(lane, &Schedule::without_faults(self.racing.clone()), setup) {
+        let record = match self.run_alone(lane, worker) {
             Err(Error::Failed(message)) => {
                 lane.workers.truncate(worker);
                 lane.listeners.truncate(worker);
@@ -58,7 +55,29 @@ impl AddedWorker {
             (hold.is_shared || !hold.keys.contains(key))
                 .then(|| "does not take the same exclusive lock as the others".to_owned())
         });
-        Ok(breach.map(|it| format!("worker {} {it}", worker_name(worker))))
+        let name = worker_name(worker);
+        if let Some(breach) = breach {
+            return Ok(Some(format!("worker {name} {breach}")));
+        }
+        let others = (0..worker).map(|it| Ok(lock_requests(&self.run_alone(lane, it)?, it)));
+        let others = others.collect::<Result<Vec<_>>>()?;
+        Ok(
+            same_identity(&lock_requests(&record, worker), &others).map(|it| {
+                format!(
+                    "worker {name} uses the lock under {}'s identity",
+                    worker_name(it)
+                )
+            }),
+        )
+    }
+
+    fn run_alone(&self, lane: &mut Lane<'_>, worker: usize) -> Result<Record> {
+        let setup = Setup {
+            alone: Some(worker),
+            ..Setup::ONE_ROUND
+        };
+        let workload = Workload(vec![Work::Short; self.racing.0.len()]);
+        run(lane, &Schedule::without_faults(workload), setup)
     }
 
     /// The schedules without faults.
@@ -114,6 +133,43 @@ impl AddedWorker {
         }
         further
     }
+}
+
+/// Turns what an added worker shows into a warning, unless the workers have the current support file.
+/// The older contract promised their number, and no run can prove that a worker does not rely on it.
+pub(super) fn warn_under_old_contract(outcome: &mut Outcome, rules: Rules<'_>) {
+    if outcome.trial.priority != Priority::AddedWorker || rules.findings.traits.reports_errors {
+        return;
+    }
+    let failure = outcome.examples().into_iter().find_map(|(class, it)| {
+        (rules.fails(&it) && !rules.findings.examples.contains_key(&class))
+            .then_some(it.violation.message)
+    });
+    outcome.violations.clear();
+    let early_end = outcome.record.early_end.take();
+    if let Some(text) = failure.or(early_end.map(|_| "the workers never come to rest".to_owned())) {
+        let example = (outcome.trial.schedule.clone(), text);
+        outcome
+            .observations
+            .ambiguities
+            .insert(Ambiguity::AddedWorker, example);
+    }
+}
+
+/// What a worker has sent to the lock servers, without the answers.
+fn lock_requests(record: &Record, worker: usize) -> Vec<String> {
+    let contacts = record.workers[worker].contacts.iter();
+    contacts
+        .map(|it| &record.steps[it.step - 1])
+        .filter(|it| it.action != Action::Notice)
+        .filter_map(|it| it.text.split(" → ").next().map(str::to_owned))
+        .collect()
+}
+
+/// The only other worker that sends the same requests. If several do, requests show no identity.
+fn same_identity<T: PartialEq>(requests: &T, others: &[T]) -> Option<usize> {
+    let mut equal = (0..others.len()).filter(|it| others[*it] == *requests);
+    equal.next().filter(|_| equal.next().is_none())
 }
 
 fn point_of_first_holder(record: &Record) -> Option<FaultPoint> {

@@ -8,7 +8,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use super::added_worker::AddedWorker;
+use super::added_worker::{AddedWorker, warn_under_old_contract};
 use super::calibration::calibrate;
 use super::order::{Priority, Queue, prioritised};
 use super::pool::{Pool, with_pool};
@@ -84,10 +84,11 @@ struct Search<'a, 'b> {
 impl Search<'_, '_> {
     fn try_all(&mut self, trials: Vec<Trial>) -> Result<Vec<Outcome>> {
         let traits = self.findings.traits.clone();
-        let outcomes = self
+        let mut outcomes = self
             .pool
             .map_until_stopped(trials, 1, move |lane, trial| attempt(lane, &traits, trial))?;
-        for outcome in &outcomes {
+        for outcome in &mut outcomes {
+            warn_under_old_contract(outcome, self.rules());
             self.count(outcome);
         }
         let confirmed = self.confirm_new_violations(&outcomes);
@@ -97,13 +98,16 @@ impl Search<'_, '_> {
             }
         }
         confirmed?;
-        let rules = Rules {
+        self.pool.progress.violated = self.rules().failing_names().len();
+        Ok(outcomes)
+    }
+
+    fn rules(&self) -> Rules<'_> {
+        Rules {
             options: self.options,
             expectations: self.expectations,
             findings: self.findings,
-        };
-        self.pool.progress.violated = rules.failing_names().len();
-        Ok(outcomes)
+        }
     }
 
     fn count(&mut self, outcome: &Outcome) {

@@ -3,7 +3,7 @@
 use fencepost_harness::Status;
 
 use super::reported::compare;
-use crate::common::{json, library_directory, supported};
+use crate::common::{json, library_directory, run, supported, worker};
 
 const CRASHES: &str = "--workload short --kinds crash";
 
@@ -63,4 +63,41 @@ fn etcd3_1_1_0_elects_the_third_candidate_when_the_second_leaves() {
         "assumed-grant",
         50,
     );
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_worker_that_shares_an_identity_as_c_gets_a_warning() {
+    for (owner, warning) in [
+        ("a", "under A's identity"),
+        ("b", "under B's identity"),
+        ("c", "[]"),
+    ] {
+        let report = supported(CRASHES, &format!("reported/two_owners.py {owner}"));
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+        let warnings = json(&report)["warnings"].to_string();
+        assert!(warnings.contains(warning), "{warnings}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn with_a_released_support_file_only_a_stated_third_worker_fails() {
+    let directory = tempfile::tempdir().unwrap();
+    let [script, support] = ["worker.py", "fencepost_job.py"].map(|it| directory.path().join(it));
+    std::fs::copy(worker("reported/two_owners.py"), &script).unwrap();
+    std::fs::copy(worker("../released/format-3/fencepost_job.py"), support).unwrap();
+    let command = ["python3", script.to_str().unwrap(), "b", "sends-name"];
+
+    let added = run(&format!("--fork {CRASHES}"), &command).unwrap();
+    assert_eq!(added.status(), Status::Passed, "{}", added.text());
+    let warnings = json(&added)["warnings"].to_string();
+    assert!(warnings.contains("written for fewer"), "{warnings}");
+
+    let stated = run(
+        &format!("--fork {CRASHES} --workers 3 --yields 0"),
+        &command,
+    )
+    .unwrap();
+    assert_eq!(stated.status(), Status::Failed, "{}", stated.text());
 }

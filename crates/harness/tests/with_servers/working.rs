@@ -197,3 +197,58 @@ fn rueidis_1_0_44_does_not_spin() {
         assert_starts(&run(WITHOUT_FAULTS, &[&program]).unwrap(), line);
     }
 }
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn without_a_key_a_write_is_no_evidence_of_a_release() {
+    for (release, line, warning) in [
+        ("frees", PASSED, "[]"),
+        ("keeps-minimum", PASSED, "[]"),
+        ("extends", "Failed: failed-release.", "[]"),
+        ("only-counts", "Failed: failed-release.", "[]"),
+        (
+            "exits",
+            "Failed: release-error.",
+            "does not end the process",
+        ),
+    ] {
+        let report = supported(
+            "--schedule short,short",
+            &format!("reported/stored_deadline.py {release}"),
+        );
+        assert_starts(&report, line);
+        assert!(report.text().contains("No key shows"), "{}", report.text());
+        let warnings = json(&report)["warnings"].to_string();
+        assert!(warnings.contains(warning), "{warnings}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis and Python"]
+fn a_server_file_hides_neither_a_renewal_nor_a_release_that_extends() {
+    let directory = tempfile::tempdir().unwrap();
+    let path = directory.path().join("own.toml");
+    let start = "start = 'redis-server --bind 127.0.0.1 --port $PORT'\ntimer-resolution = '200ms'";
+    for (ignored, work, script, line, warns) in [
+        ("PEXPIRE", "long", "healthy_holder.py fixed", PASSED, true),
+        ("PING", "long", "healthy_holder.py fixed", PASSED, false),
+        (
+            "PING",
+            "short",
+            "stored_deadline.py extends",
+            "Failed: failed-release.",
+            false,
+        ),
+    ] {
+        std::fs::write(
+            &path,
+            format!("{start}\nprotocol = 'redis'\nignored-requests = ['{ignored}']"),
+        )
+        .unwrap();
+        let options = format!("--server {} --schedule {work},short", path.display());
+        let report = supported(&options, &format!("reported/{script}"));
+        assert_starts(&report, line);
+        let warnings = json(&report)["warnings"].to_string();
+        assert_eq!(warnings.contains("renewals get no"), warns, "{warnings}");
+    }
+}

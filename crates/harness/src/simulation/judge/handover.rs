@@ -72,22 +72,21 @@ impl Judge<'_> {
             }
             let silent = control(self.schedule, Silence::AtDrop(index))?;
             let position = self.record.holds.partition_point(|it| it.from < next.from);
-            if silent
-                .holds
-                .get(position)
-                .is_none_or(|it| next.from.time + self.settings.rounding() < it.from.time)
-            {
+            let rounding = self.settings.rounding();
+            let takeover = silent.holds.get(position).map(|it| it.from.time);
+            let Some(takeover) = takeover.filter(|it| *it <= next.from.time + rounding) else {
                 continue;
-            }
+            };
             let (holder, waiter) = (worker_name(hold.worker), worker_name(next.worker));
             let message = format!(
                 "{waiter} holds {} after {holder}'s drop, no sooner than if {holder} had fallen silent",
                 show_duration(nanos(delay))
             );
-            // After a whole lease of work, a minimum holding time is over.
-            let may_keep_minimum = self.length(hold) < self.settings.lease
-                && !self.expires_from_drop(index, control)?;
-            match self.defects_of_handover(hold, next, may_keep_minimum) {
+            let defects = match self.keeps_minimum(index, control)? {
+                true => None,
+                false => self.defects_of_handover(hold, next, takeover + rounding < next.from.time),
+            };
+            match defects {
                 Some(evidence) => found.push(Violation::of_library(
                     Property::SlowHandover,
                     evidence,
@@ -102,35 +101,51 @@ impl Judge<'_> {
         Ok(found)
     }
 
-    /// Whether a grant expires a fixed time after its `drop`. A minimum holding time counts from the grant instead,
-    /// so longer work leaves less of it.
-    fn expires_from_drop(&self, index: usize, control: &mut Control<'_>) -> Result<bool> {
+    /// Whether the lock's key shows a minimum holding time. That counts from the grant, so longer work leaves less of it.
+    /// Without a key, nothing tells it from a release that fails.
+    fn keeps_minimum(&self, index: usize, control: &mut Control<'_>) -> Result<bool> {
         let (record, hold) = (self.record, &self.record.holds[index]);
-        let (Some(kept), Some((_, End::Expired))) =
-            (time_kept(record, hold), record.end_of_grant(hold))
+        let (Some(kept), Some((end, how))) = (time_kept(record, hold), record.end_of_grant(hold))
         else {
             return Ok(false);
         };
+        let mut changes = record.changes.iter();
+        let has_written =
+            changes.any(|it| it.worker == hold.worker && it.is_of_lock && it.at > self.end(hold));
+        // After a whole lease of work, a minimum holding time is over.
+        if !has_written || how == End::Released || self.length(hold) >= self.settings.lease {
+            return Ok(false);
+        }
         let mut schedule = self.schedule.clone();
-        schedule.workload.0[hold.worker] = Work::Long;
-        let longer = control(&schedule, Silence::AtDrop(index + 1))?;
-        let later = self.end(hold).time + self.settings.reaction_time();
-        // If it cannot hold for longer, only a whole new lease is evidence.
-        let expected = longer
+        let work = &mut schedule.workload.0[hold.worker];
+        *work = if *work == Work::Short {
+            Work::Long
+        } else {
+            Work::Short
+        };
+        let other = control(&schedule, Silence::AtDrop(index + 1))?;
+        Ok(other
             .holds
             .get(index)
-            .filter(|it| it.until.is_some_and(|end| end.time > later))
-            .and_then(|it| time_kept(&longer, it))
-            .unwrap_or(self.settings.lease);
-        Ok(kept.abs_diff(expected) <= self.settings.rounding())
+            .is_some_and(|it| match it.until.zip(time_kept(&other, it)) {
+                // Half of the expected change is enough, since an expiry may be rounded or wait for a poll.
+                Some((dropped, other_kept)) => {
+                    let shift = dropped.time.abs_diff(self.end(hold).time);
+                    kept.abs_diff(other_kept) > shift.min(kept.max(other_kept)) / 2
+                }
+                // That work outlasts the lease, which shows only whether the release has extended it.
+                None => other
+                    .end_of_grant(it)
+                    .is_some_and(|(expiry, _)| end.time <= expiry.time + self.settings.rounding()),
+            }))
     }
 
-    /// `None` if slow polling or a minimum holding time explains the delay.
+    /// `None` if slow polling explains the delay. It cannot explain a handover that is later than after silence.
     fn defects_of_handover(
         &self,
         hold: &Hold,
         next: &Hold,
-        may_keep_minimum: bool,
+        is_later: bool,
     ) -> Option<Vec<Evidence>> {
         let dropped = self.end(hold);
         let listens = self.listens(next.worker, dropped);
@@ -145,21 +160,35 @@ impl Judge<'_> {
             // Closing the connection is the release.
             return None;
         }
-        let mut changes = self.record.changes.iter();
-        let has_written = changes.any(|it| {
-            it.worker == hold.worker && it.at > dropped && (it.is_of_lock || !self.sees_grants())
-        });
-        if has_written && may_keep_minimum {
-            return None;
-        }
         let mut requests = self.contacts(hold.worker, dropped, next.from);
         let Some(release) = requests.rfind(|it| self.may_be_release(hold, *it)) else {
             return Some(vec![defect(Defect::NoRelease, hold.worker, dropped)]);
         };
-        match self.is_refused_after(release, next) {
+        match is_later || self.is_refused_after(release, next) {
             true => Some(vec![defect(Defect::FailedRelease, hold.worker, release)]),
             false => listens.then(Vec::new),
         }
+    }
+
+    /// A holder that seems to send nothing, yet keeps the lock for longer than one that is cut off.
+    pub(super) fn ignored_renewal(&self, control: &mut Control<'_>) -> Result<Option<String>> {
+        let Some(hold) = self.record.holds.first().filter(|it| {
+            self.settings.ignores_requests
+                && !self.traits.renews
+                && !self.traits.ends_with_connection
+                && self.length(it) > self.settings.longest_lease()
+        }) else {
+            return Ok(None);
+        };
+        let is_taken_over = |record: &Record| {
+            let rival = record.holds.get(self.settings.permits);
+            rival.is_some_and(|it| it.from.time < self.end(hold).time)
+        };
+        let renews = !is_taken_over(self.record)
+            && is_taken_over(&control(self.schedule, Silence::AtHold(0))?);
+        let name = worker_name(hold.worker);
+        Ok(renews
+            .then(|| format!("{name} keeps the lock by requests that the server file ignores")))
     }
 
     /// Whether a waiter relies on the server to wake it: it is in a blocking request, or has subscribed.

@@ -19,7 +19,7 @@ use super::record::{Applied, Change, Hold, Moment, Record};
 use super::run::Silence;
 use crate::defect::{Defect, Evidence, Reason};
 use crate::error::Result;
-use crate::findings::{Action, Observations, Step, Traits, Violation};
+use crate::findings::{Action, Ambiguity, Observations, Step, Traits, Violation};
 use crate::property::{Cause, Property};
 use crate::schedule::{Kind, Millis, Schedule, worker_name};
 
@@ -146,6 +146,12 @@ impl Judge<'_> {
             found.extend(self.slow_handovers(control, &mut observations)?);
             found.extend(self.leaked_connections(control)?);
             observations.wait = self.wait();
+            if let Some(text) = self.ignored_renewal(control)? {
+                let example = (self.schedule.clone(), text);
+                observations
+                    .ambiguities
+                    .insert(Ambiguity::IgnoredRenewal, example);
+            }
         }
         observations.takeover = self.takeover();
         let errors = self.workers().find_map(|it| self.ambiguous_error(it));

@@ -125,7 +125,12 @@ impl Judge<'_> {
         };
         let repeats = |it: &Moment| self.request(*it) == self.request(acquisition);
         let first = self.contacts(worker, hold.from, contact).find(repeats);
-        repeats(&contact) || first.is_some_and(|it| it > self.end(hold))
+        // No thread waits after the last hold, so a repetition there shows that a release looks the same.
+        let is_like_release = record.holds_of(worker).next_back().is_some_and(|last| {
+            self.contacts(worker, self.end(last), record.moment())
+                .any(|it| it.time == self.end(last).time && repeats(&it))
+        });
+        !is_like_release && (repeats(&contact) || first.is_some_and(|it| it > self.end(hold)))
     }
 
     /// The grant that is left at the end, if it has long had neither a holder nor a fault, with that number of leases.

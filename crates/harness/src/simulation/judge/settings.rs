@@ -23,6 +23,8 @@ pub(in crate::simulation) struct Settings {
     pub(super) permits: usize,
     pub(super) nodes: u8,
     pub(super) relies_on_keepalives: bool,
+    /// Whether a server file hides some requests from the record.
+    pub(super) ignores_requests: bool,
 }
 
 impl From<&Options> for Settings {
@@ -34,6 +36,10 @@ impl From<&Options> for Settings {
             permits: options.permits(),
             nodes: options.nodes,
             relies_on_keepalives: options.server.relies_on_keepalives(),
+            ignores_requests: options
+                .server
+                .file()
+                .is_some_and(|it| !it.ignored.names().is_empty()),
         }
     }
 }

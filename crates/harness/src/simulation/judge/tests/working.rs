@@ -72,6 +72,13 @@ fn without_a_key_a_release_must_be_faster_than_silence() {
             "no-release",
         ),
         ("is-refused", "A asks", 2100, ""),
+        ("is-refused", "A asks", 1500, "failed-release"),
+        (
+            "is-refused",
+            "A sets 1400; 700 B is-refused",
+            2100,
+            "failed-release",
+        ),
         ("subscribe", "A asks", 2100, "?"),
     ] {
         let start = format!("0 A asks; 0 A holds; 0 B {waiter}; 600 A drops");
@@ -137,7 +144,10 @@ fn a_minimum_holding_time_counts_from_the_grant() {
         (3400, &run(1800, 3400), "failed-release"),
         (2000, &run(1800, 800), ""),
         (2000, &overrun, "failed-release"),
-        (3400, &overrun, ""),
+        (3400, &overrun, "failed-release"),
+        (1400, &overrun, ""),
+        (2000, &run(1800, 1900), "failed-release"),
+        (3400, &run(600, 3400), "failed-release"),
     ] {
         let steps = format!("{} | {start}; {B_TAKES_OVER} | {longer}", run(600, kept));
         assert_names("fixed", &steps, "slow-handover", name);
@@ -201,5 +211,36 @@ fn a_takeover_after_a_death_is_no_handover() {
     for (event, handover) in [("fails", None), ("waits", Some(1500))] {
         let steps = format!("{A_HOLDS}; 0 B tries; 600 A {event}; 600 A drops; {B_TAKES_OVER}");
         assert_eq!(examine("fixed", &steps).1.handover, handover);
+    }
+}
+
+#[test]
+fn a_threads_release_may_look_like_an_acquisition() {
+    for (last, name) in [("tries", "failed-release"), ("deletes", "no-release")] {
+        let steps = format!(
+            "{A_HOLDS}; 500 A2 tries; 600 A drops; 600 A tries; 2001 A expires; \
+             2100 A2 sets 2000; 2100 A2 holds; 2700 A2 drops; 2700 A2 {last}"
+        );
+        assert_names("fixed", &steps, "unreleased-lock", name);
+    }
+}
+
+#[test]
+fn a_lease_that_only_ignored_requests_extend_gets_a_warning() {
+    let (kept, lost) = ("5000 A drops; 5000 B holds", "2100 B holds; 5000 A drops");
+    for (setup, run, silent, warns) in [
+        ("fixed", kept, lost, true),
+        ("fixed", kept, kept, false),
+        ("fixed", lost, lost, false),
+        ("fixed connection-bound", kept, lost, false),
+        ("", kept, lost, false),
+    ] {
+        let steps = format!("0 A asks; 0 A holds; {run} | 0 A asks; 0 A holds; {silent}");
+        let (_, seen) = examine(&format!("--server=mongodb unobserved {setup}"), &steps);
+        assert_eq!(
+            seen.ambiguities.contains_key(&Ambiguity::IgnoredRenewal),
+            warns,
+            "{setup}: {steps}"
+        );
     }
 }
