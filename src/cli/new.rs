@@ -4,19 +4,20 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use fencepost_harness::{Runtime, SERVER_TEMPLATE};
+use fencepost_harness::{APPLICATION_TEMPLATE, Runtime, SERVER_TEMPLATE};
 use fencepost_loader::template;
 
 use super::output::emit;
 use super::{CliError, CliResult};
 
-/// Create a model file, or a worker or a server file for `test`, from a template
+/// Create a model file, or an application file, worker or server file for `test`, from a template
 ///
 /// The template is a small, commented model of a lock and a store. It passes `check` as generated.
 #[derive(Args)]
 #[command(after_help = "Examples:
   fencepost new my-lock                   writes my-lock.toml
   fencepost check my-lock.toml
+  fencepost new billing --application     writes billing.toml
   fencepost new worker --worker python    writes worker.py and fencepost_job.py")]
 pub(super) struct New {
     /// Model name: lower-case letters, digits and single hyphens
@@ -28,6 +29,9 @@ pub(super) struct New {
     /// Write a server file for `fencepost test --server`, instead of a model
     #[arg(long, conflicts_with = "worker")]
     server: bool,
+    /// Write an application file for `fencepost test`, instead of a model
+    #[arg(long, conflicts_with_all = ["worker", "server"])]
+    application: bool,
 }
 
 fn name(text: &str) -> Result<String, String> {
@@ -56,6 +60,10 @@ impl New {
             Some(worker) => (
                 worker.template().to_owned(),
                 worker.next_steps(&shown.to_string()),
+            ),
+            None if self.application => (
+                APPLICATION_TEMPLATE.replace("THIS-FILE", &shown.to_string()),
+                format!("Edit its commands, and then test your program:  fencepost test {shown}\n"),
             ),
             None if self.server => (
                 SERVER_TEMPLATE.to_owned(),

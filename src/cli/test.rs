@@ -1,4 +1,4 @@
-//! `fencepost test`: runs a real lock client under schedules of faults.
+//! `fencepost test`: runs a real lock client or an application under schedules of faults.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -19,12 +19,23 @@ use crate::report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
 
-/// Test real lock code against a real server, with one fault at a time
+const WORKER_ARGUMENTS: [&str; 12] = [
+    "command", "server", "store", "nodes", "lock_key", "lease", "permits", "rounds", "workload",
+    "horizon", "accept", "history",
+];
+
+/// Test an application or a lock library against real servers, with one fault at a time
 ///
 /// Starts private servers and several copies of COMMAND, in virtual time. Tries pauses, delays,
 /// lost messages, partitions, crashes, restarts and clock faults at each request, and names each
 /// defect, with a timeline and the usual repair. Needs Linux with glibc.
+///
+/// With a FILE, it runs your unmodified program instead, and your own checks decide.
 #[derive(Args)]
+#[command(
+ mut_arg("command", |it| it.required(false).required_unless_present("application")),
+ override_usage = "fencepost test [OPTIONS] <FILE>\n       fencepost test [OPTIONS] -- <COMMAND>..."
+)]
 #[command(after_help = "A worker:
   connects to 127.0.0.1 at FENCEPOST_PORTS (comma-separated), and takes its lock for FENCEPOST_LEASE_MS;
   prints `hold`, or `hold TOKEN`;
@@ -35,15 +46,20 @@ const STOPPING: &str = "note: stopping; the findings so far will be reported";
   sleeps for FENCEPOST_LINGER_MS, and exits.
 
 Examples:
+  fencepost new billing --application
+  fencepost test billing.toml
   fencepost new worker --worker python
   fencepost test --fork -- python3 worker.py
   fencepost test --accept lease,late-grant --rounds 2 --fork -- python3 worker.py
   fencepost test --nodes 3 --expect findings.toml -- node worker.mjs
 
 Exit codes: 0 nothing but notes was found, or just what was accepted or expected; 1 a property is violated or an \
-expectation is not met; 2 invalid arguments, a missing server, or a worker that breaks its contract; 3 unknown, \
+expectation is not met; 2 invalid arguments, a missing server, a worker that breaks its contract, or a check that cannot run; 3 unknown, \
 because the search was stopped or a violation did not replay.")]
 pub(super) struct Test {
+    /// An application file, which names a program, its servers and its checks
+    #[arg(value_name = "FILE", value_parser = application_file, conflicts_with_all = WORKER_ARGUMENTS)]
+    application: Option<PathBuf>,
     #[command(flatten)]
     options: Options,
     /// Write the findings to this file, for --expect
@@ -56,13 +72,28 @@ pub(super) struct Test {
     outputs: Outputs,
 }
 
+fn application_file(text: &str) -> Result<PathBuf, &'static str> {
+    match text.to_lowercase().ends_with(".toml") {
+        true => Ok(text.into()),
+        false => Err(
+            "an application file ends in .toml. The command of a worker follows `--`, as in `fencepost test -- python3 worker.py`",
+        ),
+    }
+}
+
 impl Test {
     pub(super) fn run(&self) -> CliResult {
         self.check_files()?;
         let (began, stop) = (Instant::now(), Arc::default());
         ctrl_c::register(Arc::clone(&stop), Some(STOPPING));
         let mut progress = Progress::new();
-        let result = fencepost_harness::run(&self.options, &stop, &mut |it| progress.show(it));
+        let options = match &self.application {
+            Some(file) => self.options.with_application(file),
+            None => Ok(self.options.clone()),
+        };
+        let result = options.and_then(|options| {
+            fencepost_harness::run(&options, &stop, &mut |it| progress.show(it))
+        });
         drop(progress);
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;
@@ -78,10 +109,20 @@ impl Test {
         Ok(report.status().exit_code())
     }
 
-    /// The words of the command that name files, such as the worker's script.
+    /// The application file, or the worker's command.
+    fn subject(&self) -> String {
+        self.application.as_ref().map_or_else(
+            || self.options.command.join(" "),
+            |it| it.display().to_string(),
+        )
+    }
+
+    /// The application file, or the words of the command that name files, such as the worker's script.
     fn worker_files(&self) -> impl DoubleEndedIterator<Item = &Path> {
         let words = self.options.command.iter().map(Path::new);
-        words.filter(|it| it.is_file())
+        words
+            .filter(|it| it.is_file())
+            .chain(self.application.as_deref())
     }
 
     fn check_files(&self) -> Result<(), CliError> {
@@ -89,8 +130,11 @@ impl Test {
         for file in &saved {
             if self.worker_files().any(|it| place(it) == place(file)) {
                 return Err(CliError::InvalidInput(format!(
-                    "error: {} is part of the worker; write to another file",
-                    write::shown(file)
+                    "error: {} is part of the {}; write to another file",
+                    write::shown(file),
+                    self.application
+                        .as_ref()
+                        .map_or("worker", |_| "application")
                 )));
             }
             write::check_file(file)?;
@@ -142,7 +186,7 @@ impl Test {
     }
 
     fn junit(&self, cases: &[Case], time: Duration) -> Result<Sanitised, CliError> {
-        let name = self.options.command.join(" ");
+        let name = self.subject();
         let case = |case: &Case| {
             let command = case
                 .command
@@ -177,10 +221,10 @@ impl Test {
         let script = self
             .worker_files()
             .next_back()
-            .unwrap_or(Path::new(&self.options.command[0]));
+            .unwrap_or_else(|| Path::new(&self.options.command[0]));
         let annotation = |case: &Case| {
             let expectation = self.options.expect.as_deref().zip(case.line);
-            let (file, line) = expectation.unwrap_or((script, 1));
+            let (file, line) = expectation.unwrap_or((script, case.line.unwrap_or(1)));
             let annotation = Annotation {
                 severity: Severity::Error,
                 place: (&file.to_string_lossy(), line, 1),

@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PORTS 10
+#define PORTS 64
 #define SOCKETS 32
 #define TIMERS 128
 
@@ -34,6 +34,7 @@ struct page {
     _Atomic int64_t wall_offset;
     _Atomic int64_t lead; /* nanoseconds that are added to each reading of the time */
     int64_t real_timer;   /* the system call that has set a timer of the kernel, or 0 */
+    unsigned char refused_host[16]; /* as an address of IPv6 */
     int64_t ports[PORTS];
     int64_t closed_ports[PORTS]; /* given ports that refuse connections for now */
     uint64_t timed_sockets[2][SOCKETS]; /* inodes with a timeout for receiving and for sending, by descriptor */

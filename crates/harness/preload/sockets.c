@@ -47,7 +47,13 @@ int connect(int socket, __CONST_SOCKADDR_ARG argument, socklen_t length) {
     bool is_allowed = page()->is_server ? is_loopback || (!is_v4 && IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr))
                                         : is_loopback && is_given && !is_among(page()->closed_ports, port);
     if (!is_allowed) {
-        if (!is_given) {
+        /* A client of `localhost` may try ::1 first. */
+        if (!is_given || !(is_loopback || (!is_v4 && IN6_IS_ADDR_LOOPBACK(&v6->sin6_addr)))) {
+            struct in6_addr host = is_v4 ? (struct in6_addr){.s6_addr32 = {0, 0, htonl(0xffff), v4->sin_addr.s_addr}}
+                                         : v6->sin6_addr;
+            for (size_t index = 0; index < sizeof host; index++) {
+                page()->refused_host[index] = host.s6_addr[index];
+            }
             page()->refused_port = port;
         }
         errno = ECONNREFUSED;

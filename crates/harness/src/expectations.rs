@@ -34,16 +34,20 @@ pub(crate) struct Expectations {
     pub(crate) defects: Option<(BTreeSet<Defect>, usize)>,
 }
 
-pub(crate) fn read(path: &Path) -> Result<(Policy, Expectations)> {
+pub(crate) fn read(path: &Path, properties: &[Property]) -> Result<(Policy, Expectations)> {
     let text = fencepost_document::read::long_text(path, WHAT)?;
-    parse(&path.display().to_string(), &text)
+    parse(&path.display().to_string(), &text, properties)
 }
 
-pub(crate) fn parse(path: &str, text: &str) -> Result<(Policy, Expectations)> {
+pub(crate) fn parse(
+    path: &str,
+    text: &str,
+    properties: &[Property],
+) -> Result<(Policy, Expectations)> {
     let root = toml::parse(&SourceText::file(path, text))?;
     let names = ["format", "defects"]
         .into_iter()
-        .chain(Property::all().map(Property::name));
+        .chain(properties.iter().copied().map(Property::name));
     let keys = Vec::from_iter(names.map(|name| key(name, "")));
     let mut errors = Errors::default();
     let Some(fields) = errors.fields("", WHAT, &root, &keys) else {
@@ -53,7 +57,7 @@ pub(crate) fn parse(path: &str, text: &str) -> Result<(Policy, Expectations)> {
         .optional("format")
         .map_or(Ok(Policy::OLDEST), |it| policy(&it))?;
     let line = |value: &Field<'_>| value.node.place.line_and_column().0;
-    let properties = Property::all().filter_map(|property| {
+    let properties = properties.iter().copied().filter_map(|property| {
         let value = fields.optional(property.name())?;
         Some((property, (errors.take(expected(&value))?, line(&value))))
     });
@@ -141,6 +145,10 @@ fn parse_item<Name: ValueEnum, T>(
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn parse(path: &str, text: &str) -> Result<(Policy, Expectations)> {
+        super::parse(path, text, &Vec::from_iter(Property::all()))
+    }
 
     #[test]
     fn each_expectation_keeps_its_line() {

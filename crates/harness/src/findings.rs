@@ -1,9 +1,11 @@
 //! What a search has found, before it is judged against expectations.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
 
 use fencepost_audit::{Event, Property as Audited};
 
+use crate::application::{Baseline, Failure};
 use crate::defect::{Defect, Evidence};
 use crate::property::{Cause, Property};
 use crate::schedule::{Kind, Millis, Schedule};
@@ -96,11 +98,24 @@ pub(crate) struct Example {
     pub(crate) violation: Violation,
     /// Up to the violation and all of its evidence.
     pub(crate) steps: Vec<Step>,
+    /// Only for the check of an application.
+    pub(crate) failure: Option<Failure>,
+}
+
+impl Example {
+    /// How many of its steps precede the violation. The check of an application follows all.
+    pub(crate) fn violation_position(&self) -> usize {
+        self.failure
+            .as_ref()
+            .map_or(self.violation.steps, |_| self.steps.len())
+    }
 }
 
 /// What the runs without rivals and faults have shown about the workers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Traits {
+    /// For an application, which has none of the other traits.
+    pub(crate) baseline: Baseline,
     /// The key whose owner has the grant. Without one, nothing is known about grants.
     pub(crate) lock_key: Option<Vec<u8>>,
     /// The candidates that fit less well.
@@ -162,7 +177,8 @@ impl Traits {
             | Property::UnexpectedError
             | Property::UnfinishedWork
             | Property::SlowHandover
-            | Property::WaitingCost => None,
+            | Property::WaitingCost
+            | Property::Check(_) => None,
             Property::WorkDone => writes,
             _ if self.is_semaphore => Some("a semaphore has several holders"),
             Property::Audited(Audited::TokenOrder) => {
@@ -255,6 +271,12 @@ pub(crate) struct Findings {
     pub(crate) digest: u64,
     /// Schedules with two faults that the budget left out.
     pub(crate) over_budget: usize,
+    /// How many schedules have violated each property, by their kinds of fault.
+    pub(crate) violation_counts: BTreeMap<(Property, String), usize>,
+    /// The addresses outside the test that an application tried to connect to.
+    pub(crate) refused: BTreeSet<SocketAddr>,
+    /// How many of the schedules were planned from an earlier run, and so could diverge from it.
+    pub(crate) planned_schedules: usize,
     /// Schedules that did not repeat the steps before their last fault.
     pub(crate) diverged: Vec<Schedule>,
     /// Schedules that ended before their horizon.

@@ -1,4 +1,4 @@
-//! `fencepost test`: runs unmodified lock clients against real servers, under schedules of faults and in virtual time.
+//! `fencepost test`: runs lock clients and applications against real servers, under schedules of faults and in virtual time.
 //!
 //! `docs/reference/test.md` is the manual. `simulation` runs and judges the schedules, `report` decides and words the
 //! result, and [`server`] starts the servers.
@@ -8,6 +8,7 @@
     allow(dead_code, reason = "without a virtual clock, nothing is run")
 )]
 
+mod application;
 mod defect;
 mod error;
 mod expectations;
@@ -30,6 +31,7 @@ mod template;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+pub use application::APPLICATION_TEMPLATE;
 pub use error::{Error, Result};
 pub use findings::Action;
 pub use options::Options;
@@ -63,11 +65,14 @@ pub fn run(
     let (policy, expectations) = options
         .expect
         .as_deref()
-        .map(expectations::read)
+        .map(|it| expectations::read(it, &options.properties()))
         .transpose()?
         .unzip();
     let mut options = options.clone();
-    options.policy = policy.unwrap_or(options.policy);
+    // No older format has described an application.
+    options.policy = policy
+        .filter(|_| options.application.is_none())
+        .unwrap_or(options.policy);
     let expectations = expectations.unwrap_or_default();
     Ok(Report {
         findings: search(&options, &expectations, stop, progress)?,

@@ -1,23 +1,28 @@
 //! The arguments of `fencepost test`.
 
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::LazyLock;
 use std::time::Duration;
 
 use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum, value_parser};
+use fencepost_document::wording::for_a_shell;
 
+use crate::application::Application;
 use crate::defect::Defect;
 use crate::error::{Error, Result};
 use crate::policy::Policy;
-use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Work, Workload, name_of};
+use crate::property::Property;
+use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, name_of};
 pub(crate) use crate::server_kind::ServerKind;
 use crate::server_kind::ServerParser;
 
 const DEFAULT_LEASE: Millis = 2000;
 const DEFAULT_BUDGET: usize = 1000;
 const DEFAULT_YIELDS: u8 = 2;
+/// Late starts and the early ends of pauses give an application the orders that a second yield would.
+const APPLICATION_YIELDS: u8 = 1;
 const DEFAULT_HORIZON: u64 = 6;
 
 /// The kind of server that has the data.
@@ -107,7 +112,7 @@ pub struct Options {
     #[arg(long, value_name = "DURATION", default_value = "2s", value_parser = lease, help_heading = "Workers")]
     pub(crate) lease: Millis,
 
-    /// Number of workers [default: one more than --permits, and another in a few schedules]
+    /// Number of workers, or of copies of an application [default: one more than --permits, and another in a few schedules]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(2..=MOST_WORKERS as i64), help_heading = "Workers")]
     workers: Option<u8>,
 
@@ -145,7 +150,7 @@ pub struct Options {
     )]
     kinds: Vec<Kind>,
 
-    /// Most times that a worker lets the others overtake it, in a schedule without faults [default: 2]
+    /// Most times that a worker lets the others overtake it in one schedule [default: 2, or 1 for an application]
     #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(0..=8), help_heading = "Schedules")]
     yields: Option<u8>,
 
@@ -172,6 +177,10 @@ pub struct Options {
     /// Defects that do not fail the test, separated by commas; `lease` is what every lease suffers without a fence
     #[arg(long, value_enum, value_name = "NAME", value_delimiter = ',')]
     pub(crate) accept: Vec<Accepted>,
+
+    /// What runs in place of workers. Like a server file, it is kept until the process exits.
+    #[arg(skip)]
+    pub(crate) application: Option<&'static Application>,
 
     /// That of the file that `expect` names.
     #[arg(skip = Policy::CURRENT)]
@@ -204,13 +213,58 @@ fn timeout(text: &str) -> Result<Duration, String> {
 }
 
 impl Options {
+    /// These options for the program that an application file describes. Its command, lease and servers replace theirs.
+    ///
+    /// # Errors
+    /// If the file cannot be read or is invalid.
+    pub fn with_application(&self, file: &Path) -> Result<Options> {
+        let application: &Application = Box::leak(Application::read(file)?.into());
+        Ok(Options {
+            application: Some(application),
+            command: vec![application.run.clone()],
+            lease: application.lease,
+            server: application.servers[0].kind,
+            store: StoreKind::Redis,
+            nodes: 1,
+            ..self.clone()
+        })
+    }
+
+    pub(crate) fn properties(&self) -> Vec<Property> {
+        self.application
+            .map_or_else(|| Property::all().collect(), Application::properties)
+    }
+
+    /// Rejects a schedule or a fault that is meant for the other kind of test.
+    fn validate_subject(&self) -> Result<()> {
+        let is_application = self.application.is_some();
+        let fits = |schedule: &Schedule| {
+            let mut ends = schedule.faults.iter().filter_map(|it| it.until);
+            schedule.is_of_application() == is_application
+                && ends.all(|it| matches!(it, Trigger::Request(_)) == is_application)
+                && (!is_application || schedule.has_default_times() && !schedule.has_threads)
+        };
+        let impossible = Kind::faults()
+            .find(|it| is_application && self.names_kind(*it) && !it.applies_to_application());
+        Err(Error::new(match (self.schedule.iter().all(fits), impossible) {
+            (false, _) if is_application => "this --schedule is one of workers; write `none`, `A:3:pause` or `A:3:pause-until-request-2`".into(),
+            (false, _) => "this --schedule is one of an application. That of workers starts with its workload, as in short,short/A:3:pause-until-hold".into(),
+            (true, Some(kind)) => format!("`{}` is a fault only for workers; leave it out", name_of(&kind)),
+            (true, None) if self.fork && self.application.is_some_and(|it| it.split_at_script().is_none()) => {
+                r#"--fork needs one command that runs a Python script, as in `run = "python3 job.py"`"#.into()
+            }
+            (true, None) => return Ok(()),
+        }))
+    }
+
     /// Rejects combinations that clap cannot.
     pub(crate) fn validate(&self) -> Result<()> {
+        self.validate_subject()?;
         if self.nodes > 1 && self.server != ServerKind::Redis {
             return Err(Error::new("only Redis can have several --nodes"));
         }
         self.validate_replicas()?;
-        if let Some(file) = self.server.file() {
+        if let (Some(file), None) = (self.server.file(), self.application) {
             file.validate(self)?;
         }
         if self.shares_store() && self.names_kind(Kind::RestartEmpty) {
@@ -228,7 +282,7 @@ impl Options {
                 "--budget limits the schedules with two faults; add --faults 2",
             ));
         }
-        if self.fork && self.script_position().is_none() {
+        if self.fork && self.application.is_none() && self.script_position().is_none() {
             return Err(Error::new(
                 "--fork needs a Python script, as in `fencepost test --fork -- python worker.py`",
             ));
@@ -266,7 +320,10 @@ impl Options {
             }
             None if self.replicas == 0 => return Ok(()),
             _ if !matches!(self.server, ServerKind::Redis | ServerKind::Postgres) => {
-                "only Redis and PostgreSQL can have --replicas".into()
+                let hint = self
+                    .application
+                    .map_or("", |_| "; list such a server first in `[servers]`");
+                format!("only Redis and PostgreSQL can have --replicas{hint}")
             }
             _ if self.nodes > 1 => "--replicas needs one primary; leave out --nodes".into(),
             _ if self.shares_store() => {
@@ -300,6 +357,9 @@ impl Options {
     pub(crate) fn workloads(&self) -> Vec<Workload> {
         if let Some(schedule) = &self.schedule {
             return vec![schedule.workload.clone()];
+        }
+        if self.application.is_some() {
+            return vec![Schedule::of_copies(self.workers.unwrap_or(2).into()).workload];
         }
         let of = |holder| {
             Workload::of(
@@ -360,17 +420,28 @@ impl Options {
         self.kinds.contains(&kind) || self.schedule.iter().any(|it| it.has(|it| it == kind))
     }
 
+    pub(crate) fn supports(&self, kind: Kind) -> bool {
+        match self.application {
+            Some(it) => {
+                kind.applies_to_application() && it.servers.iter().any(|it| it.kind.supports(kind))
+            }
+            None => self.server.supports(kind),
+        }
+    }
+
     pub(crate) fn tries(&self, kind: Kind) -> bool {
         // `--replicas` asks for failovers.
         let is_default = !kind.breaks_server()
             && self.has_servers_for(kind)
             && (self.policy.tries(kind) || kind.promotes_replica())
-            && self.server.supports(kind);
+            && self.supports(kind);
         self.kinds.contains(&kind) || self.kinds.is_empty() && is_default
     }
 
     pub(crate) fn yields(&self) -> u8 {
-        self.yields.unwrap_or(if self.policy.tries_yields() {
+        self.yields.unwrap_or(if self.application.is_some() {
+            APPLICATION_YIELDS
+        } else if self.policy.tries_yields() {
             DEFAULT_YIELDS
         } else {
             0
@@ -396,13 +467,14 @@ impl Options {
 
     /// The command that runs one schedule again.
     pub(crate) fn repeat_command(&self, schedule: &Schedule) -> String {
+        let is_worker = self.application.is_none();
         let settings = [
-            (self.server != ServerKind::Redis)
+            (is_worker && self.server != ServerKind::Redis)
                 .then(|| format!("--server {}", self.server.argument())),
             (self.store != StoreKind::Redis).then(|| format!("--store {}", name_of(&self.store))),
             (self.nodes != 1).then(|| format!("--nodes {}", self.nodes)),
             (self.replicas != 0).then(|| format!("--replicas {}", self.replicas)),
-            (self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
+            (is_worker && self.lease != DEFAULT_LEASE).then(|| format!("--lease {}ms", self.lease)),
             (self.horizon != DEFAULT_HORIZON).then(|| format!("--horizon {}", self.horizon)),
             (self.permits != 1).then(|| format!("--permits {}", self.permits)),
             (self.rounds != 1).then(|| format!("--rounds {}", self.rounds)),
@@ -423,8 +495,13 @@ impl Options {
             .flatten()
             .map(|it| format!("{it} "))
             .collect();
-        let command = self.quoted_command();
-        format!("fencepost test {settings}--schedule {schedule} -- {command}")
+        match self.application.map(|it| for_a_shell(&it.path)) {
+            Some(file) => format!("fencepost test {file} {settings}--schedule {schedule}"),
+            None => format!(
+                "fencepost test {settings}--schedule {schedule} -- {}",
+                self.quoted_command()
+            ),
+        }
     }
 
     pub(crate) fn quoted_command(&self) -> String {

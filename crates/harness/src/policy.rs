@@ -47,7 +47,7 @@ impl Policy {
         match trigger {
             Trigger::Hold | Trigger::Read | Trigger::Write => true,
             Trigger::Drop => self.format >= 2,
-            Trigger::Store(_) => self.format >= 3,
+            Trigger::Store(_) | Trigger::Request(_) => self.format >= 3,
         }
     }
 

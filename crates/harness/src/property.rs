@@ -1,6 +1,8 @@
-//! The properties of a test: those of an audit, and those that need more than a history.
+//! The properties of a test: those of an audit, those that need more than a history, and the checks of an application.
 
 use fencepost_audit::Property as Audited;
+
+use crate::application::Check;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Property {
@@ -17,6 +19,7 @@ pub(crate) enum Property {
     UnfinishedWork,
     SlowHandover,
     WaitingCost,
+    Check(&'static Check),
 }
 
 impl From<Audited> for Property {
@@ -26,6 +29,7 @@ impl From<Audited> for Property {
 }
 
 impl Property {
+    /// Those of a worker.
     pub(crate) fn all() -> impl Iterator<Item = Property> {
         let own = [
             Property::BeliefWithoutEnd,
@@ -59,6 +63,7 @@ impl Property {
             Property::UnfinishedWork => "unfinished-work",
             Property::SlowHandover => "slow-handover",
             Property::WaitingCost => "waiting-cost",
+            Property::Check(check) => &check.name,
         }
     }
 

@@ -8,6 +8,11 @@ use clap::ValueEnum;
 /// Milliseconds of virtual time.
 pub(crate) type Millis = u64;
 
+/// As in `2m 30s`.
+pub(crate) fn shown_duration(duration: Millis) -> String {
+    humantime::format_duration(std::time::Duration::from_millis(duration)).to_string()
+}
+
 pub(crate) const MOST_WORKERS: usize = 6;
 const WORKER_NAMES: [&str; MOST_WORKERS] = ["A", "B", "C", "D", "E", "F"];
 
@@ -34,6 +39,9 @@ pub(crate) enum Work {
     Short,
     Long,
     Endless,
+    /// Whatever a copy of an application does.
+    #[value(skip)]
+    Application,
 }
 
 impl Work {
@@ -42,7 +50,7 @@ impl Work {
             Work::Short => lease * 3 / 10,
             Work::Long => lease * 5 / 2,
             // The longest timeout of Node and of `poll`.
-            Work::Endless => i32::MAX.unsigned_abs().into(),
+            Work::Endless | Work::Application => i32::MAX.unsigned_abs().into(),
         }
     }
 }
@@ -75,6 +83,9 @@ impl FromStr for Workload {
 
 impl fmt::Display for Workload {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.0.contains(&Work::Application) {
+            return write!(out, "{COPIES}{}", self.0.len());
+        }
         out.write_str(&self.0.iter().map(name_of).collect::<Vec<_>>().join(","))
     }
 }
@@ -244,6 +255,16 @@ impl Kind {
         }
     }
 
+    /// Whether an application can have it. It obeys no command and has no known key, and its faults must end.
+    pub(crate) fn applies_to_application(self) -> bool {
+        !self.is_command() && !matches!(self, Kind::Isolate | Kind::DeleteKey)
+    }
+
+    /// Whether it can free a lock at once, and without its holder's knowledge.
+    pub(crate) fn can_free_lock(self) -> bool {
+        self == Kind::Reset || self.strikes_server() && !self.is_from_start()
+    }
+
     /// Whether it is tried on a worker with two threads: it strikes one request, and so one thread.
     pub(crate) fn applies_to_threads(self) -> bool {
         use Kind::{Delay, DelayReply, ErrorReply, LoseReply, LoseRequest, Slow, Yield};
@@ -300,12 +321,17 @@ pub(crate) enum Trigger {
     Drop,
     /// The store has executed this many requests of other workers since the fault began.
     Store(u32),
+    /// The same for all servers of an application.
+    Request(u32),
 }
 
 impl FromStr for Trigger {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Trigger, String> {
+        if let Some(Ok(requests @ 1..)) = text.strip_prefix("request-").map(str::parse) {
+            return Ok(Trigger::Request(requests));
+        }
         match (text, text.strip_prefix("store-").map(str::parse)) {
             ("hold", _) => Ok(Trigger::Hold),
             ("read", _) => Ok(Trigger::Read),
@@ -313,7 +339,7 @@ impl FromStr for Trigger {
             ("drop", _) => Ok(Trigger::Drop),
             (_, Some(Ok(requests @ 1..))) => Ok(Trigger::Store(requests)),
             _ => Err(format!(
-                "`{text}` is not an event; use one of hold, read, write, drop, store-1, store-2 and so on"
+                "`{text}` is not an event; use one of hold, read, write, drop, store-1, store-2 and so on, or request-1 and so on for an application"
             )),
         }
     }
@@ -327,6 +353,7 @@ impl fmt::Display for Trigger {
             Trigger::Write => out.write_str("write"),
             Trigger::Drop => out.write_str("drop"),
             Trigger::Store(requests) => write!(out, "store-{requests}"),
+            Trigger::Request(requests) => write!(out, "request-{requests}"),
         }
     }
 }
@@ -395,6 +422,8 @@ pub(crate) struct Rest(u8);
 
 const REST: &str = "rest-";
 const THREADS: &str = "threads";
+const COPIES: &str = "copies-";
+const LATE: &str = "late";
 const START: &str = "start-";
 
 impl Rest {
@@ -428,11 +457,15 @@ impl fmt::Display for Rest {
 }
 
 /// Everything that varies between two runs: `WORKLOAD[/threads][/START][/REST][/FAULT]...`.
+///
+/// For an application it is `[copies-N/][late/]FAULT[/FAULT]...`, or `none`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Schedule {
     pub(crate) workload: Workload,
     /// Whether A runs two threads that contend.
     pub(crate) has_threads: bool,
+    /// Whether the other copies of an application start only at the first fault or yield of A.
+    pub(crate) is_late: bool,
     /// When the workers start.
     pub(crate) start: Millis,
     pub(crate) rest: Option<Rest>,
@@ -456,10 +489,19 @@ impl Schedule {
         Schedule {
             workload,
             has_threads: false,
+            is_late: false,
             start: 0,
             rest: None,
             faults: Vec::new(),
         }
+    }
+
+    pub(crate) fn of_copies(count: usize) -> Schedule {
+        Schedule::without_faults(Workload(vec![Work::Application; count]))
+    }
+
+    pub(crate) fn is_of_application(&self) -> bool {
+        self.workload.0.contains(&Work::Application)
     }
 
     /// The schedules without faults that try other rests than the default.
@@ -541,7 +583,7 @@ impl Schedule {
             self.has_threads,
             self.workload.0.len(),
             self.workload.clone(),
-            (self.start, self.rest),
+            (self.is_late, self.start, self.rest),
             faults,
         )
     }
@@ -556,10 +598,20 @@ impl FromStr for Schedule {
 
     fn from_str(text: &str) -> Result<Schedule, String> {
         let mut parts = text.split('/').peekable();
-        let workload = parts.next().unwrap_or_default().parse::<Workload>();
-        let workload = workload.map_err(|error| {
-            format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause")
-        })?;
+        let copies = (2..=MOST_WORKERS).find(|it| {
+            parts
+                .next_if(|part| *part == format!("{COPIES}{it}"))
+                .is_some()
+        });
+        let is_late = parts.next_if_eq(&LATE).is_some();
+        let is_of_application =
+            parts.next_if_eq(&NO_FAULT).is_some() || is_late || copies.is_some();
+        let workload = match parts.next_if(|it| !is_of_application && !it.contains(':')) {
+            Some(text) => text.parse::<Workload>().map_err(|error| {
+                format!("{error}. A schedule starts with its workload, as in short,short/A:3:pause. That of an application has none, as in A:3:pause")
+            })?,
+            None => Schedule::of_copies(copies.unwrap_or(2)).workload,
+        };
         let has_threads = parts.next_if_eq(&THREADS).is_some();
         let start = parts
             .next_if(|it| it.starts_with(START))
@@ -592,6 +644,7 @@ impl FromStr for Schedule {
         Ok(Schedule {
             workload,
             has_threads,
+            is_late,
             start,
             rest,
             faults,
@@ -601,6 +654,14 @@ impl FromStr for Schedule {
 
 impl fmt::Display for Schedule {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_of_application() {
+            let mut parts =
+                Vec::from_iter((self.workload.0.len() != 2).then(|| self.workload.to_string()));
+            parts.extend(self.is_late.then(|| LATE.to_owned()));
+            parts.extend(self.faults.iter().map(Fault::to_string));
+            parts.extend(parts.is_empty().then(|| NO_FAULT.to_owned()));
+            return out.write_str(&parts.join("/"));
+        }
         write!(out, "{}", self.workload)?;
         if self.has_threads {
             write!(out, "/{THREADS}")?;
@@ -621,6 +682,10 @@ mod tests {
     fn a_schedule_reads_back_from_its_text() {
         for text in [
             "short,short",
+            "none",
+            "late",
+            "A:3:pause-until-request-2",
+            "copies-3/late/A:3:reset/C:1:yield",
             "short,short/B:0:clock-ahead/A:2:yield",
             "short/threads/A:7:delay-reply-until-hold",
             "endless,short/B:12:isolate",
@@ -635,7 +700,7 @@ mod tests {
     #[test]
     fn a_bad_schedule_names_its_mistake() {
         for (text, message) in [
-            ("A:3:pause", "starts with its workload"),
+            ("pause", "starts with its workload"),
             ("short/threads/A:3:pause", "both threads"),
             ("short,short/A:3", "WORKER:REQUEST:KIND"),
             ("short,short/A:0:pause", "from 1"),

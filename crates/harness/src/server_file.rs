@@ -42,11 +42,14 @@ const KEYS: &[Key] = &[
     key("shortest-lease", ""),
     key("trace", ""),
     key("worker-env", ""),
+    key("url", ""),
     key("name", ""),
     key("version-after", ""),
     key("install", ""),
     key("format", ""),
 ];
+/// The keys that a file of 0.5.0 may have as the names of variables.
+const VARIABLE_NAMES: [&str; 3] = ["url", "error-reply", "ignored-patterns"];
 const DEFAULT_RESOLUTION: Millis = 10;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -91,6 +94,8 @@ pub(crate) struct ServerFile {
     pub(crate) path: String,
     pub(crate) name: String,
     pub(crate) version_after: Option<String>,
+    /// What the variable of an application gets, with `$PORT` in it.
+    pub(crate) url: Option<String>,
     pub(crate) install: Option<String>,
     pub(crate) prepare: Option<String>,
     pub(crate) start: String,
@@ -161,6 +166,10 @@ impl ServerFile {
 
     fn set(&mut self, value: &Field<'_>) -> Result<(), SpecError> {
         match value.path.as_str() {
+            "url" if !string(value)?.replace(['{', '}'], "").contains("$PORT") => {
+                return Err(value.error("must contain $PORT"));
+            }
+            "url" => self.url = Some(string(value)?),
             "name" => self.name = string(value)?,
             "version-after" => self.version_after = Some(string(value)?),
             "install" => self.install = Some(string(value)?),
@@ -286,7 +295,7 @@ fn entries<'a>(value: &Field<'a>, example: &str) -> Result<Vec<(&'a str, Field<'
     let entries = table.sorted().into_iter().map(|entry| {
         let (name, node) = (entry.key.as_str(), &entry.node);
         // In TOML, a key below the header of a table belongs to that table.
-        if names(KEYS).any(|it| it == name) {
+        if names(KEYS).any(|it| it == name) && !VARIABLE_NAMES.contains(&name) {
             let title = format!("{} contains the key `{name}`", quoted(&value.path));
             return Err(
                 SpecError::at(&entry.key_place, title, "").help(["move that above the table"])

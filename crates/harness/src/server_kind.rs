@@ -8,7 +8,10 @@ use clap::{Arg, Command, ValueEnum};
 use crate::schedule::{Kind, name_of};
 use crate::server_file::{SHIPPED, ServerFile};
 
-/// The kind of server that grants the lock.
+/// The name of [`ServerKind::Recorder`].
+pub(crate) const RECORDER: &str = "http";
+
+/// The kind of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum ServerKind {
     Redis,
@@ -19,13 +22,16 @@ pub(crate) enum ServerKind {
     S3,
     #[value(alias = "k8s")]
     Kubernetes,
+    /// Records the HTTP requests of an application.
+    #[value(skip)]
+    Recorder,
     /// A command reads one file and keeps it until it exits, like the profile of a built-in server.
     #[value(skip)]
     File(&'static ServerFile),
 }
 
 impl ServerKind {
-    fn parse(text: &str) -> Result<ServerKind, String> {
+    pub(crate) fn parse(text: &str) -> Result<ServerKind, String> {
         let file = match SHIPPED.iter().find(|it| it.0 == text) {
             Some((name, content)) => ServerFile::parse(name, content)?,
             None if text.contains(['.', '/']) => ServerFile::read(text)?,
@@ -39,7 +45,11 @@ impl ServerKind {
                 });
             }
         };
-        Ok(ServerKind::File(Box::leak(Box::new(file))))
+        Ok(ServerKind::of_file(file))
+    }
+
+    pub(crate) fn of_file(file: ServerFile) -> ServerKind {
+        ServerKind::File(Box::leak(Box::new(file)))
     }
 
     pub(crate) fn file(self) -> Option<&'static ServerFile> {
@@ -54,6 +64,7 @@ impl ServerKind {
         match self {
             ServerKind::File(file) => file.supports(kind),
             ServerKind::Zookeeper => kind != Kind::ErrorReply,
+            ServerKind::Recorder => !matches!(kind, Kind::ErrorReply | Kind::Restart),
             _ => true,
         }
     }
@@ -74,7 +85,7 @@ impl ServerKind {
     }
 }
 
-fn names() -> impl Iterator<Item = PossibleValue> {
+pub(crate) fn names() -> impl Iterator<Item = PossibleValue> {
     let built_in = ServerKind::value_variants().iter();
     (built_in.filter_map(ValueEnum::to_possible_value)).chain(SHIPPED.map(|it| it.0.into()))
 }

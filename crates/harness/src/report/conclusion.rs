@@ -56,7 +56,7 @@ impl Report {
         )
     }
 
-    fn outcome(&self) -> String {
+    pub(super) fn outcome(&self) -> String {
         let (rules, findings) = (self.rules(), &self.findings);
         let mut classes = findings.examples.keys();
         let loses_data = classes.any(|it| it.property.is_effect() && it.cause == Cause::Lease);
@@ -81,7 +81,8 @@ impl Report {
                 labelled("Expected", rules.defects_with(Standing::Expected))
             ),
             (Status::Unknown, _) => {
-                let reason = Property::all()
+                let reason = self
+                    .properties()
                     .find_map(|it| self.doubt(it))
                     .filter(|_| !findings.was_stopped)
                     .or_else(|| self.early_end());
@@ -106,8 +107,8 @@ impl Report {
     }
 
     /// What is new and what is gone, by property.
-    fn differences(&self) -> String {
-        let new = Property::all().filter_map(|it| {
+    pub(super) fn differences(&self) -> String {
+        let new = self.properties().filter_map(|it| {
             Some(format!(
                 "  New:  {} with {}",
                 it.name(),

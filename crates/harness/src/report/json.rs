@@ -49,7 +49,7 @@ impl Report {
         let (options, findings) = (&self.options, &self.findings);
         let is_search = options.schedule.is_none();
         let kinds = Kind::faults().filter(|it| is_search && options.tries(*it));
-        let report = json!({
+        let mut report = json!({
             "format": FORMAT,
             "command": options.command,
             "server": findings.server,
@@ -88,9 +88,22 @@ impl Report {
             "defects": self.defects().iter().map(|it| self.defect_json(it)).collect::<Vec<_>>(),
             "new_defects": names(self.rules().new_defects()),
             "gone_defects": names(self.gone_defects()),
-            "properties": Property::all().map(|it| self.property_json(it)).collect::<Vec<_>>(),
+            "properties": self.properties().map(|it| self.property_json(it)).collect::<Vec<_>>(),
             "timeline": findings.single_run.as_ref().map(|it| timeline(&it.timeline)),
         });
+        if let Some(application) = options.application {
+            let baseline = &findings.traits.baseline;
+            report["store"] = json!("");
+            report["bounds"]["horizon_leases"] = json!(baseline.recovery / options.lease);
+            report["application"] = json!({
+                "file": application.path,
+                "every_ms": application.every,
+                "work_ms": baseline.work,
+                "pause_ms": baseline.pause,
+                "recovery_ms": baseline.recovery,
+                "refused": Vec::from_iter(findings.refused.iter().map(ToString::to_string)),
+            });
+        }
         format!("{report:#}\n")
     }
 
@@ -122,7 +135,7 @@ impl Report {
 
     fn finding_json(&self, example: &Example) -> Value {
         let violation = &example.violation;
-        json!({
+        let mut finding = json!({
             "cause": violation.cause.name(),
             "defects": names(violation.defects()),
             "evidence": violation.evidence.iter().map(evidence).collect::<Vec<_>>(),
@@ -131,7 +144,17 @@ impl Report {
             "schedule": example.schedule.to_string(),
             "message": violation.message,
             "command": self.options.repeat_command(&example.schedule),
-            "timeline": timeline(&example.steps[..violation.steps]),
-        })
+            "timeline": timeline(&example.steps[..example.violation_position()]),
+        });
+        if let (Property::Check(check), Some(failure)) = (violation.property, &example.failure) {
+            finding["check"] = json!({
+                "expected": check.expected(),
+                "seen": failure.seen,
+                "explanation": failure.cause,
+                "repair": failure.symptom.repair(),
+                "schedules": self.failing_schedules(example),
+            });
+        }
+        finding
     }
 }

@@ -1,5 +1,6 @@
 //! Turns findings into verdicts, and decides whether the test passes.
 
+mod application;
 mod conclusion;
 mod defects;
 mod json;
@@ -61,7 +62,7 @@ pub struct Case {
     pub details: String,
     /// The command that repeats that finding.
     pub command: Option<String>,
-    /// The line of the expectations file that names the property.
+    /// The line of the expectations file that names the property. Without such a file, that of an application's check.
     pub line: Option<usize>,
 }
 
@@ -105,7 +106,7 @@ pub struct Report {
 impl Report {
     /// Whether the test passes.
     pub fn status(&self) -> Status {
-        let statuses = Property::all().map(|it| self.judge(it).0);
+        let statuses = self.properties().map(|it| self.judge(it).0);
         let statuses = statuses.chain(self.case_of_defects().map(|it| it.status));
         statuses.max().unwrap_or(Status::Passed)
     }
@@ -114,10 +115,11 @@ impl Report {
     pub fn cases(&self) -> Vec<Case> {
         let case = |property: Property| {
             let (status, summary) = self.judge(property);
-            let rules = self.rules();
-            let examples = self.examples_of(property).into_iter();
-            let example =
-                examples.min_by_key(|it| (!rules.fails(it), !rules.decides(&it.violation.class())));
+            let example = self.rules().best_example(property);
+            let line = match property {
+                Property::Check(check) if self.options.expect.is_none() => Some(check.line),
+                _ => self.expectations.properties.get(&property).map(|it| it.1),
+            };
             Case {
                 name: property.name(),
                 status,
@@ -125,10 +127,10 @@ impl Report {
                 summary,
                 details: example.map(text::details).unwrap_or_default(),
                 command: example.map(|it| self.options.repeat_command(&it.schedule)),
-                line: self.expectations.properties.get(&property).map(|it| it.1),
+                line,
             }
         };
-        Property::all()
+        self.properties()
             .map(case)
             .chain(self.case_of_defects())
             .collect()
@@ -173,7 +175,7 @@ impl Report {
             header += &(policy.format_line() + "\n");
         }
         let rules = self.rules();
-        if policy.knows_defects() {
+        if policy.knows_defects() && self.options.application.is_none() {
             header += &format!("defects = {}\n", toml_list(rules.deciding_defects()));
         }
         let decides = |property: &Property| {
@@ -182,7 +184,7 @@ impl Report {
                 .keys()
                 .any(|it| it.property == *property && rules.decides(it))
         };
-        let lines = Property::all().filter(decides).map(|it| {
+        let lines = self.properties().filter(decides).map(|it| {
             format!(
                 "{} = {}\n",
                 it.name(),
@@ -190,6 +192,10 @@ impl Report {
             )
         });
         (!self.findings.was_stopped).then(|| std::iter::once(header).chain(lines).collect())
+    }
+
+    fn properties(&self) -> impl Iterator<Item = Property> {
+        self.options.properties().into_iter()
     }
 
     fn rules(&self) -> Rules<'_> {
@@ -223,9 +229,10 @@ impl Report {
             ));
         }
         let mut untested = self.untested().into_iter();
-        if let Some((kind, reason)) =
-            untested.find(|it| self.options.names_kind(it.0) && it.0.must_happen_if_named())
-        {
+        if let Some((kind, reason)) = untested.find(|it| {
+            self.options.names_kind(it.0)
+                && (it.0.must_happen_if_named() || self.options.application.is_some())
+        }) {
             return Some(format!("--kinds names {}, but {reason}", name_of(&kind)));
         }
         let unconfirmed = findings.unconfirmed.iter().find_map(|(class, schedule)| {
@@ -238,7 +245,9 @@ impl Report {
         });
         let unconfirmed =
             unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
-        unconfirmed.or_else(|| self.early_end())
+        unconfirmed
+            .or_else(|| self.early_end())
+            .or_else(|| self.divergence())
     }
 
     fn is_complete(&self) -> bool {

@@ -52,6 +52,12 @@ impl<'a> Rules<'a> {
         examples
     }
 
+    /// The simplest example of a property that fails, or else that decides, or else of all.
+    pub(crate) fn best_example(self, property: Property) -> Option<&'a Example> {
+        let examples = self.examples(|it| it.property == property).into_iter();
+        examples.min_by_key(|it| (!self.fails(it), !self.decides(&it.violation.class())))
+    }
+
     /// Whether it fails a test that does not expect it.
     pub(super) fn decides(self, class: &Class) -> bool {
         let (options, traits, property) = (self.options, &self.findings.traits, class.property);

@@ -13,6 +13,14 @@ fn alternatives(texts: &[String]) -> String {
     )
 }
 
+/// A further sentence about the requests that a server file ignores, or nothing.
+pub(super) fn ignored(texts: &[String]) -> String {
+    match texts {
+        [] => String::new(),
+        texts => format!(" Requests with {} got no faults.", alternatives(texts)),
+    }
+}
+
 impl Report {
     /// What the runs without faults have shown about the lock.
     pub(super) fn lock(&self) -> Option<String> {
@@ -52,8 +60,10 @@ impl Report {
         let with_reason = |kind: Kind| {
             let reason = if kind.is_command() && !findings.traits.commands.contains(&kind) {
                 "the workers do not opt in (`fencepost new --worker` writes one that does)"
-            } else if findings.was_stopped && options.server.supports(kind) {
+            } else if findings.was_stopped && options.supports(kind) {
                 "the search was stopped"
+            } else if options.application.is_some() {
+                "no run that passes has a request that allows it"
             } else {
                 "no request of these workers to this server allows it"
             };
@@ -111,9 +121,10 @@ impl Report {
 
     pub(super) fn warnings(&self) -> Vec<String> {
         let findings = &self.findings;
+        let subject = self.options.application.map_or("worker", |_| "program");
         let diverged = findings.diverged.first().map(|first| {
             format!(
-                "Warning: {} did not repeat the steps before the fault, first {first}. The worker has \
+                "Warning: {} did not repeat the steps before the fault, first {first}. The {subject} has \
                  a race or randomness that the seed does not control, so other runs may find more.",
                 count(findings.diverged.len(), "schedule")
             )
@@ -150,6 +161,13 @@ impl Report {
         let stopped = (findings.was_stopped && !findings.examples.is_empty()).then(|| {
             "Warning: the last findings before the stop were not run a second time.".to_owned()
         });
+        if self.options.application.is_some() {
+            return [self.refusal_warning(), diverged, stopped]
+                .into_iter()
+                .flatten()
+                .chain(undecoded)
+                .collect();
+        }
         let (options, needed) = (&self.options, self.options.permits() + 2);
         let lacks_worker = options.server.file().is_some()
             && options.schedule.is_none()
@@ -198,7 +216,24 @@ impl Report {
         })
     }
 
+    pub(super) fn fault_bound(&self) -> String {
+        let (options, findings) = (&self.options, &self.findings);
+        match (options.faults, findings.over_budget) {
+            (0, _) => "no faults".to_owned(),
+            (1, _) => "one fault".to_owned(),
+            (_, 0) => "up to two faults".to_owned(),
+            (_, left) => format!(
+                "one fault, and {} of at least {} schedules with two (--budget)",
+                findings.schedules[2],
+                findings.schedules[2] + left
+            ),
+        }
+    }
+
     pub(super) fn bounds(&self) -> String {
+        if let Some(application) = self.options.application {
+            return self.application_bounds(application);
+        }
         let (options, findings) = (&self.options, &self.findings);
         let horizon = format!(
             "A run ends {} leases after its last fault or progress.",
@@ -214,16 +249,7 @@ impl Report {
             }
             _ => format!(", but no {}", joined(untried.iter().map(name_of), ", ")),
         };
-        let faults = match (options.faults, findings.over_budget) {
-            (0, _) => "no faults".to_owned(),
-            (1, _) => "one fault".to_owned(),
-            (_, 0) => "up to two faults".to_owned(),
-            (_, left) => format!(
-                "one fault, and {} of at least {} schedules with two (--budget)",
-                findings.schedules[2],
-                findings.schedules[2] + left
-            ),
-        };
+        let faults = self.fault_bound();
         let has_yields = options.yields() > 0 && options.faults > 0 && options.tries(Kind::Crash);
         let takeovers = match options.permits() + 2 {
             needed if options.adds_worker() && findings.added_worker_obstacle.is_none() => {
@@ -255,10 +281,7 @@ impl Report {
             }
             false => "",
         };
-        let ignored = match &findings.ignored_requests[..] {
-            [] => String::new(),
-            texts => format!(" Requests with {} got no faults.", alternatives(texts)),
-        };
+        let ignored = ignored(&findings.ignored_requests);
         let threads = match findings.traits.has_threads {
             true => "two threads of A get faults only at their releases",
             false => "races between a worker's threads are not explored",

@@ -35,6 +35,7 @@ fn example(text: &str) -> Example {
             steps: 0,
         },
         steps: Vec::new(),
+        failure: None,
     }
 }
 
@@ -62,7 +63,7 @@ fn report(options: &str, examples: &[&str]) -> Report {
 fn expecting(file: &str, examples: &[&str]) -> Report {
     let mut report = report("--expect e.toml", examples);
     (report.options.policy, report.expectations) =
-        crate::expectations::parse("e.toml", file).unwrap();
+        crate::expectations::parse("e.toml", file, &report.options.properties()).unwrap();
     report
 }
 

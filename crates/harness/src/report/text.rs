@@ -1,7 +1,6 @@
 //! The report for people.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use super::defects::Found;
 use super::rules::Standing;
@@ -9,8 +8,8 @@ use super::wording::{joined, paragraph, wrapped};
 use super::{Report, Verdict, timeline};
 use crate::findings::Example;
 use crate::options::StoreKind;
-use crate::property::{Cause, Property};
-use crate::schedule::{name_of, worker_name};
+use crate::property::Cause;
+use crate::schedule::{name_of, shown_duration, worker_name};
 
 /// The run that these examples share, with each violation and its evidence in their places.
 fn annotated(examples: &[&Example]) -> String {
@@ -25,7 +24,7 @@ pub(super) fn heading(examples: &[&Example]) -> String {
     format!("{names} in {}", examples[0].schedule)
 }
 
-fn field(label: &str, text: &str) -> String {
+pub(super) fn field(label: &str, text: &str) -> String {
     wrapped(&format!("  {label:12}{text}"), 14)
 }
 
@@ -40,13 +39,16 @@ pub(super) fn details(example: &Example) -> String {
         "{}\n{}{}",
         heading(&[example]),
         annotated(&[example]),
-        joined(repairs, "")
+        joined(repairs, "") + &super::application::diagnosis(example)
     )
 }
 
 impl Report {
     /// The report for people.
     pub fn text(&self) -> String {
+        if let Some(application) = self.options.application {
+            return self.application_text(application);
+        }
         let mut sections = vec![self.conclusion() + &self.title()];
         let single_run = self.findings.single_run.as_ref();
         sections.extend(single_run.map(|it| timeline::render(&it.timeline)));
@@ -141,7 +143,7 @@ impl Report {
         text
     }
 
-    fn repeat_line(&self, example: &Example) -> String {
+    pub(super) fn repeat_line(&self, example: &Example) -> String {
         format!(
             "  Repeat it:  {}\n",
             self.options.repeat_command(&example.schedule)
@@ -186,7 +188,7 @@ impl Report {
             server
                 .cloned()
                 .unwrap_or_else(|| self.options.server.argument()),
-            humantime::format_duration(Duration::from_millis(self.options.lease))
+            shown_duration(self.options.lease)
         )
     }
 
@@ -216,11 +218,14 @@ impl Report {
         first + &textwrap::indent(&line, "    ")
     }
 
-    fn other_verdicts(&self) -> Vec<String> {
+    pub(super) fn other_verdicts(&self) -> Vec<String> {
         let mut lines: BTreeMap<(u8, String), Vec<String>> = BTreeMap::new();
-        for property in Property::all() {
+        for property in self.properties() {
             let heading = match self.verdict(property) {
                 Verdict::Violated => continue,
+                Verdict::NotFound if self.options.application.is_some() => {
+                    (0, format!("Held in {}", self.contested_schedules()))
+                }
                 Verdict::NotFound => (0, format!("Not found in {}", self.contested_schedules())),
                 Verdict::Unknown(reason) => (1, format!("Unknown, because {reason}")),
                 Verdict::NotAsked(reason) => (2, format!("Not asked, because {reason}")),

@@ -12,6 +12,18 @@ pub(super) enum Line<'a> {
 /// Leaves out a request that only repeats one since the last other step, and says how many were left out.
 pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
     let (mut lines, mut seen, mut omitted) = (Vec::new(), Vec::new(), 0);
+    // The starts and exits of an application repeat too.
+    let has_copies = steps
+        .iter()
+        .any(|it| it.pattern.is_some() && it.server.is_none() && it.text == "starts");
+    let noun = if has_copies {
+        "repeated step"
+    } else {
+        "repeated request"
+    };
+    let remark = |omitted: usize| {
+        (omitted > 0).then(|| Line::Omitted(format!("… {}", count(omitted, noun))))
+    };
     for (index, step) in steps.iter().enumerate() {
         let next = steps.get(index + 1);
         // The step after a request may be its effect.
@@ -31,10 +43,6 @@ pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
     lines
 }
 
-fn remark<'a>(omitted: usize) -> Option<Line<'a>> {
-    (omitted > 0).then(|| Line::Omitted(format!("… {}", count(omitted, "repeated request"))))
-}
-
 /// Splits the run that these examples share after each piece of evidence and each violation, with a remark on it.
 pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String, &'a Example)> {
     let mut remarks: Vec<(usize, String, &Example)> = Vec::new();
@@ -52,7 +60,7 @@ pub(super) fn annotated<'a>(examples: &[&'a Example]) -> Vec<(&'a [Step], String
     remarks.extend(examples.iter().map(|example| {
         let it = &example.violation;
         (
-            it.steps,
+            example.violation_position(),
             format!("{}: {}", it.property.name(), it.message),
             *example,
         )

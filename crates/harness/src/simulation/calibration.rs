@@ -10,6 +10,7 @@ use super::pool::Pool;
 use super::probes::{self, run_without_faults};
 use super::record::{End, Hold, Moment, Record};
 use super::run::Setup;
+use crate::application::Baseline;
 use crate::error::{Error, Result};
 use crate::findings::{Action, Traits};
 use crate::options::Options;
@@ -92,6 +93,7 @@ pub(super) fn calibrate(pool: &mut Pool<'_>, options: &Options) -> Result<(Trait
         ));
     }
     let traits = Traits {
+        baseline: Baseline::default(),
         ends_with_connection,
         // A session whose end the probe has not seen may well wait for TCP.
         outlives_isolation: ends_with_connection && session.timeout.is_none(),

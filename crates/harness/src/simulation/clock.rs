@@ -16,6 +16,7 @@ mod tracer;
 mod vdso;
 
 use std::fs::File;
+use std::net::{Ipv6Addr, SocketAddr};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -53,12 +54,14 @@ const WALL_OFFSET: usize = 6;
 /// later than its deadline. The first value depends on the seed, because Java seeds `Random` from the time.
 const LEAD: usize = 7;
 const REAL_TIMER: usize = 8;
-const FIRST_PORT: usize = 9;
+/// Two words, with an address of IPv6.
+const REFUSED_HOST: usize = 9;
+const FIRST_PORT: usize = 11;
 const FIRST_CLOSED_PORT: usize = FIRST_PORT + PORTS;
 const FIRST_TIMED_SOCKET: usize = FIRST_CLOSED_PORT + PORTS;
 const FIRST_TIMER: usize = FIRST_TIMED_SOCKET + 2 * SOCKETS;
 const SOCKETS: usize = 32;
-const PORTS: usize = 10;
+const PORTS: usize = 64;
 const TIMERS: usize = 128;
 
 // The words of `struct timer`.
@@ -161,17 +164,34 @@ impl Clock {
     fn write_ports(&self, first_word: usize, ports: &[u16]) -> Result<()> {
         if ports.len() > PORTS {
             return Err(Error::new(format!(
-                "a worker can have at most {PORTS} ports"
+                "a test can have at most {} servers",
+                PORTS - 1
             )));
         }
         let port = |index: usize| ports.get(index).copied().map_or(0, u64::from);
-        (0..PORTS).try_for_each(|index| self.write(first_word + index, port(index)))
+        let bytes = Vec::from_iter((0..PORTS).flat_map(|it| port(it).to_ne_bytes()));
+        Ok(self.file.write_all_at(&bytes, (first_word * WORD) as u64)?)
     }
 
     /// The last port that a worker tried to connect to and was not given.
     pub(super) fn refused_port(&self) -> Option<u64> {
         let page = self.read().ok()?;
         Some(word(&page, REFUSED_PORT)).filter(|port| *port != 0)
+    }
+
+    /// The last address that the guard has refused since the previous call.
+    pub(super) fn take_refused_address(&self) -> Result<Option<SocketAddr>> {
+        let Ok(port @ 1..) = u16::try_from(self.get(REFUSED_PORT)?) else {
+            return Ok(None);
+        };
+        let mut host = [0; 16];
+        self.file
+            .read_exact_at(&mut host, (REFUSED_HOST * WORD) as u64)?;
+        self.write(REFUSED_PORT, 0)?;
+        Ok(Some(SocketAddr::new(
+            Ipv6Addr::from(host).to_canonical(),
+            port,
+        )))
     }
 
     pub(super) fn set(&self, now: Millis) -> Result<()> {

@@ -13,8 +13,8 @@ struct Active {
     ends: Millis,
     /// Whether its worker held the lock when it began.
     struck_holder: bool,
-    /// How many requests of other workers the store has executed since.
-    store_requests: u32,
+    /// How many requests of other workers the store, or any server of an application, has executed since.
+    rival_requests: u32,
 }
 
 impl Active {
@@ -22,7 +22,7 @@ impl Active {
     fn trigger(&mut self, trigger: Trigger, last: Option<&Fault>, record: &mut Record) {
         let fault = self.fault;
         let matters = match trigger {
-            Trigger::Hold => true,
+            Trigger::Hold | Trigger::Request(_) => true,
             // The worker is about to access the data itself.
             Trigger::Read | Trigger::Write | Trigger::Store(_) => self.struck_holder,
             // A waiter can miss its wake-up, which the timeouts of a longer delay would hide.
@@ -47,12 +47,17 @@ impl Active {
     }
 }
 
-#[derive(Default)]
-pub(super) struct Faults(Vec<Active>);
+pub(super) struct Faults {
+    active: Vec<Active>,
+    /// Whether a partition cuts off only the server of its request, and not all lock servers.
+    cuts_one_server: bool,
+}
 
 /// What a timeline says when a fault begins at request `number`.
-pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
+pub(super) fn beginning(kind: Kind, number: u32, server: &str, is_application: bool) -> String {
     let text = match kind {
+        Kind::Reset if is_application => format!("its other connections break at #{number}"),
+        Kind::Partition if is_application => format!("is cut off from {server} at #{number}"),
         Kind::Pause => format!("pauses before sending #{number}"),
         Kind::PauseReply => format!("pauses after sending #{number}"),
         Kind::Slow | Kind::Delay => format!("#{number} is delayed"),
@@ -92,6 +97,13 @@ pub(super) fn beginning(kind: Kind, number: u32, server: &str) -> String {
 }
 
 impl Faults {
+    pub(super) fn new(cuts_one_server: bool) -> Faults {
+        Faults {
+            active: Vec::new(),
+            cuts_one_server,
+        }
+    }
+
     pub(super) fn begin(
         &mut self,
         fault: Fault,
@@ -101,38 +113,38 @@ impl Faults {
         record: &Record,
     ) {
         let struck_holder = record.is_holding(fault.worker);
-        self.0.push(Active {
+        self.active.push(Active {
             fault,
             connection,
             lock_node,
             began: record.now,
             ends,
             struck_holder,
-            store_requests: 0,
+            rival_requests: 0,
         });
     }
 
     pub(super) fn next_end(&self) -> Option<Millis> {
-        self.0.iter().map(|it| it.ends).min()
+        self.active.iter().map(|it| it.ends).min()
     }
 
     /// Ends a lag of the replica whose time is over, or during which a worker has begun to hold.
-    pub(super) fn end_lag(&mut self, record: &mut Record) -> Option<Kind> {
-        let index = self.0.iter().position(|it| it.fault.kind.is_lag())?;
-        let Active { fault, ends, .. } = self.0[index];
+    pub(super) fn end_lag(&mut self, record: &mut Record) -> Option<Fault> {
+        let index = self.active.iter().position(|it| it.fault.kind.is_lag())?;
+        let Active { fault, ends, .. } = self.active[index];
         let applied = record.applied.iter_mut().find(|it| it.fault == fault)?;
         let is_over =
             ends <= record.now || record.holds.last().is_some_and(|it| it.from > applied.from);
         is_over.then(|| {
             applied.until = record.now;
-            self.0.remove(index).fault.kind
+            self.active.remove(index).fault
         })
     }
 
     /// Ends the faults whose time is over, and returns whether there were any.
     pub(super) fn expire(&mut self, record: &mut Record) -> bool {
-        let (now, count) = (record.now, self.0.len());
-        for Active { fault, .. } in self.0.extract_if(.., |it| it.ends <= now) {
+        let (now, count) = (record.now, self.active.len());
+        for Active { fault, .. } in self.active.extract_if(.., |it| it.ends <= now) {
             let text = match fault.kind {
                 kind if kind.is_pause() => "resumes".to_owned(),
                 Kind::Partition => "is connected again".to_owned(),
@@ -145,7 +157,7 @@ impl Faults {
                 applied.until = now;
             }
         }
-        self.0.len() < count
+        self.active.len() < count
     }
 
     /// Ends the faults of other workers, or of another thread, that wait for this event.
@@ -158,7 +170,7 @@ impl Faults {
     ) {
         let is_own_rival = record.workers[rival].has_second_thread;
         for active in self
-            .0
+            .active
             .iter_mut()
             .filter(|it| it.fault.worker != rival || is_own_rival)
         {
@@ -173,14 +185,30 @@ impl Faults {
         last: Option<&Fault>,
         record: &mut Record,
     ) {
-        for active in self.0.iter_mut().filter(|it| it.fault.worker != rival) {
-            active.store_requests += 1;
-            active.trigger(Trigger::Store(active.store_requests), last, record);
+        for active in self.active.iter_mut().filter(|it| it.fault.worker != rival) {
+            active.rival_requests += 1;
+            active.trigger(Trigger::Store(active.rival_requests), last, record);
         }
     }
 
+    /// The same for any request of an application.
+    pub(super) fn count_rival_request(&mut self, rival: usize, record: &mut Record) {
+        for active in self.active.iter_mut().filter(|it| it.fault.worker != rival) {
+            active.rival_requests += 1;
+            active.trigger(Trigger::Request(active.rival_requests), None, record);
+        }
+    }
+
+    /// Makes a lag of the replica end now, and returns whether there is one.
+    pub(super) fn cut_lag_short(&mut self, now: Millis) -> bool {
+        let lag = self.active.iter_mut().find(|it| it.fault.kind.is_lag());
+        lag.map(|it| it.ends = now).is_some()
+    }
+
     fn of(&self, worker: usize) -> impl Iterator<Item = &Active> {
-        self.0.iter().filter(move |it| it.fault.worker == worker)
+        self.active
+            .iter()
+            .filter(move |it| it.fault.worker == worker)
     }
 
     pub(super) fn is_paused(&self, worker: usize) -> bool {
@@ -195,9 +223,10 @@ impl Faults {
 
     /// Whether nothing passes in either direction, not even the closing of the connection.
     pub(super) fn blocks(&self, connection: &Connection) -> bool {
-        let is_cut_off = self
-            .of(connection.worker)
-            .any(|it| it.fault.kind.is_partition());
+        let is_cut_off = self.of(connection.worker).any(|it| {
+            it.fault.kind.is_partition()
+                && (!self.cuts_one_server || it.lock_node == connection.node)
+        });
         self.is_paused(connection.worker) || is_cut_off && connection.node != STORE
     }
 
@@ -210,7 +239,7 @@ impl Faults {
     }
 
     fn delays(&self, connection: &Connection, kinds: &[Kind]) -> bool {
-        self.0
+        self.active
             .iter()
             .any(|it| it.connection == connection.id && kinds.contains(&it.fault.kind))
     }

@@ -1,10 +1,13 @@
 //! The servers, workers and ports with which one thread runs its schedules.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use super::application::environment;
 use super::node::Node;
 use super::nodes::Nodes;
 use super::service::tick;
@@ -12,10 +15,15 @@ use super::worker::{self, Worker};
 use crate::error::Result;
 use crate::ignored_requests::IgnoredRequests;
 use crate::options::Options;
-use crate::schedule::Millis;
-use crate::server::PrivateDirectory;
+use crate::schedule::{Millis, worker_name};
+use crate::server::{PrivateDirectory, free_ports};
 
 const SECOND: Millis = 1000;
+const HOUR: Millis = 3600 * SECOND;
+/// Within the directory of a lane: the clock of an application's commands, and the files of its processes.
+const COMMANDS: &str = "commands";
+const FILES: &str = "files";
+const SHARED: &str = "shared";
 
 /// The kernel kills a process when the thread that started it ends, so a lane stays on its thread.
 pub(super) struct Lane<'a> {
@@ -24,8 +32,8 @@ pub(super) struct Lane<'a> {
     /// For each worker, the proxy's port for each node. The port tells whose a connection is.
     pub(super) listeners: Vec<Vec<TcpListener>>,
     pub(super) nodes: Nodes,
-    /// The time of the servers' clocks at the start of the run.
-    start: Millis,
+    /// The time of the wall clocks at the start of the run.
+    wall_start: Millis,
     /// Whether a run ends at its first `hold`, and the next starts before that lease is over.
     pub(super) is_checking_reset: bool,
     /// Those of the lock server's file that do not match the acquisition.
@@ -43,7 +51,7 @@ impl<'a> Lane<'a> {
             workers: Vec::new(),
             listeners: Vec::new(),
             nodes: Nodes::start(options, stop)?,
-            start: 0,
+            wall_start: 0,
             is_checking_reset: false,
             ignored: options
                 .server
@@ -54,31 +62,113 @@ impl<'a> Lane<'a> {
             directory,
         };
         lane.provide_workers(options.most_workers())?;
-        super::ignored_check::count_acquisition(&mut lane)?;
+        if options.application.is_some() {
+            let commands = lane.directory.path().join(COMMANDS);
+            fs::create_dir(&commands)?;
+            worker::install(&commands)?;
+        } else {
+            super::ignored_check::count_acquisition(&mut lane)?;
+        }
         Ok(lane)
     }
 
     /// Adds workers until there are at least `count`.
     pub(super) fn provide_workers(&mut self, count: usize) -> Result<()> {
-        let directory = self.directory.path();
         for index in self.workers.len()..count {
-            let (mut own, mut ports) = (Vec::new(), Vec::new());
+            let mut own = Vec::new();
             for _ in 0..self.nodes.len() {
                 let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
                 listener.set_nonblocking(true)?;
-                ports.push(listener.local_addr()?.port());
                 own.push(listener);
             }
-            let mut worker = Worker::new(self.options, self.stop, index, directory, ports.clone())?;
-            for (node, port) in ports.into_iter().enumerate() {
-                worker
-                    .client_settings
-                    .extend(self.nodes[node].client_settings(port, directory)?);
-            }
-            self.workers.push(worker);
             self.listeners.push(own);
+            let worker = self.new_worker(index, self.directory.path(), worker_name(index))?;
+            self.workers.push(worker);
         }
         Ok(())
+    }
+
+    fn new_worker(&self, index: usize, directory: &Path, name: &str) -> Result<Worker<'a>> {
+        let ports = self.listeners[index]
+            .iter()
+            .map(|it| Ok(it.local_addr()?.port()));
+        let ports = ports.collect::<Result<Vec<_>>>()?;
+        let mut worker = Worker::new(self.options, self.stop, index, directory, ports.clone())?;
+        let settings = &mut worker.client_settings;
+        let first = usize::from(self.options.application.is_some());
+        for (node, port) in ports.iter().enumerate().skip(first) {
+            settings.extend(self.nodes[node].client_settings(*port, directory)?);
+        }
+        if let Some(application) = self.options.application {
+            let mut own = environment::of(
+                application,
+                &self.nodes,
+                &ports,
+                &self.files(SHARED),
+                &self.files(name),
+            );
+            let [port] = free_ports()?;
+            own.push(("PORT".into(), Some(port.to_string().into())));
+            // A variable that a server sets in its own way, such as KUBECONFIG, keeps that value.
+            own.retain(|(name, _)| {
+                !settings
+                    .iter()
+                    .any(|(set, value)| set == name && value.is_some())
+            });
+            settings.extend(own);
+        }
+        Ok(worker)
+    }
+
+    fn files(&self, owner: &str) -> PathBuf {
+        self.directory.path().join(FILES).join(owner)
+    }
+
+    /// Calls `run` while a command of the application takes the place of its first copy.
+    pub(super) fn with_command<T>(
+        &mut self,
+        name: String,
+        script: &str,
+        now: Millis,
+        run: impl FnOnce(&mut Lane<'a>) -> Result<T>,
+    ) -> Result<T> {
+        let mut command = self.new_worker(0, &self.directory.path().join(COMMANDS), COMMANDS)?;
+        command.become_command(name, script)?;
+        command.clock.set(now)?;
+        command
+            .clock
+            .set_wall_offset(self.wall_start.cast_signed())?;
+        // The servers must have noticed that the last processes have gone.
+        self.discard_connections();
+        self.nodes.iter_mut().try_for_each(Node::settle)?;
+        let copy = std::mem::replace(&mut self.workers[0], command);
+        let result = run(self);
+        self.workers[0] = copy;
+        result
+    }
+
+    /// Makes the first whole second from `time` on the start of the run.
+    pub(super) fn move_start(&mut self, time: Millis) -> Result<()> {
+        let time = time.next_multiple_of(SECOND);
+        self.wall_start += time;
+        self.discard_connections();
+        self.nodes
+            .iter_mut()
+            .try_for_each(|it| it.move_start(time))?;
+        (0..self.workers.len()).try_for_each(|it| self.set_worker_offset(it, 0))?;
+        self.set_time(0)
+    }
+
+    fn discard_connections(&self) {
+        for listener in self.listeners.iter().flatten() {
+            while listener.accept().is_ok() {}
+        }
+    }
+
+    /// The requests to a server that get neither a number nor a fault.
+    pub(super) fn ignored_at(&self, node: usize) -> &IgnoredRequests {
+        let file = self.options.application.and(self.nodes[node].file());
+        file.map_or(&self.ignored, |it| &it.ignored)
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {
@@ -106,7 +196,7 @@ impl<'a> Lane<'a> {
     pub(super) fn set_worker_offset(&self, worker: usize, offset: i64) -> Result<()> {
         self.workers[worker]
             .clock
-            .set_wall_offset(self.start.cast_signed() + offset)
+            .set_wall_offset(self.wall_start.cast_signed() + offset)
     }
 
     /// Refuses a worker's connections to these nodes, and to no others.
@@ -117,26 +207,46 @@ impl<'a> Lane<'a> {
             .refuse_ports(&ports.collect::<Result<Vec<_>>>()?)
     }
 
+    /// The clock of a server with timers must not go back, not even from an offset. Each run starts at the same phase of
+    /// its ticks, and at a whole `unit`, so that a worker's floating-point times round alike.
+    fn next_start(&self, unit: Millis) -> Millis {
+        if self.options.replicas == 0 && !self.nodes.iter().any(|it| it.profile.has_timers) {
+            return 0;
+        }
+        let lease = self.options.lease;
+        let now = self
+            .nodes
+            .iter()
+            .map(Node::latest_time)
+            .fold(0, Millis::max);
+        let gap = if self.is_checking_reset { 0 } else { 2 * lease };
+        let mut start = (now + gap).next_multiple_of(unit);
+        while gap > 0 && !start.is_multiple_of(tick(lease)) {
+            start += unit;
+        }
+        start
+    }
+
     /// Removes all traces of the last run.
     pub(super) fn reset(&mut self) -> Result<()> {
-        for listener in self.listeners.iter().flatten() {
-            while listener.accept().is_ok() {}
-        }
+        self.discard_connections();
         self.nodes.iter_mut().try_for_each(Node::clean)?;
-        // The clock of a server with timers must not go back, not even from an offset. Each run starts at the same
-        // phase of its ticks, and at a whole second, so that a worker's floating-point times round alike.
-        if self.options.replicas > 0 || self.nodes.iter().any(|it| it.profile.has_timers) {
-            let lease = self.options.lease;
-            let now = self
-                .nodes
-                .iter()
-                .map(Node::latest_time)
-                .fold(0, Millis::max);
-            let gap = if self.is_checking_reset { 0 } else { 2 * lease };
-            self.start = (now + gap).next_multiple_of(SECOND);
-            while gap > 0 && !self.start.is_multiple_of(tick(lease)) {
-                self.start += SECOND;
-            }
+        // An application may act on the time of day, so its runs all start at the same time. But the server of a file may
+        // set its timers by the wall clock, which then must not go back.
+        let is_application = self.options.application.is_some();
+        let has_file = self.nodes.iter().any(|it| it.file().is_some());
+        let start = self.next_start(if is_application && has_file {
+            HOUR
+        } else {
+            SECOND
+        });
+        self.wall_start = if is_application && !has_file {
+            0
+        } else {
+            start
+        };
+        if is_application {
+            self.empty_directories()?;
         }
         for worker in 0..self.workers.len() {
             self.set_worker_offset(worker, 0)?;
@@ -144,7 +254,21 @@ impl<'a> Lane<'a> {
         }
         self.nodes
             .iter_mut()
-            .try_for_each(|it| it.reset(self.start))?;
+            .try_for_each(|it| it.reset(start, self.wall_start))?;
         self.set_time(0)
+    }
+
+    fn empty_directories(&self) -> Result<()> {
+        for owner in (0..self.workers.len())
+            .map(worker_name)
+            .chain([SHARED, COMMANDS])
+        {
+            let directory = self.files(owner);
+            if directory.exists() {
+                fs::remove_dir_all(&directory)?;
+            }
+            fs::create_dir_all(directory)?;
+        }
+        Ok(())
     }
 }

@@ -4,8 +4,10 @@
 //! delivers one message through the [`proxy`] or ends one timer, and then waits for [`quiescence`]. The [`ledger`]
 //! turns what changed into a history, which the [`judge`] audits. [`calibration`] learns what the workers do alone,
 //! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes. Each kind of server is a [`service`] with a [`codec`].
+//! An [`application`] runs in the same way, but its own checks judge it.
 
 mod added_worker;
+mod application;
 mod calibration;
 mod clock;
 mod codec;

@@ -48,7 +48,7 @@ pub(super) struct Node {
     lease: Millis,
     /// The error that faults have given its wall clock.
     wall_offset: i64,
-    /// How far restarts and failovers have put its monotonic clock ahead of the run's.
+    /// How far earlier runs, restarts and failovers have put its monotonic clock ahead of its wall clock.
     lead: i64,
     file_state: FileState,
     replicas: Vec<Replica>,
@@ -122,6 +122,12 @@ impl Node {
     }
 
     fn launch(&mut self) -> Result<()> {
+        if self.profile.start == Start::Embedded {
+            return with_free_ports(|| {
+                [self.port] = free_ports()?;
+                self.service.connect(&self.server, self.port)
+            });
+        }
         with_free_ports(|| self.launch_on_free_port())?;
         if self.process.is_none() && !self.clock.is_attached(self.process_id()?) {
             return Err(Error::new(
@@ -246,16 +252,25 @@ impl Node {
         self.clock.set(self.start + now)
     }
 
-    /// Prepares a run that starts at this time of the clock.
-    pub(super) fn reset(&mut self, start: Millis) -> Result<()> {
+    /// Prepares a run that starts at these times of the monotonic clock and the wall clock.
+    pub(super) fn reset(&mut self, start: Millis, wall_start: Millis) -> Result<()> {
         self.set_lag(false);
-        self.replicas().try_for_each(|it| it.reset(start))?;
-        (self.start, self.lead) = (start, 0);
+        self.replicas()
+            .try_for_each(|it| it.reset(start, wall_start))?;
+        (self.start, self.lead) = (start, (start - wall_start).cast_signed());
         self.set_time(0)?;
         self.set_wall_offset(0)?;
         self.wait()?;
         self.expire_due_timers()?;
         self.service.reset()?;
+        self.settle()
+    }
+
+    /// Makes this time of the run its start.
+    pub(super) fn move_start(&mut self, time: Millis) -> Result<()> {
+        self.replicas().try_for_each(|it| it.move_start(time))?;
+        self.start += time;
+        self.set_time(0)?;
         self.settle()
     }
 
@@ -415,7 +430,7 @@ mod with_servers {
         for kind in ServerKind::value_variants() {
             let mut node = Node::start(*kind, 10_000, &Arc::default()).unwrap();
             for hours in 1..=24 {
-                let result = node.reset(hours * 3_600_000);
+                let result = node.reset(hours * 3_600_000, hours * 3_600_000);
                 assert!(result.is_ok(), "{kind:?} after {hours} h: {result:?}");
             }
         }

@@ -1,4 +1,6 @@
-//! The servers of a lane, by the index of a worker's port: the data store, then the lock servers.
+//! The named servers of a lane, by the index of a worker's port: the data store, then the others.
+//!
+//! An application has no data store, so its first port is unused, and all its servers fail like lock servers.
 
 use std::ops::{Index, IndexMut, Range};
 use std::sync::Arc;
@@ -10,25 +12,49 @@ use crate::options::Options;
 
 pub(super) struct Nodes {
     servers: Vec<Node>,
-    /// The index of the first server. It is 1 if the store's port leads to the lock server.
+    /// The index of the first server. It is 1 unless the store is a server of its own.
     first: usize,
+    /// What timelines call each port.
+    names: Vec<String>,
+    has_store: bool,
 }
 
 impl Nodes {
     pub(super) fn start(options: &Options, stop: &Arc<AtomicBool>) -> Result<Nodes> {
-        let first = usize::from(options.shares_store());
-        let lock_servers = std::iter::repeat_n(options.server, options.nodes.into());
-        let kinds = std::iter::once(options.store.server())
-            .chain(lock_servers)
-            .skip(first);
-        let servers = kinds.map(|kind| Node::start(kind, options.lease, stop));
+        let has_store = options.application.is_none();
+        let first = usize::from(options.shares_store() || !has_store);
+        let mut named = vec![("store".to_owned(), options.store.server())];
+        match (options.application, options.nodes) {
+            (Some(it), _) => named.extend(
+                it.servers
+                    .iter()
+                    .map(|it| (it.prefix().to_lowercase(), it.kind)),
+            ),
+            (None, 1) => named.push(("lock".to_owned(), options.server)),
+            (None, count) => {
+                named.extend((1..=count).map(|it| (format!("lock{it}"), options.server)))
+            }
+        }
+        let (names, kinds): (_, Vec<_>) = named.into_iter().unzip();
+        let servers = kinds[first..]
+            .iter()
+            .map(|it| Node::start(*it, options.lease, stop));
         let mut nodes = Nodes {
             servers: servers.collect::<Result<_>>()?,
             first,
+            names,
+            has_store,
         };
-        nodes[STORE].service.become_store()?;
+        match has_store {
+            true => nodes[STORE].service.become_store()?,
+            false => nodes.iter_mut().for_each(|it| it.service.ignore_keys()),
+        }
         nodes[PRIMARY].add_replicas(options.server, options.replicas)?;
         Ok(nodes)
+    }
+
+    pub(super) fn name(&self, node: usize) -> &str {
+        &self.names[node]
     }
 
     /// The number of ports.
@@ -47,7 +73,7 @@ impl Nodes {
     }
 
     pub(super) fn has_data(&self, node: usize) -> bool {
-        self.host(node) == self.host(STORE)
+        self.has_store && self.host(node) == self.host(STORE)
     }
 
     pub(super) fn lock_servers(&self) -> &[Node] {

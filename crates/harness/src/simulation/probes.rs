@@ -41,6 +41,7 @@ pub(super) fn session(lane: &mut Lane<'_>) -> Result<Session> {
     let request = requests.fold(1, |number, _| number + 1);
     let mut takeover = |kind| -> Result<_> {
         let schedule = Schedule {
+            is_late: false,
             has_threads: false,
             start: 0,
             rest: None,

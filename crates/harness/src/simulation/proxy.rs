@@ -8,7 +8,7 @@ use super::codec::generic::HTTP;
 use super::codec::http::{Api, Http};
 use super::codec::opaque::Opaque;
 use super::codec::text::list;
-use super::codec::{Codec, Message, Reply};
+use super::codec::{Codec, Effect, Message, Reply};
 use crate::error::{Error, Result};
 use crate::ignored_requests::IgnoredRequests;
 use crate::schedule::Millis;
@@ -56,6 +56,24 @@ impl Request {
         self.messages.iter().map(|it| it.pattern.as_str()).collect()
     }
 
+    pub(super) fn effect(&self) -> Effect {
+        self.messages
+            .iter()
+            .map(|it| it.effect)
+            .max()
+            .unwrap_or_default()
+    }
+
+    /// Unlike [`Request::text`], it has every statement of a long pipeline.
+    pub(super) fn whole_text(&self) -> String {
+        let is_executed = self.effect() != Effect::Preparation;
+        let shown = self
+            .messages
+            .iter()
+            .filter(|it| !(is_executed && it.text.starts_with("prepare ")));
+        Vec::from_iter(shown.map(|it| it.whole_text.as_deref().unwrap_or(&it.text))).join("; ")
+    }
+
     pub(super) fn text(&self) -> String {
         list(self.messages.iter().map(|it| it.text.clone()), "; ")
     }
@@ -87,7 +105,7 @@ impl Peer {
     }
 
     /// A peer that has gone is noticed by the next read.
-    fn send(&mut self, bytes: &[u8]) -> Result<()> {
+    pub(super) fn send(&mut self, bytes: &[u8]) -> Result<()> {
         match self.stream.write_all(bytes) {
             Err(error) if error.kind() == ErrorKind::WouldBlock => Err(Error::new(format!(
                 "a message of {} bytes is too large for the proxy",

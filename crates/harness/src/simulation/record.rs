@@ -2,11 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::net::SocketAddr;
 use std::process::ExitStatus;
 
 use fencepost_audit::{Event, Nanos, Op};
 
 use super::node::STORE;
+use crate::application::Failure;
 use crate::findings::{Action, EarlyEnd, Step};
 use crate::property::Property;
 use crate::schedule::{Fault, Kind, MOST_WORKERS, Millis, Trigger, worker_name};
@@ -77,6 +79,28 @@ impl Conditions {
             _ => !kind.is_command() || self.command == Some(kind),
         }
     }
+}
+
+/// A request of an application, and its reply.
+#[derive(Clone, Debug)]
+pub(super) struct Exchange {
+    pub(super) point: FaultPoint,
+    /// What it shares with its repetitions.
+    pub(super) pattern: String,
+    pub(super) text: String,
+    /// False only if it is known to have changed no data.
+    pub(super) is_write: bool,
+    pub(super) has_other_connection: bool,
+}
+
+/// The end of one process of an application.
+#[derive(Clone, Debug)]
+pub(super) struct Exit {
+    pub(super) copy: usize,
+    pub(super) at: Moment,
+    pub(super) status: ExitStatus,
+    /// The end of its output.
+    pub(super) output: String,
 }
 
 /// A fault that has happened.
@@ -263,6 +287,12 @@ pub(super) struct Record {
     /// The kinds of server with traffic that the proxy forwarded without decoding it.
     pub(super) undecoded: BTreeSet<&'static str>,
     pub(super) early_end: Option<EarlyEnd>,
+    pub(super) exchanges: Vec<Exchange>,
+    pub(super) exits: Vec<Exit>,
+    /// The addresses outside the test that an application tried to connect to.
+    pub(super) refused: BTreeSet<SocketAddr>,
+    /// The checks of an application that have failed after the run.
+    pub(super) failures: BTreeMap<Property, Failure>,
     hasher: DefaultHasher,
 }
 

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::added_worker::{AddedWorker, warn_under_old_contract};
+use super::application::{self, plan::Plan};
 use super::calibration::calibrate;
+use super::node::Node;
 use super::order::{Priority, Queue, prioritised};
 use super::pool::{Pool, with_pool};
 use super::record::FaultPoint;
@@ -19,6 +21,7 @@ use crate::error::{Error, Result};
 use crate::expectations::Expectations;
 use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
 use crate::options::Options;
+use crate::property::Property;
 use crate::report::rules::Rules;
 use crate::schedule::{Fault, Kind, Schedule, Trigger, Work, worker_name};
 
@@ -33,7 +36,19 @@ pub(crate) fn search(
 ) -> Result<Findings> {
     let mut findings = Findings::default();
     let result = with_pool(options, stop, progress, |pool| {
-        (findings.traits, findings.server) = calibrate(pool, options)?;
+        if let Some(application) = options.application {
+            (findings.traits.baseline, findings.server) = pool
+                .map(vec![()], move |lane, ()| {
+                    let servers = Vec::from_iter(lane.nodes.iter().map(Node::version));
+                    Ok((
+                        application::calibration::calibrate(lane, application)?,
+                        servers.join(" and "),
+                    ))
+                })?
+                .remove(0);
+        } else {
+            (findings.traits, findings.server) = calibrate(pool, options)?;
+        }
         if options.server.file().is_some() {
             findings.ignored_requests = pool
                 .map(vec![()], |lane, ()| Ok(lane.ignored.names()))?
@@ -41,6 +56,10 @@ pub(crate) fn search(
         }
         let mut search = Search {
             added_worker: None,
+            plan: options
+                .application
+                .map(|it| Plan::new(options, it, &findings.traits.baseline)),
+            shortened: BTreeSet::new(),
             options,
             expectations,
             pool,
@@ -79,6 +98,10 @@ struct Search<'a, 'b> {
     pool: &'a mut Pool<'b>,
     findings: &'a mut Findings,
     added_worker: Option<AddedWorker>,
+    /// Only for an application.
+    plan: Option<Plan<'a>>,
+    /// The examples whose timelines are as short as they get.
+    shortened: BTreeSet<(Property, Schedule)>,
 }
 
 impl Search<'_, '_> {
@@ -99,6 +122,7 @@ impl Search<'_, '_> {
         }
         confirmed?;
         self.pool.progress.violated = self.rules().failing_names().len();
+        self.shorten_timelines()?;
         Ok(outcomes)
     }
 
@@ -108,6 +132,32 @@ impl Search<'_, '_> {
             expectations: self.expectations,
             findings: self.findings,
         }
+    }
+
+    /// Shortens the timeline that a report would show for each check of an application.
+    fn shorten_timelines(&mut self) -> Result<()> {
+        let Some(application) = self.options.application else {
+            return Ok(());
+        };
+        let checks = application.properties().into_iter();
+        let mut best =
+            Vec::from_iter(checks.filter_map(|it| self.rules().best_example(it).cloned()));
+        best.retain(|it| {
+            self.shortened
+                .insert((it.violation.property, it.schedule.clone()))
+        });
+        let baseline = self.findings.traits.baseline.clone();
+        for example in self.pool.map(best, move |lane, it| {
+            application::shortened(lane, application, &baseline, it)
+        })? {
+            let known = self
+                .findings
+                .examples
+                .entry(example.violation.class())
+                .or_default();
+            known.insert(example.schedule.kinds(), example);
+        }
+        Ok(())
     }
 
     fn count(&mut self, outcome: &Outcome) {
@@ -133,6 +183,17 @@ impl Search<'_, '_> {
                 .undecoded
                 .entry(server)
                 .or_insert_with(|| schedule.clone());
+        }
+        if self.options.application.is_some() {
+            findings.refused.extend(&record.refused);
+            findings.planned_schedules += usize::from(outcome.trial.prefix.is_some());
+            for violation in &outcome.violations {
+                *findings
+                    .violation_counts
+                    .entry((violation.property, schedule.kinds()))
+                    .or_default() += 1;
+            }
+            return;
         }
         // A worker that gives up after a fault of its own is like one that crashes.
         let has_given_up = |worker: &usize| {
@@ -163,7 +224,7 @@ impl Search<'_, '_> {
                 };
                 return Err(Error::new(format!(
                     "`{fault}` never happens: {reason}. `--schedule {}` shows the numbers of the requests",
-                    schedule.workload
+                    Schedule::without_faults(schedule.workload.clone())
                 )));
             }
             self.count(&outcome);
@@ -177,6 +238,17 @@ impl Search<'_, '_> {
     }
 
     fn explore(&mut self) -> Result<()> {
+        let roots = match &self.plan {
+            Some(plan) => plan.roots().map(Trial::of).into(),
+            None => self.roots_of_workers()?,
+        };
+        let mut pairs = self.try_with_variations(roots, usize::MAX)?;
+        pairs.sort_by_cached_key(|it| digest(&it.schedule));
+        self.try_with_variations(pairs, self.options.budget())
+            .map(drop)
+    }
+
+    fn roots_of_workers(&mut self) -> Result<Vec<Trial>> {
         let workloads = self.options.workloads();
         let varies_rest = self.options.rounds() > 1 && self.options.policy.varies_rests();
         let rests = workloads
@@ -206,10 +278,7 @@ impl Search<'_, '_> {
                 self.added_worker = Some(added);
             }
         }
-        let mut pairs = self.try_with_variations(roots, usize::MAX)?;
-        pairs.sort_by_cached_key(|it| digest(&it.schedule));
-        self.try_with_variations(pairs, self.options.budget())
-            .map(drop)
+        Ok(roots)
     }
 
     /// The first thread must finish, and within its lease, for the second to have a turn.
@@ -250,6 +319,10 @@ impl Search<'_, '_> {
                 .flat_map(|it| ending_early(it, self.options));
             early.rev().for_each(|it| queue.push_front(it));
             for outcome in &outcomes {
+                if self.plan.is_some() {
+                    self.extend_application(outcome, &mut queue, &mut pairs);
+                    continue;
+                }
                 if let (Some(added), Priority::AddedWorker) =
                     (&self.added_worker, outcome.trial.priority)
                 {
@@ -296,7 +369,36 @@ impl Search<'_, '_> {
         Ok(pairs)
     }
 
-    /// A crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
+    fn extend_application(&mut self, outcome: &Outcome, queue: &mut Queue, pairs: &mut Vec<Trial>) {
+        let (schedule, record) = (&outcome.trial.schedule, &outcome.record);
+        // Once all checks fail, a further fault shows nothing new.
+        let has_passing_check = record.failures.len() < self.options.properties().len();
+        let Some(plan) = self
+            .plan
+            .as_mut()
+            .filter(|_| has_passing_check && !outcome.has_diverged())
+        else {
+            return;
+        };
+        queue.extend(extensions(
+            outcome,
+            plan.yields(schedule, record).into_iter(),
+        ));
+        if schedule.faults.len() < self.options.faults.into()
+            && !schedule.has(|it| it == Kind::Yield)
+        {
+            let faults = plan.faults(schedule, record).into_iter();
+            match schedule.faults.is_empty() {
+                true => queue.extend(extensions(outcome, faults)),
+                false => pairs.extend(extensions(
+                    outcome,
+                    faults.map(|(point, kind, _)| (point, kind, Priority::Other)),
+                )),
+            }
+        }
+    }
+
+    /// For workers, a crash is the one fault that a yield can follow, because the waiters then race for the expired lease.
     fn can_yield(&self, schedule: &Schedule) -> bool {
         let most = usize::from(self.options.yields());
         match schedule.faults[..] {

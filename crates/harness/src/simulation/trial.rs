@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::application::{self, plan};
 use super::judge::{Judge, blame_clock};
 use super::lane::Lane;
 use super::order::Priority;
@@ -49,15 +50,22 @@ impl Trial {
 impl Outcome {
     pub(super) fn examples(&self) -> Examples {
         let example = |it: &Violation| {
+            let failure = self.record.failures.get(&it.property).cloned();
+            let least = if failure.is_some() {
+                self.record.steps.len()
+            } else {
+                it.steps
+            };
             let shown = it
                 .evidence
                 .iter()
                 .map(|it| it.steps)
-                .fold(it.steps, usize::max);
+                .fold(least, usize::max);
             Example {
                 schedule: self.trial.schedule.clone(),
                 violation: it.clone(),
                 steps: self.record.steps.iter().take(shown).cloned().collect(),
+                failure,
             }
         };
         self.violations
@@ -77,19 +85,42 @@ impl Outcome {
 
 fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<Outcome> {
     let (options, schedule) = (lane.options, &trial.schedule);
+    let is_new = |violation: &Violation| {
+        let class = violation.class();
+        !trial
+            .inherited
+            .iter()
+            .any(|it| options.policy.explains(it, &class))
+    };
+    let with_command = |error| match error {
+        Error::Failed(message) => Error::new(format!(
+            "{message}\n  Repeat it:  {}",
+            options.repeat_command(schedule)
+        )),
+        Error::Interrupted => error,
+    };
+    if let Some(application) = options.application {
+        let result =
+            application::run_and_check(lane, application, &traits.baseline, schedule, None);
+        let (mut record, mut violations) = result.map_err(with_command)?;
+        violations.retain(is_new);
+        if record.failures.len() < application.checks.len() {
+            record.triggers = plan::early_ends(&record);
+        }
+        return Ok(Outcome {
+            trial,
+            record,
+            violations,
+            observations: Observations::default(),
+        });
+    }
     let setup = Setup {
         rounds: options.rounds(),
         lingers: traits.lingers,
         lock_key: traits.lock_key.as_deref(),
         ..Setup::ONE_ROUND
     };
-    let record = run(lane, schedule, setup).map_err(|error| match error {
-        Error::Failed(message) => Error::new(format!(
-            "{message}\n  Repeat it:  {}",
-            options.repeat_command(schedule)
-        )),
-        Error::Interrupted => error,
-    })?;
+    let record = run(lane, schedule, setup).map_err(with_command)?;
     let judge = Judge {
         settings: options.into(),
         traits,
@@ -100,13 +131,6 @@ fn run_and_judge(lane: &mut Lane<'_>, traits: &Traits, trial: Trial) -> Result<O
         let silence = Some(silence);
         run(lane, schedule, Setup { silence, ..setup })
     })?;
-    let is_new = |violation: &Violation| {
-        let class = violation.class();
-        !trial
-            .inherited
-            .iter()
-            .any(|it| options.policy.explains(it, &class))
-    };
     violations.retain(is_new);
     // No step shows that a worker reads its wall clock, so the evidence is a run in which the clock is right.
     let is_clock = |kind: Kind| kind.clock_shift(0).is_some() && !kind.breaks_server();

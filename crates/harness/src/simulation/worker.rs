@@ -1,4 +1,8 @@
 //! A worker's process: starts it on the virtual clock, waits for it, reads its output, and kills it.
+//!
+//! A copy of an application runs as a worker too, and so do its set-up command and its checks.
+
+mod command;
 
 use std::borrow::Cow;
 use std::fs;
@@ -7,7 +11,7 @@ use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitStatus, Stdio};
+use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::AtomicBool;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
@@ -61,6 +65,9 @@ pub(super) struct Worker<'a> {
     options: &'a Options,
     stop: &'a AtomicBool,
     index: usize,
+    script: Option<command::Script>,
+    /// How often it has started before in this run.
+    pub(super) restarts: u32,
     directory: PathBuf,
     /// The data store's, then those of the lock servers.
     ports: Vec<u16>,
@@ -101,11 +108,16 @@ impl<'a> Worker<'a> {
             options,
             stop,
             index,
+            script: None,
+            restarts: 0,
             directory: directory.to_owned(),
             ports,
             clock,
             commands: Commands::create(directory.join(format!("{}.commands", worker_name(index))))?,
-            mechanism: Mechanism::for_command(&options.command)?,
+            mechanism: match options.application {
+                Some(it) => Mechanism::for_application(&it.run, &it.directory)?,
+                None => Mechanism::for_command(&options.command)?,
+            },
             process: None,
             thread_files: ThreadFiles::default(),
             variables: Vec::new(),
@@ -121,62 +133,12 @@ impl<'a> Worker<'a> {
         })
     }
 
-    /// Never zero, and different for each worker.
-    fn seed(&self) -> u32 {
-        let name = worker_name(self.index).bytes().map(u32::from).sum::<u32>();
-        u32::from(self.options.seed) << 8 | name
-    }
-
-    fn command(&self) -> Command {
-        let mut words: Vec<_> = self.options.command.iter().map(PathBuf::from).collect();
-        if let Some(script) = self.options.script_position().filter(|_| self.options.fork) {
-            words.insert(script, self.directory.join(FORK_SERVER.0));
-        }
-        let lock_ports: Vec<_> = self.ports[1..].iter().map(u16::to_string).collect();
-        let mut command = Command::new(&words[0]);
-        command
-            .args(&words[1..])
-            .env("FENCEPOST_NAME", worker_name(self.index))
-            .env("FENCEPOST_PORTS", lock_ports.join(","))
-            .env("FENCEPOST_DATA_PORT", self.ports[0].to_string())
-            .env("FENCEPOST_LEASE_MS", self.options.lease.to_string())
-            .env("FENCEPOST_COMMANDS", &self.commands.path)
-            .env("FENCEPOST_SEED", self.seed().to_string())
-            .envs(self.variables.iter().cloned());
-        for (variable, value) in &self.client_settings {
-            match value {
-                Some(value) => command.env(variable, value),
-                None => command.env_remove(variable),
-            };
-        }
-        for setting in runtime::settings() {
-            match setting {
-                Setting::Set(variable, value) => command.env(variable, value),
-                Setting::Default(variable, value) => {
-                    command.env(variable, std::env::var_os(variable).unwrap_or(value.into()))
-                }
-                Setting::Load {
-                    variable,
-                    option,
-                    file,
-                    ..
-                } => {
-                    let mut value = std::env::var_os(variable).unwrap_or_default();
-                    value.push(format!(" {option} "));
-                    value.push(self.directory.join(file));
-                    command.env(variable, value)
-                }
-            };
-        }
-        command
-    }
-
     fn spawn(&self) -> io::Result<Running> {
         let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
         for reader in [&stdout, &stderr] {
             fcntl(reader, FcntlArg::F_SETFL(OFlag::O_NONBLOCK))?;
         }
-        let (control, stdin) = match self.options.fork {
+        let (control, stdin) = match self.is_forked() {
             true => {
                 let (ours, theirs) = UnixStream::pair()?;
                 ours.set_nonblocking(true)?;
@@ -215,7 +177,7 @@ impl<'a> Worker<'a> {
             self.process = Some(self.spawn().map_err(|error| {
                 Error::new(format!("cannot run `{}`: {error}", self.options.command[0]))
             })?);
-            if self.options.fork {
+            if self.is_forked() {
                 // Each run gets the same random numbers, whatever the imports have used.
                 self.settle()?;
                 self.clock.seed(self.seed())?;
@@ -348,7 +310,7 @@ impl<'a> Worker<'a> {
         if let Some(status) = process.child.try_wait()? {
             self.process = None;
             self.status = Some(status);
-            if self.options.fork {
+            if self.is_forked() {
                 return Err(self.error(&format!("{} before it could be forked", ending(status))));
             }
         } else if let Some(control) = &mut process.control {
@@ -400,6 +362,11 @@ impl<'a> Worker<'a> {
         String::from_utf8_lossy(&self.output)
     }
 
+    /// The standard output that [`Worker::take_lines`] has not taken.
+    pub(super) fn stdout(&self) -> Cow<'_, str> {
+        String::from_utf8_lossy(&self.unread)
+    }
+
     /// The last line of the output that names an error.
     pub(super) fn last_error(&self) -> Option<String> {
         let output = self.output();
@@ -408,7 +375,9 @@ impl<'a> Worker<'a> {
             .rev()
             .map(str::trim)
             .filter(|it| !it.starts_with("fencepost "));
-        let line = lines.find(|it| it.contains("Error") || it.contains("Exception"));
+        let line = lines.find(|it| {
+            it.contains("Error") || it.contains("Exception") || it.starts_with("ERROR:  ")
+        });
         line.map(shortened)
     }
 
@@ -420,14 +389,19 @@ impl<'a> Worker<'a> {
 
     /// An error that says what the worker did, with the end of its output.
     pub(super) fn error(&self, what: &str) -> Error {
-        let mut message = format!("worker {} {what}", worker_name(self.index));
-        if let Some(port) = self.clock.refused_port() {
+        let mut message = format!("{} {what}", self.name());
+        if let (Some(port), None) = (self.clock.refused_port(), self.options.application) {
             message += &format!(
                 "\n  It tried to connect to port {port}, and was refused. A worker may connect only to \
                  127.0.0.1, at the ports in FENCEPOST_PORTS and FENCEPOST_DATA_PORT."
             );
         }
-        let output = self.output();
+        Error::Failed(message + &self.output_tail())
+    }
+
+    /// The end of its output, to end an error message.
+    pub(super) fn output_tail(&self) -> String {
+        let (output, mut message) = (self.output(), String::new());
         if self.mechanism == Mechanism::Library
             && output.to_lowercase().contains("operation not permitted")
         {
@@ -448,12 +422,10 @@ impl<'a> Worker<'a> {
             _ => "\n  The end of its output:",
         };
         lines.truncate(SHOWN_LINES);
-        Error::Failed(
-            lines
-                .iter()
-                .rev()
-                .fold(message, |text, line| text + "\n  | " + line),
-        )
+        lines
+            .iter()
+            .rev()
+            .fold(message, |text, line| text + "\n  | " + line)
     }
 }
 

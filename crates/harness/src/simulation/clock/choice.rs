@@ -31,6 +31,21 @@ impl Mechanism {
         }
     }
 
+    /// For a command of an application, which runs in `directory`.
+    pub(crate) fn for_application(script: &str, directory: &Path) -> Result<Mechanism> {
+        let program = |word: String| {
+            let (first, rest) = word.split_at(word.find('/').unwrap_or(word.len()));
+            let value = first
+                .strip_prefix('$')
+                .and_then(|it| std::env::var(it).ok());
+            match value.unwrap_or_else(|| first.to_owned()) + rest {
+                path if path.contains('/') => directory.join(path).display().to_string(),
+                name => name,
+            }
+        };
+        Mechanism::for_command(&Vec::from_iter(words(script).map(program)))
+    }
+
     pub(crate) fn for_go_server(name: &str) -> Result<Mechanism> {
         match tracer::obstacle() {
             None => Ok(Mechanism::Tracer),
@@ -42,11 +57,11 @@ impl Mechanism {
 
     /// For a command of a server file. Any word of it may name a program.
     pub(crate) fn for_script(file: &ServerFile, script: &str) -> Result<Mechanism> {
-        let (script, path) = (script.replace(['"', '\'', '{', '}'], ""), server_path());
+        let path = server_path();
         let directory = file.directory()?.display().to_string();
-        let mut words = script.split(|it: char| it.is_whitespace() || ";&|()`".contains(it));
         if !file.trace
-            && !words.any(|it| bypasses_library(&it.replace("$FILE_DIR", &directory), &path))
+            && !words(script)
+                .any(|it| bypasses_library(&it.replace("$FILE_DIR", &directory), &path))
         {
             return Ok(Mechanism::Library);
         }
@@ -69,6 +84,11 @@ impl Mechanism {
             Some(obstacle) => format!("{need}, but {obstacle}"),
         }
     }
+}
+
+fn words(script: &str) -> impl Iterator<Item = String> {
+    let words = script.split(|it: char| it.is_whitespace() || ";&|()`".contains(it));
+    words.map(|it| it.replace(['"', '\'', '{', '}'], ""))
 }
 
 /// Any word of a command may name the program, as after `env`. A shell may start anything.

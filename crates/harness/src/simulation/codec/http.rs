@@ -8,7 +8,7 @@ use httparse::{EMPTY_HEADER, Header, Status};
 use serde_json::Value;
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, Delivery, Message, Reply};
+use super::{Codec, Delivery, Effect, Message, Reply};
 
 const MOST_HEADERS: usize = 100;
 const LONGEST_PATH: usize = 80;
@@ -83,10 +83,11 @@ pub(crate) struct Request<'a> {
     pub(crate) method: &'a str,
     pub(crate) path: &'a str,
     pub(crate) query: &'a str,
-    headers: Vec<Header<'a>>,
+    minor_version: Option<u8>,
+    pub(crate) headers: Vec<Header<'a>>,
     pub(crate) body: Vec<u8>,
     /// What follows it, once it is complete.
-    rest: Option<&'a [u8]>,
+    pub(crate) rest: Option<&'a [u8]>,
 }
 
 impl<'a> Request<'a> {
@@ -104,6 +105,7 @@ impl<'a> Request<'a> {
             method: head.method.unwrap_or_default(),
             path,
             query,
+            minor_version: head.version,
             headers: head.headers.into(),
             body,
             rest: is_complete.then_some(rest),
@@ -112,6 +114,14 @@ impl<'a> Request<'a> {
 
     pub(crate) fn header(&self, name: &str) -> Option<&'a [u8]> {
         header(&self.headers, name)
+    }
+
+    /// Whether the server should close the connection after its response.
+    pub(crate) fn is_last(&self) -> bool {
+        let connection = self.header("connection");
+        connection.map_or(self.minor_version == Some(0), |it| {
+            it.eq_ignore_ascii_case(b"close")
+        })
     }
 
     /// Its method, path and conditions, followed by `content`.
@@ -138,6 +148,7 @@ impl<'a> Request<'a> {
             pattern: name.clone(),
             name,
             text: format!("{text} {content}").trim_end().to_owned(),
+            effect: Effect::read_if(["GET", "HEAD"].contains(&self.method)),
             can_be_rejected: true,
             ..Message::default()
         }
@@ -312,6 +323,7 @@ impl Codec for Http {
             is_error |= status >= 400 && status != 404;
         }
         Reply {
+            changes_nothing: matches!(&texts[..], [only] if only.starts_with('4')),
             text: list(texts.into_iter(), "; "),
             pattern: Some(pattern),
             is_error,

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use super::text::{excerpt, list, without_identifiers, word};
-use super::{Codec, Fields, Message, Reply, Session};
+use super::{Codec, Effect, Fields, Message, Reply, Session};
 
 pub(crate) const DELETE: i32 = 2;
 pub(crate) const GET_DATA: i32 = 4;
@@ -83,6 +83,10 @@ impl Jute {
             name: name.to_owned(),
             pattern: format!("{name} {}", without_identifiers(&details)),
             text: format!("{name}{details}"),
+            effect: Effect::read_if(
+                name.starts_with("get")
+                    || ["exists", "ping", "connect", "reconnect"].contains(&name),
+            ),
             ..Message::default()
         })
     }

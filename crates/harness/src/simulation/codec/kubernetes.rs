@@ -3,9 +3,9 @@
 use prost::Message as _;
 use serde_json::Value;
 
-use super::Message;
 use super::http::{Api, Request};
 use super::text::word;
+use super::{Effect, Message};
 
 pub(crate) const API: Api = Api {
     request,
@@ -66,6 +66,10 @@ fn body(bytes: &[u8]) -> String {
 
 fn request(request: &Request<'_>) -> Message {
     let mut message = request.message(&body(&request.body));
+    // A new holder has a new pattern in the reply, so only renewals look like repetitions.
+    if request.method == "PUT" && holder(&request.body).is_some_and(|it| !it.is_empty()) {
+        message.effect = Effect::Read;
+    }
     message.text = message
         .text
         .replacen("/apis/coordination.k8s.io/v1/namespaces/", "", 1);

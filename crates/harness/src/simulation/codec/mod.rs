@@ -9,6 +9,7 @@ pub(super) mod kubernetes;
 pub(super) mod opaque;
 pub(super) mod postgres;
 pub(super) mod resp;
+mod sql;
 pub(super) mod text;
 
 /// The key of the store that workers read and write.
@@ -16,6 +17,27 @@ pub(super) const DATA_KEY: &[u8] = b"data";
 
 /// The server's name for a client's session.
 pub(super) type Session = i64;
+
+/// What a message can do to the data. A pipeline has the greatest effect among its messages.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Effect {
+    /// It only prepares a statement or a session, or ends a session.
+    Preparation,
+    /// It reads, or only keeps a session or a lease alive.
+    Read,
+    /// It commits or rolls back the writes before it, if there are any.
+    TransactionEnd,
+    #[default]
+    Write,
+    /// It reaches other clients, although the server does not count it as a write.
+    Publication,
+}
+
+impl Effect {
+    fn read_if(is_read: bool) -> Effect {
+        if is_read { Effect::Read } else { Effect::Write }
+    }
+}
 
 /// One command, statement or operation.
 #[derive(Debug, Default)]
@@ -25,6 +47,9 @@ pub(super) struct Message {
     /// What it shares with its repetitions, such as further polls.
     pub(super) pattern: String,
     pub(super) text: String,
+    /// A longer text, for the timeline of an application.
+    pub(super) whole_text: Option<String>,
+    pub(super) effect: Effect,
     /// Whether it only prepares a connection, and so gets neither a number nor a fault.
     pub(super) is_setup: bool,
     /// Whether it inspects or affects other clients. Timelines then show it even without a number.
@@ -55,6 +80,8 @@ pub(super) struct Reply {
     /// What it shares with its repetitions, if that is not the text without its counters.
     pub(super) pattern: Option<String>,
     pub(super) is_error: bool,
+    /// Whether it shows that the request has written nothing.
+    pub(super) changes_nothing: bool,
     /// Whether the client will send the request again in a longer form.
     pub(super) asks_to_resend: bool,
 }

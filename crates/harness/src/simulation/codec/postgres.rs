@@ -9,11 +9,12 @@ use postgres_protocol::message::backend::{DataRowBody, ErrorResponseBody, Messag
 
 use super::text::{excerpt, list, without_identifiers, word};
 use super::{
-    Codec, DATA_KEY, Delivery, Fields, Message, Reply, Session, UNKNOWN_NAME,
+    Codec, DATA_KEY, Delivery, Effect, Fields, Message, Reply, Session, UNKNOWN_NAME,
     mentions_unknown_name, opaque,
 };
 
 const LONGEST_STATEMENT: usize = 120;
+const LONGEST_WRITE: usize = 2000;
 const CANCEL_REQUEST: i32 = 80_877_102;
 const ENCRYPTION_REQUESTS: [i32; 2] = [80_877_103, 80_877_104];
 const SERIALIZATION_FAILURE: &str =
@@ -66,12 +67,20 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
         .step_by(2)
         .collect();
     let pattern = format!("{verb}{}", without_identifiers(&code));
-    let mut text = format!("{verb}{}", excerpt(sql, LONGEST_STATEMENT));
-    if !parameters.is_empty() {
-        text += &format!(" with {}", list(parameters.iter().map(|it| word(it)), ", "));
-    }
+    let values = match parameters {
+        [] => String::new(),
+        _ => format!(" with {}", list(parameters.iter().map(|it| word(it)), ", ")),
+    };
+    let text = |longest| format!("{verb}{}{values}", excerpt(sql, longest));
+    let effect = if verb.is_empty() {
+        super::sql::effect(&code)
+    } else {
+        Effect::Preparation
+    };
     Message {
-        text,
+        text: text(LONGEST_STATEMENT),
+        whole_text: (effect == Effect::Write).then(|| text(LONGEST_WRITE)),
+        effect,
         can_be_rejected: can_conflict(&pattern),
         reads_data: verb.is_empty()
             && pattern
@@ -109,13 +118,19 @@ impl Postgres {
 
     /// `None` for the messages that only accompany a statement.
     fn request(&mut self, tag: Option<u8>, mut fields: Fields<'_>) -> Option<Message> {
+        let named = |name, effect| Message {
+            effect,
+            ..Message::named(name)
+        };
         Some(match tag {
             None => match fields.i32()? {
                 CANCEL_REQUEST => Message::named("cancel"),
-                code if ENCRYPTION_REQUESTS.contains(&code) => Message::named("ask for encryption"),
+                code if ENCRYPTION_REQUESTS.contains(&code) => {
+                    named("ask for encryption", Effect::Preparation)
+                }
                 _ => {
                     self.has_started = true;
-                    Message::named("connect")
+                    named("connect", Effect::Read)
                 }
             },
             Some(b'Q') => statement("", fields.terminated()?, &[]),
@@ -132,7 +147,7 @@ impl Postgres {
                     (0..fields.u16()?).map(|_| fields.sized()).collect();
                 statement("", self.statements.get(name)?, &parameters?)
             }
-            Some(b'X') => Message::named("disconnect"),
+            Some(b'X') => named("disconnect", Effect::Preparation),
             Some(_) => return None,
         })
     }
@@ -185,6 +200,13 @@ impl Postgres {
                 _ => {}
             }
         }
+        let is_harmless = |it: &String| {
+            ["BEGIN", "UPDATE 0", "DELETE 0", "INSERT 0 0"].contains(&it.as_str())
+                || it.starts_with("error ")
+        };
+        // A write that waits for a lock has not answered yet.
+        reply.changes_nothing =
+            texts.iter().all(is_harmless) && texts.last().is_some_and(|it| it != "BEGIN");
         Ok(texts)
     }
 }

@@ -8,7 +8,9 @@ use redis_protocol::resp3::types::OwnedFrame as Frame3;
 use redis_protocol::{resp2, resp3};
 
 use super::text::{list, word};
-use super::{Codec, DATA_KEY, Delivery, Message, Reply, UNKNOWN_NAME, mentions_unknown_name};
+use super::{
+    Codec, DATA_KEY, Delivery, Effect, Message, Reply, UNKNOWN_NAME, mentions_unknown_name,
+};
 use crate::error::{Error, Result};
 
 /// Commands that only prepare a connection. A fault at one is much like a fault at the next request.
@@ -81,6 +83,7 @@ impl Codec for Resp {
         Reply {
             text: replies_text(bytes),
             pattern: None,
+            changes_nothing: false,
             is_error: matches!(bytes.first(), Some(b'-' | b'!')),
             asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),
         }
@@ -96,6 +99,13 @@ fn message(words: &[Vec<u8>]) -> Message {
         // The first argument is usually a key or a script.
         pattern: format!("{name} {}", text(1)),
         text: list(std::iter::once(word(name.as_bytes())).chain(arguments), " "),
+        whole_text: None,
+        // The server's count of changes tells reads from writes.
+        effect: if name.ends_with("PUBLISH") {
+            Effect::Publication
+        } else {
+            Effect::Write
+        },
         is_setup,
         concerns_others: is_setup && ABOUT_OTHERS.contains(&text(1).to_uppercase().as_str()),
         can_be_rejected: !is_setup

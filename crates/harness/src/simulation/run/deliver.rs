@@ -4,10 +4,10 @@ use super::Run;
 use crate::error::Result;
 use crate::findings::Action;
 use crate::schedule::{Fault, Trigger};
-use crate::simulation::codec::{Delivery, Reply};
+use crate::simulation::codec::{Delivery, Effect, Reply};
 use crate::simulation::contract::is_first_write;
 use crate::simulation::ledger::Origin;
-use crate::simulation::node::STORE;
+use crate::simulation::node::{PRIMARY, STORE};
 use crate::simulation::proxy::{Connection, Request};
 use crate::simulation::record::FaultPoint;
 
@@ -63,6 +63,15 @@ impl Run<'_, '_> {
         let Some((.., index)) = ready.min() else {
             return Ok(false);
         };
+        // An application prints no `hold`. It acts on a lock that the replica lacks when it writes to another server.
+        let Connection { node, requests, .. } = &self.connections[index];
+        if self.is_application()
+            && *node != PRIMARY
+            && requests[0].effect() >= Effect::Write
+            && self.faults.cut_lag_short(self.record.now)
+        {
+            return Ok(true);
+        }
         match self
             .number_request(index)
             .filter(|it| self.conditions(index).allow(it.kind))
@@ -119,6 +128,7 @@ impl Run<'_, '_> {
     pub(super) fn forward(&mut self, index: usize) -> Result<()> {
         let Connection { worker, node, .. } = self.connections[index];
         let (name, conditions) = (self.server_name(node), self.conditions(index));
+        let is_application = self.is_application();
         let (connection, server) = (&mut self.connections[index], &mut self.lane.nodes[node]);
         let Some(request) = connection.requests.pop_front() else {
             return Ok(());
@@ -136,6 +146,10 @@ impl Run<'_, '_> {
             server.service.watch(key)?;
         }
         let backlog = server.backlog().len();
+        let writes = match is_application && request.number.is_some() {
+            true => server.service.write_count()?,
+            false => None,
+        };
         let delivery = match request.is_rejected {
             true => connection.codec.reject(&request.bytes),
             false => match server.service.correction(&request.bytes)? {
@@ -147,6 +161,10 @@ impl Run<'_, '_> {
             connection.forward_request(&delivery.request)?;
             server.settle()?;
         }
+        let is_counted = match writes {
+            Some(_) => Some(server.service.write_count()? != writes),
+            None => None,
+        };
         let is_late_write = watched.is_some() && server.service.unwatch()?;
         let reply = connection
             .receive_reply(&delivery.reply)
@@ -165,26 +183,32 @@ impl Run<'_, '_> {
                     .clone()
                     .unwrap_or_else(|| without_counters(&reply.text))
             );
+            let point = FaultPoint {
+                worker,
+                request: number,
+                node,
+                prefix: self.record.digest(),
+                at: self.record.moment(),
+                conditions,
+                is_of_holder: self.record.is_holding(worker),
+            };
             // Otherwise the next request gets the faults.
-            if !reply.asks_to_resend {
-                self.offer(
-                    FaultPoint {
-                        worker,
-                        request: number,
-                        node,
-                        prefix: self.record.digest(),
-                        at: self.record.moment(),
-                        conditions,
-                        is_of_holder: self.record.is_holding(worker),
-                    },
-                    &pattern,
-                );
+            if !reply.asks_to_resend && !is_application {
+                self.offer(point, &pattern);
             }
             self.traffic[worker].burst += 1;
             self.record.digest_fact((worker, node, request.shape()));
-            let text = format!("#{number} {name}: {}{arrow}{}", request.text(), reply.text);
+            let text = if is_application {
+                request.whole_text()
+            } else {
+                request.text()
+            };
+            let text = format!("#{number} {name}: {text}{arrow}{}", reply.text);
             self.record
                 .message(worker, action, name, node != STORE, text, pattern);
+            if is_application {
+                self.add_exchange(index, point, (&request, &reply), is_counted);
+            }
         } else if request.concerns_others() {
             let text = format!("   {name}: {} → {}", request.text(), reply.text);
             self.record

@@ -6,7 +6,7 @@ use crate::findings::Action;
 use crate::schedule::{Fault, Kind};
 use crate::simulation::faults;
 use crate::simulation::ledger::Origin;
-use crate::simulation::node::STORE;
+use crate::simulation::node::{PRIMARY, STORE};
 use crate::simulation::proxy::{Connection, Request};
 use crate::simulation::record::{Applied, Conditions, FaultPoint};
 
@@ -28,7 +28,12 @@ impl Run<'_, '_> {
             .filter(|it| it.kind.is_from_start())
         {
             self.record.apply(*fault, node, 0);
-            let beginning = faults::beginning(fault.kind, 0, &self.server_name(node));
+            let beginning = faults::beginning(
+                fault.kind,
+                0,
+                &self.server_name(node),
+                self.is_application(),
+            );
             self.record.mark(fault.worker, Action::Fault, beginning);
             self.shift_clock(*fault, node)?;
         }
@@ -63,10 +68,23 @@ impl Run<'_, '_> {
         let Connection {
             id, worker, node, ..
         } = self.connections[index];
-        let (kind, lock_node) = (fault.kind, lock_node(node));
-        let duration = kind.duration(self.lane.options.lease);
+        let kind = fault.kind;
+        // The first server of an application has its lock. No program could survive the loss of the others' data.
+        let strikes_first =
+            self.is_application() && (kind.breaks_server() || kind.promotes_replica());
+        let node = if strikes_first { PRIMARY } else { node };
+        let lock_node = lock_node(node);
+        let duration = match self.setup.timing {
+            Some(timing) if kind.can_end_at_event() => Some(timing.pause),
+            _ => kind.duration(self.lane.options.lease),
+        };
         self.record.apply(fault, node, duration.unwrap_or(0));
-        let mut beginning = faults::beginning(kind, fault.request, &self.server_name(lock_node));
+        let mut beginning = faults::beginning(
+            kind,
+            fault.request,
+            &self.server_name(lock_node),
+            self.is_application(),
+        );
         match kind {
             Kind::PauseReply
             | Kind::DelayReply
@@ -74,6 +92,9 @@ impl Run<'_, '_> {
             | Kind::Cancel
             | Kind::Shutdown => self.forward(index)?,
             Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
+            _ if self.is_application() => {
+                beginning += &format!(" ({})", self.connections[index].requests[0].whole_text())
+            }
             _ => beginning += &format!(" ({})", self.connections[index].requests[0].text()),
         }
         self.record.mark(worker, Action::Fault, beginning);
@@ -82,9 +103,15 @@ impl Run<'_, '_> {
             self.faults.begin(fault, id, lock_node, ends, &self.record);
         }
         self.extend_horizon(duration.filter(|_| kind != Kind::Isolate).unwrap_or(0));
+        if !kind.is_lag() {
+            self.admit_rivals(kind, worker);
+        }
         let broken = Origin::Disconnection;
         match kind {
             Kind::LoseRequest | Kind::LoseReply => self.close(|it| it.id == id, broken),
+            Kind::Reset if self.is_application() => {
+                self.close(|it| it.worker == worker && it.id != id, broken)
+            }
             Kind::Reset => self.close(|it| it.worker == worker && it.node != STORE, broken),
             Kind::Refuse => {
                 self.update_refusals()?;
@@ -125,13 +152,17 @@ impl Run<'_, '_> {
                 Ok(())
             }
             Kind::DeleteKey => self.delete_key(),
-            Kind::Yield => {
-                self.yielded.retain(|it| *it != worker);
-                self.yielded.push(worker);
-                Ok(())
-            }
             _ if kind.clock_shift(0).is_some() => self.shift_clock(fault, lock_node),
             _ => Ok(()),
+        }
+    }
+
+    /// Lets the others overtake a worker that yields, or a copy that may just have lost its lock.
+    pub(super) fn admit_rivals(&mut self, kind: Kind, worker: usize) {
+        self.start_late_copies();
+        if kind == Kind::Yield || self.is_application() && kind.can_free_lock() {
+            self.yielded.retain(|it| *it != worker);
+            self.yielded.push(worker);
         }
     }
 

@@ -4,6 +4,7 @@
 //! request, then a timer that is due, then the requests of workers that have yielded. Only when nothing is left does the
 //! clock jump to the next deadline.
 
+mod copies;
 mod deliver;
 mod failover;
 mod inject;
@@ -15,10 +16,11 @@ use std::collections::HashMap;
 
 use fencepost_audit::Op;
 
+use self::copies::Copies;
+pub(super) use self::copies::Timing;
 use super::faults::Faults;
 use super::lane::Lane;
 use super::ledger::Ledger;
-use super::node::STORE;
 use super::proxy::Connection;
 use super::record::Record;
 use super::worker::Worker;
@@ -29,6 +31,8 @@ use crate::schedule::{MOST_WORKERS, Millis, Schedule};
 const MOST_STEPS: usize = 100_000;
 /// A worker that sends this many requests in no time polls without sleeping. It would keep the clock from moving.
 pub(super) const BURST: usize = 100;
+/// The same for an application, whose work can be many reads. Each write starts the count again.
+const APPLICATION_BURST: usize = 1000;
 
 /// How long a worker lives on after its last round: longer than any run, and within the limit of Node's timeouts.
 const LINGER: Millis = 1_000_000_000;
@@ -50,6 +54,8 @@ pub(super) struct Setup<'a> {
     /// Whether the workers are known to linger.
     pub(super) lingers: bool,
     pub(super) silence: Option<Silence>,
+    /// Only for an application.
+    pub(super) timing: Option<Timing>,
 }
 
 impl Setup<'_> {
@@ -59,6 +65,7 @@ impl Setup<'_> {
         rounds: 1,
         lingers: false,
         silence: None,
+        timing: None,
     };
 }
 
@@ -68,6 +75,7 @@ struct Traffic {
     requests: u32,
     /// How many it has sent since the clock last moved.
     burst: usize,
+    longest_burst: usize,
     has_spun: bool,
     /// Its latest hold when it sent the last request that the server with the data has received.
     store_hold: Option<usize>,
@@ -75,7 +83,11 @@ struct Traffic {
 
 impl Traffic {
     fn must_wait(self) -> bool {
-        self.burst >= if self.has_spun { 1 } else { BURST }
+        self.burst >= if self.has_spun { 1 } else { self.longest_burst }
+    }
+
+    fn end_burst(&mut self) {
+        (self.burst, self.has_spun) = (0, false);
     }
 }
 
@@ -94,6 +106,7 @@ struct Run<'a, 'b> {
     /// The worker whose request the server with the data has received last.
     store_user: usize,
     situations: HashMap<String, usize>,
+    copies: Copies,
     faults: Faults,
     /// The writes that the lagging replica has not received, each with its worker and its text.
     unreplicated: Vec<(usize, String)>,
@@ -105,6 +118,15 @@ struct Run<'a, 'b> {
 pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) -> Result<Record> {
     lane.provide_workers(schedule.workload.0.len())?;
     lane.reset()?;
+    run_from_here(lane, schedule, setup)
+}
+
+/// Runs on the data that the servers have now.
+pub(super) fn run_from_here(
+    lane: &mut Lane<'_>,
+    schedule: &Schedule,
+    setup: Setup<'_>,
+) -> Result<Record> {
     let all = 0..schedule.workload.0.len();
     let mut run = Run {
         schedule,
@@ -115,11 +137,15 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         horizon: 0,
         connections: Vec::new(),
         counter: 0,
-        traffic: Default::default(),
+        traffic: [Traffic {
+            longest_burst: setup.timing.map_or(BURST, |_| APPLICATION_BURST),
+            ..Traffic::default()
+        }; MOST_WORKERS],
+        copies: Copies::default(),
         yielded: Vec::new(),
         store_user: 0,
         situations: HashMap::new(),
-        faults: Faults::default(),
+        faults: Faults::new(setup.timing.is_some()),
         unreplicated: Vec::new(),
         ledger: Ledger::new(
             setup.lock_key.map(Vec::from),
@@ -129,9 +155,13 @@ pub(super) fn run(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) ->
         record: Record::default(),
         lane,
     };
+    run.record.now = setup.timing.map_or(0, |it| it.start);
     run.wait_for_start()?;
     run.inject_at_start()?;
-    run.start_workers()?;
+    match setup.timing {
+        Some(_) => run.start_copies()?,
+        None => run.start_workers()?,
+    }
     match run.take_steps() {
         // One fault must not keep a search from trying the others.
         Err(_) if run.is_busy_after_fault() && run.lane.options.schedule.is_none() => {
@@ -181,8 +211,9 @@ impl Run<'_, '_> {
     fn take_steps(&mut self) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
-            while let Some(kind) = self.faults.end_lag(&mut self.record) {
-                self.fail_over(kind)?;
+            while let Some(lag) = self.faults.end_lag(&mut self.record) {
+                self.admit_rivals(lag.kind, lag.worker);
+                self.fail_over(lag.kind)?;
             }
             if self.faults.expire(&mut self.record) {
                 self.update_refusals()?;
@@ -191,6 +222,7 @@ impl Run<'_, '_> {
             if self.record.early_end.is_some()
                 || !(self.deliver()?
                     || self.expire_timer()?
+                    || self.start_due_copy()?
                     || self.deliver_overtaken()?
                     || self.advance()?)
             {
@@ -205,7 +237,7 @@ impl Run<'_, '_> {
     }
 
     fn end_holds(&mut self) {
-        if self.is_anyone_running() {
+        if self.is_anyone_running() || self.is_application() {
             self.record.note(None, "the run ends");
         }
         for &worker in &self.workers {
@@ -218,7 +250,7 @@ impl Run<'_, '_> {
     fn is_anyone_running(&self) -> bool {
         self.workers
             .iter()
-            .any(|it| self.record.workers[*it].exit.is_none())
+            .any(|it| self.has_started(*it) && self.record.workers[*it].exit.is_none())
     }
 
     /// Whether a worker holds, or will ask for the lock.
@@ -235,10 +267,10 @@ impl Run<'_, '_> {
     }
 
     fn server_name(&self, node: usize) -> String {
-        match (node, self.lane.nodes.len()) {
-            (STORE, _) => "store".to_owned(),
-            (_, 2) => "lock".to_owned(),
-            _ => format!("lock{node}"),
-        }
+        self.lane.nodes.name(node).to_owned()
+    }
+
+    fn is_application(&self) -> bool {
+        self.setup.timing.is_some()
     }
 }

@@ -13,6 +13,50 @@ impl Run<'_, '_> {
     /// Waits for a worker, and takes in its lines, its end, its new connections and its requests.
     pub(super) fn observe_worker(&mut self, worker: usize) -> Result<()> {
         self.lane.workers[worker].settle()?;
+        match self.setup.timing {
+            Some(timing) => self.observe_copy(worker, timing)?,
+            None => self.observe_contract(worker)?,
+        }
+        for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
+            while let Ok((stream, _)) = listener.accept() {
+                self.counter += 1;
+                self.connections.push(
+                    Connection::new(
+                        self.counter,
+                        worker,
+                        node,
+                        (self.lane.nodes[node].profile.codec)(),
+                        stream,
+                    )?
+                    .with_file(
+                        self.lane.nodes[node].file(),
+                        self.lane.ignored_at(node),
+                        self.record.now,
+                    ),
+                );
+            }
+        }
+        // Threads may have connected in any order.
+        self.connections
+            .sort_by_key(|it| (it.worker, it.node, it.id));
+        for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
+            self.counter += 1;
+            connection.receive_request(
+                self.counter,
+                self.record.now,
+                self.record.last_hold(worker),
+            );
+            if connection.codec.has_skipped() {
+                self.record
+                    .undecoded
+                    .insert(self.lane.nodes[connection.node].profile.name);
+            }
+        }
+        Ok(())
+    }
+
+    /// Takes in the lines and the end of a worker.
+    fn observe_contract(&mut self, worker: usize) -> Result<()> {
         for line in self.lane.workers[worker].take_lines() {
             self.read_line(worker, &line)?;
         }
@@ -38,41 +82,6 @@ impl Run<'_, '_> {
             self.record.note(Some(worker), "gives up");
             self.record.workers[worker].lingers_since = Some(self.record.moment());
             self.record.workers[worker].has_given_up = true;
-        }
-        for (node, listener) in self.lane.listeners[worker].iter().enumerate() {
-            while let Ok((stream, _)) = listener.accept() {
-                self.counter += 1;
-                self.connections.push(
-                    Connection::new(
-                        self.counter,
-                        worker,
-                        node,
-                        (self.lane.nodes[node].profile.codec)(),
-                        stream,
-                    )?
-                    .with_file(
-                        self.lane.nodes[node].file(),
-                        &self.lane.ignored,
-                        self.record.now,
-                    ),
-                );
-            }
-        }
-        // Threads may have connected in any order.
-        self.connections
-            .sort_by_key(|it| (it.worker, it.node, it.id));
-        for connection in self.connections.iter_mut().filter(|it| it.worker == worker) {
-            self.counter += 1;
-            connection.receive_request(
-                self.counter,
-                self.record.now,
-                self.record.last_hold(worker),
-            );
-            if connection.codec.has_skipped() {
-                self.record
-                    .undecoded
-                    .insert(self.lane.nodes[connection.node].profile.name);
-            }
         }
         Ok(())
     }
@@ -149,7 +158,9 @@ impl Run<'_, '_> {
         if nodes.has_data(host) {
             self.observe_writes()?;
         }
-        if host != STORE {
+        if self.is_application() {
+            self.observe_expiries(host, origin);
+        } else if host != STORE {
             self.ledger.observe_lock(
                 host - 1,
                 &self.lane.nodes[host].keys,

@@ -11,7 +11,7 @@ use crate::simulation::proxy::Connection;
 const MOST_LATE_TIMERS: usize = 50;
 
 impl Run<'_, '_> {
-    fn running_workers(&self) -> impl Iterator<Item = usize> {
+    pub(super) fn running_workers(&self) -> impl Iterator<Item = usize> {
         self.workers
             .iter()
             .copied()
@@ -70,9 +70,14 @@ impl Run<'_, '_> {
         {
             self.horizon = self.horizon.min(now + self.lane.options.lease);
         }
+        if let Some(timing) = self.setup.timing {
+            self.horizon = self.end_of_copies(timing);
+        }
         if now >= self.horizon
             || self.lane.is_checking_reset && !self.record.holds.is_empty()
-            || !self.is_anyone_running() && !self.connections.iter().any(is_in_flight)
+            || !self.is_application()
+                && !self.is_anyone_running()
+                && !self.connections.iter().any(is_in_flight)
         {
             return Ok(false);
         }
@@ -95,6 +100,7 @@ impl Run<'_, '_> {
             .chain(nodes.iter().filter_map(Node::next_timer))
             .chain(nodes.iter().filter_map(Node::next_expiry))
             .chain(self.faults.next_end())
+            .chain(self.next_start().map(|(time, _)| time))
             .chain(must_poll.then_some(now + self.lane.options.lease / 20))
             .fold(self.horizon, Millis::min)
             .max(now + 1);

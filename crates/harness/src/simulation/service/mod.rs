@@ -5,6 +5,7 @@ mod etcd_mirror;
 pub(super) mod file;
 mod kubernetes;
 mod postgres;
+mod recorder;
 mod redis;
 mod s3;
 mod s3_client;
@@ -92,6 +93,19 @@ pub(super) trait Service {
         Ok(Vec::new())
     }
 
+    /// Called once, if no judge needs its keys. It may then report none.
+    fn ignore_keys(&mut self) {}
+
+    /// A number that changes with each write, if the server has one.
+    fn write_count(&mut self) -> Result<Option<u64>> {
+        Ok(None)
+    }
+
+    /// The file in which it lists its requests.
+    fn request_log(&self) -> Option<&Path> {
+        None
+    }
+
     /// Called once, if it has the data.
     fn become_store(&mut self) -> Result<()> {
         Ok(())
@@ -160,6 +174,8 @@ pub(super) trait Replication {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Start {
     Immediate,
+    /// It has no process. [`Service::connect`] makes it listen.
+    Embedded,
     /// Only its main thread prepares it, so a sleep of that thread would never end.
     SingleThreaded,
     /// It can sleep before it is ready.
@@ -174,7 +190,11 @@ impl Start {
     pub(super) fn duration(self) -> Millis {
         match self {
             Start::Traced(duration) => duration,
-            Start::Immediate | Start::SingleThreaded | Start::Sleeping | Start::File(_) => 0,
+            Start::Immediate
+            | Start::Embedded
+            | Start::SingleThreaded
+            | Start::Sleeping
+            | Start::File(_) => 0,
         }
     }
 }
@@ -203,6 +223,7 @@ impl Profile {
             ServerKind::Etcd => etcd::PROFILE,
             ServerKind::S3 => s3::PROFILE,
             ServerKind::Kubernetes => kubernetes::PROFILE,
+            ServerKind::Recorder => recorder::PROFILE,
             ServerKind::File(file) => file::profile(file),
         }
     }
@@ -223,7 +244,7 @@ fn logged(server: &Server, before: &str, after: char) -> String {
 }
 
 /// Replaces all of the user's variables that start with `prefix`, and keeps loopback from going through an HTTP proxy.
-fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
+pub(super) fn replace_variables(prefix: &str, new: &[(&str, &str)]) -> Environment {
     let old =
         std::env::vars_os().filter(|it| it.0.as_encoded_bytes().starts_with(prefix.as_bytes()));
     let new = new

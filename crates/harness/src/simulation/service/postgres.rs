@@ -34,6 +34,7 @@ pub(super) const PROFILE: Profile = Profile {
             stream: None,
             is_store: false,
             has_role: false,
+            lists_locks: true,
         }))
     },
     codec: || Box::<codec::Postgres>::default(),
@@ -87,6 +88,7 @@ struct Postgres {
     stream: Option<TcpStream>,
     is_store: bool,
     has_role: bool,
+    lists_locks: bool,
 }
 
 impl Postgres {
@@ -141,6 +143,7 @@ impl Replication for Postgres {
             stream: None,
             is_store: false,
             has_role: true,
+            lists_locks: self.lists_locks,
         })
     }
 
@@ -263,7 +266,18 @@ impl Service for Postgres {
         Ok(self.query(NEW_WRITES)?.into_iter().map(write).collect())
     }
 
+    fn ignore_keys(&mut self) {
+        self.lists_locks = false;
+    }
+
+    fn was_asked(&self) -> bool {
+        self.lists_locks
+    }
+
     fn keys(&mut self, _: Millis) -> Result<Keys> {
+        if !self.lists_locks {
+            return Ok(Keys::new());
+        }
         let key = |row: Vec<Vec<u8>>| {
             let session = String::from_utf8_lossy(&row[1]).parse().ok();
             (

@@ -179,6 +179,16 @@ impl Service for Redis {
         Ok(self)
     }
 
+    fn write_count(&mut self) -> Result<Option<u64>> {
+        let info = self.call(&["INFO", "persistence"])?.concat();
+        let info = String::from_utf8_lossy(&info);
+        Ok(info.lines().find_map(|it| {
+            it.strip_prefix("rdb_changes_since_last_save:")?
+                .parse()
+                .ok()
+        }))
+    }
+
     fn save(&mut self) -> Result<()> {
         self.call(&["SAVE"]).map(drop)
     }

@@ -1,7 +1,7 @@
 //! The process's side of the shared page, as the tracer keeps it. Times are in nanoseconds.
 
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use nix::libc;
 use nix::sys::signal::Signal;
@@ -10,8 +10,8 @@ use nix::unistd::Pid;
 use crate::error::Result;
 use crate::simulation::clock::{
     Clock, DEADLINE, FIRST_CLOSED_PORT, FIRST_PORT, IS_SERVER, LEAD, MONOTONIC_ORIGIN, NOW, PORTS,
-    RANDOM_STATE, REAL_TIMER, REALTIME_ORIGIN, REFUSED_PORT, SIGNAL, THREAD, TIMEOUT, WALL_OFFSET,
-    timer_slots, too_many_timers, word,
+    RANDOM_STATE, REAL_TIMER, REALTIME_ORIGIN, REFUSED_HOST, REFUSED_PORT, SIGNAL, THREAD, TIMEOUT,
+    WALL_OFFSET, timer_slots, too_many_timers, word,
 };
 
 pub(super) const MICROSECOND: i64 = 1000;
@@ -100,14 +100,24 @@ impl Clock {
         Ok(Some(bytes))
     }
 
-    /// Whether the process may connect there. Records a port that it was not given.
+    /// Whether the process may connect there. Records an address that it was not given.
     pub(super) fn admits(&self, address: SocketAddr) -> Result<bool> {
         if self.is_server()? {
             return Ok(address.ip().to_canonical().is_loopback());
         }
         let (page, port) = (self.read()?, u64::from(address.port()));
         let is_among = |first: usize| (first..first + PORTS).any(|it| word(&page, it) == port);
-        if !is_among(FIRST_PORT) {
+        let host = match address.ip() {
+            IpAddr::V4(host) => host.to_ipv6_mapped(),
+            IpAddr::V6(host) => host,
+        };
+        // A client of `localhost` may try ::1 first.
+        if !is_among(FIRST_PORT)
+            || !(host.is_loopback() || host.to_canonical() == Ipv4Addr::LOCALHOST)
+        {
+            for (index, bytes) in host.octets().as_chunks().0.iter().enumerate() {
+                self.write(REFUSED_HOST + index, u64::from_ne_bytes(*bytes))?;
+            }
             return self.write(REFUSED_PORT, port).map(|()| false);
         }
         Ok(address.ip().to_canonical() == Ipv4Addr::LOCALHOST && !is_among(FIRST_CLOSED_PORT))

@@ -12,7 +12,7 @@ use self::messages::{
 use super::grpc::{self, Event, PREFACE, Reader, Stream};
 use super::http::Http;
 use super::text::{list, without_identifiers, word};
-use super::{Codec, DATA_KEY, Delivery, Message, Reply};
+use super::{Codec, DATA_KEY, Delivery, Effect, Message, Reply};
 
 #[derive(Default)]
 pub(crate) struct Etcd {
@@ -103,6 +103,10 @@ fn request(method: &str, bytes: &[u8]) -> Message {
         // Whether Go's client cancels a watch before it closes the stream depends on a tie in `select`.
         is_setup: text == "Watch",
         concerns_others: false,
+        whole_text: None,
+        effect: Effect::read_if(
+            ["Range", "Watch", "LeaseKeepAlive", "LeaseTimeToLive"].contains(&method),
+        ),
         can_be_rejected: method != "Watch",
         reads_data: arguments
             .split([' ', ','])
@@ -209,6 +213,7 @@ impl Codec for Etcd {
         });
         let text = list(texts, "; ");
         Reply {
+            changes_nothing: false,
             pattern: Some(without_identifiers(&text)),
             text,
             is_error: events.iter().any(|it| matches!(it.1, Event::Failure(_))),

@@ -1,0 +1,291 @@
+//! Reads an application file.
+
+use std::path::Path;
+
+use fencepost_document::fields::{Field, Fields};
+use fencepost_document::keys::{Key, key, names};
+use fencepost_document::node::{Entry, Value};
+use fencepost_document::wording::{did_you_mean, listed, quoted};
+use fencepost_document::{Errors, SourceText, SpecError, read, toml};
+
+use super::{Application, Check, Server, trimmed};
+use crate::error::{Error, Result};
+use crate::schedule::Millis;
+use crate::server_file::ServerFile;
+use crate::server_kind::{self, RECORDER, ServerKind};
+
+const WHAT: &str = "the application file";
+const KEYS: &[Key] = &[
+    key("format", "1"),
+    key("run", r#""python3 job.py""#),
+    key("lease", r#""30s""#),
+    key("every", r#""60s""#),
+    key("setup", ""),
+    key("recovery", ""),
+    key("servers", "[servers]"),
+    key("checks", "[checks.NAME]"),
+];
+const CHECK_KEYS: &[Key] = &[
+    key("run", r#""redis-cli -u $REDIS_URL GET count""#),
+    key("expect", ""),
+];
+/// An expectations file has these beside the names of the checks.
+const RESERVED_CHECKS: [&str; 2] = ["format", "defects"];
+const RESERVED_VARIABLES: [&str; 5] = ["PORT", "PATH", "HOME", "HOSTNAME", "TMPDIR"];
+const DAY: Millis = 86_400_000;
+
+impl Application {
+    pub(crate) fn read(path: &Path) -> Result<Application> {
+        Application::parse(path, &read::text(path, WHAT)?)
+    }
+
+    pub(crate) fn parse(path: &Path, text: &str) -> Result<Application> {
+        let shown = path.display().to_string();
+        let root = toml::parse(&SourceText::file(&shown, text))?;
+        if ["run", "checks"].iter().all(|it| root.entry(it).is_none()) {
+            return Err(Error::new(format!(
+                "{} is not an application file, because it has neither `run` nor `checks`. \
+                 `fencepost new NAME --application` writes one; a model needs `fencepost check`",
+                shown.escape_debug()
+            )));
+        }
+        let mut errors = Errors::default();
+        let Some(fields) = errors.fields("", WHAT, &root, KEYS) else {
+            return Err(errors.sorted().into());
+        };
+        if let Some(format) = errors.take(fields.required("format"))
+            && format.node.whole() != Some(1)
+        {
+            let help = "a newer application file needs a newer Fencepost";
+            return Err(format.must_be("1").help([help]).into());
+        }
+        let [lease, every] =
+            ["lease", "every"].map(|it| errors.take(fields.required(it).and_then(duration)));
+        let mut application = Application {
+            path: shown,
+            directory: std::path::absolute(path)?.with_file_name(""),
+            run: errors
+                .take(fields.required("run").and_then(command))
+                .unwrap_or_default(),
+            setup: fields
+                .optional("setup")
+                .and_then(|it| errors.take(command(it))),
+            lease: lease.unwrap_or_default(),
+            every: every.unwrap_or_default(),
+            recovery: fields
+                .optional("recovery")
+                .and_then(|it| errors.take(duration(it))),
+            ..Application::default()
+        };
+        let servers = entries(&fields, "servers", r#"`REDIS_URL = "redis"`"#);
+        for entry in errors.take(servers).unwrap_or_default() {
+            // The errors of a server file are rendered with that file's text.
+            let kind = match entry.node.text().map(|it| path.with_file_name(it)) {
+                Some(file) if is_path(entry) && file.is_file() => {
+                    let file = ServerFile::read(&file.to_string_lossy()).map_err(Error::new)?;
+                    Ok(ServerKind::of_file(file))
+                }
+                _ => named_kind(entry),
+            };
+            let server = variable(entry, &application.servers).and_then(|variable| {
+                Ok(Server {
+                    variable,
+                    kind: kind?,
+                })
+            });
+            application.servers.extend(errors.take(server));
+        }
+        let checks = entries(&fields, "checks", "`[checks.billed-once]`");
+        for entry in errors.take(checks).unwrap_or_default() {
+            application.checks.extend(check(entry, &mut errors));
+        }
+        Ok(errors.unless(|| application)?)
+    }
+}
+
+fn command(value: Field<'_>) -> Result<String, SpecError> {
+    match value.text()? {
+        text if text.contains('\0') => Err(value.error("must not contain a NUL character")),
+        text => Ok(text.replace("\r\n", "\n")),
+    }
+}
+
+fn duration(value: Field<'_>) -> Result<Millis, SpecError> {
+    let parsed = value
+        .node
+        .text()
+        .and_then(|it| fencepost_document::duration::parse_lenient(it).ok());
+    parsed
+        .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
+        .and_then(|it| Millis::try_from(it.as_millis()).ok())
+        .filter(|it| (100..=DAY).contains(it))
+        .ok_or_else(|| value.must_be(r#"a duration from "100ms" to "24h", in whole milliseconds"#))
+}
+
+fn entries<'a>(fields: &Fields<'a>, key: &str, example: &str) -> Result<&'a [Entry], SpecError> {
+    let value = fields.required(key)?;
+    match value.node.table() {
+        Some(table) if !table.entries.is_empty() => Ok(&table.entries),
+        _ => Err(value.error(&format!("must be a table with an entry such as {example}"))),
+    }
+}
+
+fn is_path(entry: &Entry) -> bool {
+    entry.node.text().is_some_and(|it| it.contains(['.', '/']))
+}
+
+fn named_kind(entry: &Entry) -> Result<ServerKind, SpecError> {
+    let value = Field {
+        path: format!("servers.{}", entry.key),
+        node: &entry.node,
+    };
+    match value.text()? {
+        RECORDER => Ok(ServerKind::Recorder),
+        text if text.contains("://") => Err(value
+            .error("must name a kind of server, such as `redis`")
+            .help(["the test starts a private server, and sets the variable to its URL"])),
+        _ if is_path(entry) => Err(value
+            .error("names a server file that does not exist")
+            .help(["a path starts at the directory of the application file"])),
+        text => ServerKind::parse(text).map_err(|_| {
+            let mut names = Vec::from_iter(server_kind::names().map(|it| it.get_name().to_owned()));
+            names.push(RECORDER.to_owned());
+            let allowed = format!("{}, or the path of a server file", listed(&names, "or"));
+            value.must_be(&allowed).help(did_you_mean(text, &names))
+        }),
+    }
+}
+
+fn variable(entry: &Entry, earlier: &[Server]) -> Result<String, SpecError> {
+    let name = entry.key.as_str();
+    let stem = |name: &str| {
+        let stem = ["_URL", "_HOST", "_PORT", "_REQUESTS"]
+            .iter()
+            .find_map(|it| name.strip_suffix(it));
+        stem.unwrap_or(name).to_uppercase()
+    };
+    let problem = if names(KEYS).any(|it| it == name) {
+        "belongs above `[servers]`".to_owned()
+    } else if !name.starts_with(|it: char| it.is_ascii_alphabetic())
+        || !name
+            .chars()
+            .all(|it| it.is_ascii_alphanumeric() || it == '_')
+    {
+        "is not the name of a variable; use letters, digits and underscores, as in `REDIS_URL`"
+            .to_owned()
+    } else if RESERVED_VARIABLES.contains(&name) || name.starts_with("FENCEPOST") {
+        "has another use; choose a name such as `REDIS_URL`".to_owned()
+    } else if name.ends_with("_HOST") || name.ends_with("_PORT") {
+        format!(
+            "would get a URL; write `{}_URL`, which sets the host and the port too",
+            stem(name)
+        )
+    } else if let Some(other) = earlier.iter().find(|it| stem(&it.variable) == stem(name)) {
+        format!(
+            "would share variables with `{}`; rename one",
+            other.variable
+        )
+    } else {
+        return Ok(name.to_owned());
+    };
+    Err(SpecError::at(
+        &entry.key_place,
+        format!("{} {problem}", quoted(name)),
+        "",
+    ))
+}
+
+fn check(entry: &Entry, errors: &mut Errors) -> Option<Check> {
+    let name = entry.key.as_str();
+    let is_bare_key = name
+        .chars()
+        .all(|it| it.is_ascii_alphanumeric() || "-_".contains(it));
+    if name.is_empty()
+        || !is_bare_key
+        || RESERVED_CHECKS.contains(&name)
+        || entry.node.table().is_none()
+    {
+        let title = format!("{} cannot be the name of a check", quoted(name));
+        let help = "give each check a table, such as `[checks.billed-once]`, with `run` in it";
+        errors.push(SpecError::at(&entry.key_place, title, "").help([help]));
+        return None;
+    }
+    let fields = errors.fields(format!("checks.{name}"), WHAT, &entry.node, CHECK_KEYS)?;
+    let expect = fields.optional("expect").map(|it| match &it.node.value {
+        Value::Text(text) => Ok(trimmed(text)),
+        _ => Err(it.must_be("a string").help(["put it in quotes"])),
+    });
+    Some(Check {
+        line: entry.key_place.line_and_column().0,
+        name: name.to_owned(),
+        expect: errors.take(expect.transpose())?,
+        run: errors.take(fields.required("run").and_then(command))?,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::application::APPLICATION_TEMPLATE;
+
+    fn changed(from: &str, to: &str) -> Result<Application> {
+        assert!(APPLICATION_TEMPLATE.contains(from), "{from}");
+        Application::parse(Path::new("a.toml"), &APPLICATION_TEMPLATE.replace(from, to))
+    }
+
+    #[test]
+    fn servers_keep_the_order_of_the_file() {
+        let application = changed("# MAIL_URL", "MAIL_URL").unwrap();
+        let servers = application.servers.iter().map(|it| (it.prefix(), it.kind));
+        assert_eq!(
+            Vec::from_iter(servers),
+            [
+                ("REDIS", ServerKind::Redis),
+                ("DATABASE", ServerKind::Postgres),
+                ("MAIL", ServerKind::Recorder)
+            ]
+        );
+        assert_eq!((application.lease, application.every), (30_000, 60_000));
+    }
+
+    #[test]
+    fn a_mistake_gets_one_error_with_a_caret() {
+        for (from, to, message) in [
+            ("every =", "evry =", "did you mean `every`?"),
+            ("\nexpect =", "\nexpected =", "did you mean `expect`?"),
+            ("\"redis\"", "\"rediss\"", "did you mean `redis`?"),
+            ("\"redis\"", "\"redis://cache\"", "private server"),
+            ("\"redis\"", "\"none.toml\"", "does not exist"),
+            ("\"30s\"", "30", "a duration"),
+            ("\"70\"", "70", "in quotes"),
+            ("format = 1", "format = 2", "newer Fencepost"),
+            ("REDIS_URL =", "PORT =", "another use"),
+            ("REDIS_URL =", "REDIS_HOST =", "write `REDIS_URL`"),
+            ("REDIS_URL =", "DATABASE =", "would share"),
+            ("REDIS_URL =", "recovery =", "belongs above"),
+            ("checks.billed-once", "checks.format", "name of a check"),
+        ] {
+            let error = changed(from, to).unwrap_err().to_string();
+            assert!(error.contains(message) && error.contains('^'), "{error}");
+            assert_eq!(error.matches("a.toml:").count(), 1, "{error}");
+        }
+    }
+
+    #[test]
+    fn only_one_python_command_can_be_forked() {
+        for (run, parts) in [
+            (
+                "A=1 python3 -B job.py x.py",
+                Some(("A=1 python3 -B ", "job.py x.py")),
+            ),
+            ("./job.py", None),
+            ("cd src && python3 job.py", None),
+            ("node job.js", None),
+        ] {
+            assert_eq!(
+                changed("python3 job.py", run).unwrap().split_at_script(),
+                parts
+            );
+        }
+    }
+}

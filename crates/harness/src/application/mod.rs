@@ -1,0 +1,135 @@
+//! An application: a program that knows nothing of the test, with its servers and its owner's checks.
+
+mod file;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+
+use crate::property::Property;
+use crate::schedule::Millis;
+use crate::server_kind::ServerKind;
+
+/// The commented application file that `fencepost new --application` writes.
+pub const APPLICATION_TEMPLATE: &str = include_str!("../../templates/application.toml");
+
+/// `docs/reference/applications.md` describes the keys.
+#[derive(Debug, Default)]
+pub(crate) struct Application {
+    /// As given on the command line.
+    pub(crate) path: String,
+    /// Where its commands run.
+    pub(crate) directory: PathBuf,
+    pub(crate) run: String,
+    pub(crate) setup: Option<String>,
+    pub(crate) lease: Millis,
+    pub(crate) every: Millis,
+    pub(crate) recovery: Option<Millis>,
+    /// Never empty.
+    pub(crate) servers: Vec<Server>,
+    /// Never empty.
+    pub(crate) checks: Vec<Check>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Server {
+    /// The variable that has its URL.
+    pub(crate) variable: String,
+    pub(crate) kind: ServerKind,
+}
+
+/// Checks are ordered as in their file.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Check {
+    pub(crate) line: usize,
+    pub(crate) name: String,
+    pub(crate) run: String,
+    /// Its [trimmed] output. Without one, the exit code decides.
+    pub(crate) expect: Option<String>,
+}
+
+impl Application {
+    pub(crate) fn properties(&'static self) -> Vec<Property> {
+        self.checks.iter().map(Property::Check).collect()
+    }
+
+    /// `run` up to the name of its Python script, and from there on. `None` unless it is one such command.
+    pub(crate) fn split_at_script(&self) -> Option<(&str, &str)> {
+        let run = self.run.trim();
+        let mut words = run.split(' ');
+        let script = words.position(|it| it.trim_end_matches(['"', '\'']).ends_with(".py"))?;
+        let offset = run.split(' ').take(script).map(|it| it.len() + 1).sum();
+        (script > 0 && !run.contains([';', '&', '|', '<', '\n'])).then(|| run.split_at(offset))
+    }
+}
+
+impl Server {
+    /// What the names of its other variables start with.
+    pub(crate) fn prefix(&self) -> &str {
+        self.variable.strip_suffix("_URL").unwrap_or(&self.variable)
+    }
+}
+
+impl Check {
+    /// What makes it pass, for a report.
+    pub(crate) fn expected(&self) -> String {
+        self.expect
+            .as_deref()
+            .map_or("exit code 0".to_owned(), shown_output)
+    }
+}
+
+/// Output without the white space around it and around each line.
+pub(crate) fn trimmed(output: &str) -> String {
+    Vec::from_iter(output.trim().lines().map(str::trim)).join("\n")
+}
+
+/// Trimmed output on one line.
+pub(crate) fn shown_output(output: &str) -> String {
+    const LONGEST: usize = 500;
+    let text = output.replace('\n', "\\n").replace(char::is_control, " ");
+    match text.char_indices().nth(LONGEST) {
+        Some((end, _)) => format!("{}… ({} bytes in all)", &text[..end], output.len()),
+        None if text.is_empty() => "no output".to_owned(),
+        None => text,
+    }
+}
+
+/// What the runs of a lone copy have shown.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Baseline {
+    /// A time within which a lone copy makes all checks pass.
+    pub(crate) work: Millis,
+    /// How long a pause lasts: until a rival has waited for the lease and for its period, and has done that work.
+    pub(crate) pause: Millis,
+    /// How long a run goes on after its faults.
+    pub(crate) recovery: Millis,
+    /// The patterns of a lone copy's requests after its work.
+    pub(crate) idle_patterns: BTreeSet<String>,
+    /// The checks that fail before any copy has run.
+    pub(crate) failing_at_first: BTreeSet<&'static Check>,
+    /// Those of them that print on standard error when they pass.
+    pub(crate) verbose_checks: BTreeSet<&'static Check>,
+}
+
+/// What a failing run shows about its cause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Symptom {
+    /// There is no fault.
+    Race,
+    /// After the fault, one copy goes on writing although another has written in between.
+    LateWrite,
+    /// No copy does any work after the fault.
+    NoProgress,
+    /// Any other failure.
+    Interruption,
+}
+
+/// A check that has failed after a run.
+#[derive(Clone, Debug)]
+pub(crate) struct Failure {
+    /// Its output or exit code, for a report.
+    pub(crate) seen: String,
+    pub(crate) symptom: Symptom,
+    /// What happened, in a sentence or two.
+    pub(crate) cause: String,
+}

@@ -1,0 +1,217 @@
+//! The parts of a report that differ for an application.
+
+use std::collections::BTreeSet;
+
+use super::text::field;
+use super::wording::{count, joined, paragraph};
+use super::{Report, Status, timeline};
+use crate::application::{Application, Check, Symptom};
+use crate::findings::Example;
+use crate::property::Property;
+use crate::schedule::{Kind, name_of, shown_duration};
+
+impl Symptom {
+    pub(super) fn repair(self) -> &'static str {
+        match self {
+            Symptom::Race => {
+                "Take the lock in one atomic request, before reading what is to do, and release it after the last commit."
+            }
+            Symptom::LateWrite => {
+                "No lock can stop a copy that has lost it. Let the server refuse the late write, with a condition in the \
+                 write, a unique key, an idempotency key or a fencing token."
+            }
+            Symptom::NoProgress => {
+                "Let the lock expire, and record work as done only with or after the work. If the program recovers later \
+                 than the run ends, raise `lease` or `recovery`."
+            }
+            Symptom::Interruption => {
+                "Make the work safe to interrupt and to repeat: do it and record it in one transaction, or do it first, with \
+                 an idempotency key."
+            }
+        }
+    }
+}
+
+/// The cause and the usual repair.
+pub(super) fn diagnosis(example: &Example) -> String {
+    let failure = example.failure.iter();
+    joined(
+        failure.map(|it| field("Cause:", &it.cause) + &field("Repair:", it.symptom.repair())),
+        "",
+    )
+}
+
+impl Report {
+    pub(super) fn application_text(&self, application: &'static Application) -> String {
+        let mut sections = vec![self.application_conclusion(application)];
+        sections.extend(
+            self.findings
+                .single_run
+                .as_ref()
+                .map(|it| timeline::render(&it.timeline)),
+        );
+        let mut shown = Vec::new();
+        sections.extend(
+            application
+                .checks
+                .iter()
+                .filter_map(|it| self.failed_check(it, &mut shown)),
+        );
+        let lines = [
+            self.other_verdicts(),
+            self.evidence(),
+            self.warnings(),
+            vec![self.bounds()],
+        ];
+        sections.push(lines.concat().iter().map(|it| paragraph(it)).collect());
+        sections.join("\n")
+    }
+
+    fn application_conclusion(&self, application: &'static Application) -> String {
+        let mut text = match (self.status(), &self.options.expect) {
+            (Status::Passed, None) => format!(
+                "Passed: every check held in {}.",
+                count(self.schedules(), "schedule")
+            ),
+            _ => self.outcome(),
+        };
+        if self.findings.was_stopped {
+            text += " The search was stopped early.";
+        }
+        if !self.findings.refused.is_empty() {
+            text += &format!(
+                " Connections to {} were refused.",
+                joined(&self.findings.refused, ", ")
+            );
+        }
+        text += "\n";
+        if self.options.expect.is_some() {
+            text += &self.differences();
+        }
+        let servers = Some(&self.findings.server).filter(|it| !it.is_empty());
+        text + &paragraph(&format!(
+            "{}: {} copies{}, with a lease of {}, every {}",
+            application.path,
+            self.options.most_workers(),
+            servers.map(|it| format!(" on {it}")).unwrap_or_default(),
+            shown_duration(application.lease),
+            shown_duration(application.every)
+        ))
+    }
+
+    /// `shown` has the examples whose timelines were printed.
+    fn failed_check<'a>(
+        &'a self,
+        check: &'static Check,
+        shown: &mut Vec<&'a Example>,
+    ) -> Option<String> {
+        let (property, rules) = (Property::Check(check), self.rules());
+        let (examples, first) = (self.examples_of(property), rules.best_example(property)?);
+        let seen = |example: &Example| joined(example.failure.iter().map(|it| &it.seen), "");
+        let remark = if rules.fails(first) {
+            ""
+        } else {
+            ", as expected"
+        };
+        let mut text = format!("{} fails in {}{remark}\n", check.name, first.schedule);
+        let is_search = self.findings.single_run.is_none();
+        if is_search && rules.fails(first) && shown.iter().all(|it| it.steps != first.steps) {
+            text += &timeline::render(&first.steps);
+            shown.push(first);
+        }
+        text += &(field("Expected:", &check.expected())
+            + &field("Seen:", &seen(first))
+            + &diagnosis(first));
+        if is_search {
+            let width = examples.iter().map(|it| it.schedule.kinds().len()).max()?;
+            for (index, example) in examples.iter().enumerate() {
+                let kinds = example.schedule.kinds();
+                let schedules = count(self.failing_schedules(example), "schedule");
+                let row = format!(
+                    "{kinds:width$}  {schedules}; {} sees {}",
+                    example.schedule,
+                    seen(example)
+                );
+                text += &field(if index == 0 { "Faults:" } else { "" }, &row);
+            }
+            text += &self.repeat_line(first);
+        }
+        Some(text)
+    }
+
+    /// How many schedules fail the same check with the same kinds of fault.
+    pub(super) fn failing_schedules(&self, example: &Example) -> usize {
+        let key = (example.violation.property, example.schedule.kinds());
+        // Shrinking can arrive at a schedule that the search has not run.
+        self.findings
+            .violation_counts
+            .get(&key)
+            .copied()
+            .unwrap_or(1)
+    }
+
+    fn evidence(&self) -> Vec<String> {
+        let baseline = &self.findings.traits.baseline;
+        let text = format!(
+            "A lone copy passes all checks within {}. Failing before it runs: {}.",
+            shown_duration(baseline.work),
+            joined(baseline.failing_at_first.iter().map(|it| &it.name), ", ")
+        );
+        Vec::from_iter((self.schedules() > 0).then_some(text))
+    }
+
+    /// Why the schedules are no evidence, if most of them did not run as planned.
+    pub(super) fn divergence(&self) -> Option<String> {
+        let (diverged, planned) = (
+            self.findings.diverged.len(),
+            self.findings.planned_schedules,
+        );
+        (self.options.application.is_some() && 2 * diverged > planned).then(|| {
+            format!(
+                "the program did not repeat its steps before the fault in {diverged} of {}",
+                count(planned, "schedule")
+            )
+        })
+    }
+
+    pub(super) fn refusal_warning(&self) -> Option<String> {
+        let refused = Some(&self.findings.refused).filter(|it| !it.is_empty())?;
+        Some(format!(
+            "Warning: the program was refused connections to {}, so what it does there was not tested. Add a server to \
+             `[servers]`, such as `http`, and point the program at its variable.",
+            joined(refused, ", ")
+        ))
+    }
+
+    pub(super) fn application_bounds(&self, application: &Application) -> String {
+        let (options, baseline) = (&self.options, &self.findings.traits.baseline);
+        let mut text = match &options.schedule {
+            Some(schedule) => format!("Bounds: only {schedule}."),
+            None => {
+                let kinds = Kind::faults().filter(|it| self.findings.applied_kinds.contains(it));
+                let kinds = joined(kinds.map(|it| name_of(&it)), ", ");
+                let kinds = if kinds.is_empty() {
+                    kinds
+                } else {
+                    format!(" ({kinds})")
+                };
+                format!(
+                    "Bounds: {}{kinds}; orders with up to {}. Most repeated requests get no faults.",
+                    self.fault_bound(),
+                    count(options.yields(), "yield")
+                )
+            }
+        };
+        if self.schedules() > 0 {
+            text += &format!(
+                " A pause lasts up to {}. The checks run {} after the last fault, so they miss harm that heals.",
+                shown_duration(baseline.pause),
+                shown_duration(baseline.recovery)
+            );
+        }
+        let files = application.servers.iter().filter_map(|it| it.kind.file());
+        let ignored = BTreeSet::from_iter(files.flat_map(|it| it.ignored.names()));
+        text + " Races between a copy's threads are not explored."
+            + &super::scope::ignored(&Vec::from_iter(ignored))
+    }
+}

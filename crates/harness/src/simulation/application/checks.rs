@@ -1,0 +1,201 @@
+//! Runs the set-up command and the checks. Each takes the place of copy A, on the virtual clock and under the guard.
+
+use crate::application::{Application, Baseline, Check, shown_output, trimmed};
+use crate::error::{Error, Result};
+use crate::schedule::{Millis, Schedule};
+use crate::simulation::lane::Lane;
+use crate::simulation::record::Record;
+use crate::simulation::run::{Setup, Timing, run_from_here};
+use crate::simulation::worker::{Worker, ending};
+
+/// The virtual time that a command may take.
+const TIME_LIMIT: Millis = 600_000;
+/// From this exit code on, a shell says that it could not run a program, or that a signal has killed one.
+const CANNOT_RUN: i32 = 126;
+
+/// A command that has run to its end.
+struct Finished {
+    at: Millis,
+    code: i32,
+    stdout: String,
+    /// A line of its standard error.
+    error: Option<String>,
+    /// The end of all its output, for an error message.
+    output: String,
+}
+
+pub(super) struct CheckResult {
+    pub(super) check: &'static Check,
+    pub(super) has_passed: bool,
+    pub(super) seen: String,
+    /// A line of its standard error.
+    pub(super) error: Option<String>,
+}
+
+/// A sentence about the connections that the guard has refused, or nothing.
+pub(super) fn refusals(record: &Record) -> String {
+    let sentences = record.refused.iter().map(|it| {
+        format!("\n  It tried to connect to {it}, and was refused. Only the servers in `[servers]` can be reached, at the addresses in their variables.")
+    });
+    sentences.collect()
+}
+
+fn finished(process: &Worker<'_>, record: &Record) -> Result<Finished> {
+    let problem = match record.workers[0]
+        .exit
+        .map(|(_, status)| (status, status.code()))
+    {
+        _ if !record.refused.is_empty() => {
+            format!("used an address outside the test.{}", refusals(record))
+        }
+        Some((_, Some(code))) if code < CANNOT_RUN => {
+            return Ok(Finished {
+                at: record.now,
+                code,
+                stdout: trimmed(&process.stdout()),
+                error: process.logged_error(),
+                output: process.output_tail(),
+            });
+        }
+        Some((status, _)) => format!("cannot run: it {}.", ending(status)),
+        None if record.early_end.is_some() => {
+            "sent more requests than a run can have; use less data.".to_owned()
+        }
+        None => format!(
+            "did not end within {} minutes of virtual time.",
+            TIME_LIMIT / 60_000
+        ),
+    };
+    Err(process.error(&problem))
+}
+
+fn run_command(lane: &mut Lane<'_>, name: String, script: &str, start: Millis) -> Result<Finished> {
+    let setup = Setup {
+        alone: Some(0),
+        timing: Some(Timing {
+            start,
+            recovery: TIME_LIMIT,
+            ..Timing::default()
+        }),
+        ..Setup::ONE_ROUND
+    };
+    lane.with_command(name, script, start, |lane| {
+        let record = run_from_here(lane, &Schedule::of_copies(1), setup)?;
+        finished(&lane.workers[0], &record)
+    })
+}
+
+/// Empties the servers and runs the set-up command. The time is zero afterwards.
+pub(super) fn set_up(lane: &mut Lane<'_>, application: &Application) -> Result<()> {
+    lane.reset()?;
+    let Some(script) = &application.setup else {
+        return Ok(());
+    };
+    match run_command(lane, "`setup`".to_owned(), script, 0)? {
+        Finished { code: 0, at, .. } => lane.move_start(at),
+        Finished { code, output, .. } => Err(Error::new(format!(
+            "`setup` exited with code {code}.{output}"
+        ))),
+    }
+}
+
+pub(super) fn run_all(
+    lane: &mut Lane<'_>,
+    application: &'static Application,
+    mut now: Millis,
+) -> Result<Vec<CheckResult>> {
+    let results = application.checks.iter().map(|check| {
+        let finished = run_command(lane, format!("the check `{}`", check.name), &check.run, now)?;
+        now = finished.at;
+        Ok(CheckResult::of(check, finished))
+    });
+    results.collect()
+}
+
+impl CheckResult {
+    fn of(check: &'static Check, finished: Finished) -> CheckResult {
+        let Finished {
+            code,
+            stdout,
+            error,
+            ..
+        } = finished;
+        // `grep` exits with 1 if it finds nothing, which can be the expected answer.
+        let has_answered = code == 0 || code == 1 && error.is_none();
+        let mut seen = Vec::new();
+        if check.expect.is_some() || !stdout.is_empty() {
+            seen.push(shown_output(&stdout));
+        }
+        if check.expect.is_none() || !has_answered {
+            seen.push(format!("exit code {code}"));
+        }
+        let remark = error.as_ref().filter(|_| code != 0 || stdout.is_empty());
+        CheckResult {
+            check,
+            has_passed: check
+                .expect
+                .as_ref()
+                .map_or(code == 0, |it| has_answered && *it == stdout),
+            seen: seen.join(", with ") + &remark.map(|it| format!(" ({it})")).unwrap_or_default(),
+            error,
+        }
+    }
+
+    /// A pipeline or a negation hides the exit code of a command that could not run, but not its message.
+    pub(super) fn require_evidence(&self, baseline: &Baseline) -> Result<()> {
+        match &self.error {
+            Some(line) if !baseline.verbose_checks.contains(self.check) => {
+                Err(Error::new(format!(
+                    "the check `{}` passes, but a part of it may not have run. It printed on standard error:\n  | {line}\n  \
+                 Correct the command, or add `2>/dev/null` if that message is harmless.",
+                    self.check.name
+                )))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_expected_output_passes_only_if_the_command_has_run() {
+        for (expect, code, stdout, error, has_passed, seen) in [
+            (Some("70"), 0, "70", None, true, "70"),
+            (Some("70"), 0, "70\n70", None, false, "70\\n70"),
+            (Some("0"), 1, "0", None, true, "0"),
+            (
+                Some(""),
+                1,
+                "",
+                Some("no table"),
+                false,
+                "no output, with exit code 1 (no table)",
+            ),
+            (Some(""), 7, "", None, false, "no output, with exit code 7"),
+            (None, 0, "", None, true, "exit code 0"),
+            (None, 1, "twice", None, false, "twice, with exit code 1"),
+        ] {
+            let check = Check {
+                line: 1,
+                name: "once".into(),
+                run: String::new(),
+                expect: expect.map(String::from),
+            };
+            let finished = Finished {
+                at: 0,
+                code,
+                stdout: stdout.into(),
+                error: error.map(String::from),
+                output: String::new(),
+            };
+            let result = CheckResult::of(Box::leak(check.into()), finished);
+            assert_eq!(
+                (result.has_passed, result.seen.as_str()),
+                (has_passed, seen)
+            );
+        }
+    }
+}

@@ -1,0 +1,83 @@
+//! Reads a run after which a check has failed. Nothing here decides a verdict.
+
+use std::collections::BTreeSet;
+
+use crate::application::{Baseline, Symptom};
+use crate::findings::Action;
+use crate::schedule::{Kind, worker_name};
+use crate::simulation::record::{Exchange, Moment, Record};
+
+/// The exchanges from then on that a lone copy would not have after its work.
+fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Exchange> {
+    let later = record.exchanges.iter().filter(|it| it.point.at >= from);
+    later
+        .filter(|it| !baseline.idle_patterns.contains(&it.pattern))
+        .collect()
+}
+
+/// The number of steps up to the last instant with a fault, a write that is work, or a new kind of request.
+pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
+    let from = record.applied.last().map(|it| it.from).unwrap_or_default();
+    let (mut exchanges, mut seen) = (busy(record, baseline, from), BTreeSet::new());
+    exchanges.retain(|it| it.is_write || it.point.at.time > from.time && seen.insert(&it.pattern));
+    let last = exchanges.last().map_or(from.time, |it| it.point.at.time);
+    record.steps.partition_point(|it| it.time <= last)
+}
+
+pub(super) fn cause(record: &Record, baseline: &Baseline) -> (Symptom, String) {
+    let Some(applied) = record
+        .applied
+        .iter()
+        .find(|it| it.fault.kind != Kind::Yield)
+    else {
+        let text = "The copies interfere with each other, without any fault.";
+        return (Symptom::Race, text.to_owned());
+    };
+    let faults = record
+        .steps
+        .iter()
+        .filter(|it| it.action == Action::Fault)
+        .filter_map(|it| {
+            let (text, copy) = (it.text.strip_prefix("FAULT: ")?, worker_name(it.worker?));
+            let text = text.split_once(" (").map_or(text, |(fault, _)| fault);
+            Some(match text.split_once(' ') {
+                Some(("pauses" | "crashes" | "is", _)) => format!("{copy} {text}."),
+                _ => format!("For {copy}, {text}."),
+            })
+        });
+    let mut writes = busy(record, baseline, applied.from);
+    writes.retain(|it| it.is_write);
+    let copy = applied.fault.worker;
+    let exit = record
+        .exits
+        .iter()
+        .find(|it| it.copy == copy && it.at > applied.from);
+    let rival = writes
+        .iter()
+        .find(|it| it.point.worker != copy)
+        .map(|it| it.point);
+    let late = rival.and_then(|rival| {
+        let mut points = writes.iter().map(|it| it.point);
+        points.find(|it| {
+            it.worker == copy && it.at > rival.at && exit.is_none_or(|exit| it.at < exit.at)
+        })
+    });
+    let (symptom, sequel) = match rival.zip(late) {
+        Some((rival, late)) => (
+            Symptom::LateWrite,
+            format!(
+                " {} then writes (#{}), and {} still goes on with its own write (#{}).",
+                worker_name(rival.worker),
+                rival.request,
+                worker_name(copy),
+                late.request
+            ),
+        ),
+        None if writes.is_empty() => (
+            Symptom::NoProgress,
+            " No copy is seen to do any work after that.".to_owned(),
+        ),
+        None => (Symptom::Interruption, String::new()),
+    };
+    (symptom, Vec::from_iter(faults).join(" ") + &sequel)
+}
