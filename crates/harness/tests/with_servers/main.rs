@@ -9,6 +9,7 @@ mod common;
 #[path = "."]
 mod with_servers {
     mod added_worker;
+    mod applications;
     mod compiled;
     mod contract;
     mod defects;

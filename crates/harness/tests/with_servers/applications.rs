@@ -1,0 +1,279 @@
+//! Tests of applications: what fails, what passes, and what is no evidence for a pass.
+
+use std::fs;
+use std::net::TcpListener;
+use std::sync::Arc;
+
+use fencepost_harness::{Report, Result, Status};
+
+use crate::common::{findings, json, library_directory, parse, worker};
+
+const ONCE: &str = "run = 'grep -c /send $MAIL_REQUESTS'\nexpect = '1'";
+/// As if the mail service ignored repetitions.
+const AT_LEAST_ONCE: &str = "run = 'sort -u $MAIL_REQUESTS | wc -l'\nexpect = '1'";
+
+fn job(habits: &str, check: &str) -> String {
+    let libraries = ["redis-8.2.1", "psycopg2-binary-2.9.13"]
+        .map(library_directory)
+        .join(":");
+    let lock = if habits == "advisory" {
+        "postgres"
+    } else {
+        "redis"
+    };
+    format!(
+        "format = 1\nrun = 'PYTHONPATH={libraries} python3 {} {habits}'\nlease = '30s'\nevery = '1m'\n\
+         [servers]\nLOCK_URL = '{lock}'\nDATA_URL = 'redis'\nMAIL_URL = 'http'\n[checks.mailed]\n{check}\n",
+        worker("job.py")
+    )
+}
+
+fn run(options: &str, text: &str) -> Result<Report> {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("job.toml");
+    fs::write(&file, text).unwrap();
+    let options = parse(options, &["unused"]).with_application(&file)?;
+    fencepost_harness::run(&options, &Arc::default(), &mut |_| {})
+}
+
+fn test(options: &str, habits: &str, check: &str) -> Report {
+    run(&format!("--fork {options}"), &job(habits, check)).unwrap()
+}
+
+#[test]
+#[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+fn each_kind_of_bug_fails_its_check() {
+    for (habits, options, schedule, seen, repair) in [
+        ("", "--kinds pause", "A:3:pause", "2", "No lock can stop"),
+        (
+            "daemon listens",
+            "--kinds pause",
+            "A:4:pause",
+            "2",
+            "No lock can stop",
+        ),
+        (
+            "",
+            "--kinds lose-reply",
+            "A:3:lose-reply",
+            "2",
+            "safe to interrupt",
+        ),
+        (
+            "mark-first",
+            "--kinds crash",
+            "A:4:crash",
+            "0",
+            "only with or after",
+        ),
+        (
+            "no-expiry",
+            "--kinds crash",
+            "A:3:crash",
+            "0",
+            "Let the lock expire",
+        ),
+        ("unlocked", "--faults 0", "none", "2", "Take the lock"),
+        (
+            "advisory",
+            "--kinds reset",
+            "late/A:",
+            "2",
+            "No lock can stop",
+        ),
+        (
+            "",
+            "--kinds lag-failover --replicas 1",
+            "late/A:1:lag-failover",
+            "2",
+            "No lock can stop",
+        ),
+    ] {
+        let report = test(options, habits, ONCE);
+        let text = report.text();
+        assert!(text.starts_with("Failed: mailed.\n"), "{habits}: {text}");
+        let finding = &findings(&report, "mailed")[0];
+        assert!(
+            finding["schedule"].as_str().unwrap().starts_with(schedule),
+            "{habits}: {text}"
+        );
+        assert_eq!(finding["check"]["seen"], seen, "{habits}: {text}");
+        assert!(
+            finding["check"]["repair"]
+                .as_str()
+                .unwrap()
+                .contains(repair),
+            "{habits}: {text}"
+        );
+        assert_eq!(
+            text.matches("mail: POST /send").count().to_string(),
+            seen,
+            "{habits}: {text}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn orders_vary_after_a_lost_request() {
+    let check = "run = 'grep -q /send $MAIL_REQUESTS'\n[checks.not-twice]\nrun = 'test $(wc -l < $MAIL_REQUESTS) -lt 2'";
+    let passing = test("--schedule B:1:lose-request", "leads-after-error", check);
+    assert_eq!(passing.status(), Status::Passed, "{}", passing.text());
+    let count = |yields| {
+        let report = test(
+            &format!("--kinds lose-request --yields {yields}"),
+            "leads-after-error",
+            check,
+        );
+        findings(&report, "not-twice")
+            .first()
+            .and_then(|it| it["check"]["schedules"].as_u64())
+    };
+    assert!(count(1) > count(0));
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_correct_job_passes_with_any_number_of_threads() {
+    let [one, two] =
+        [1, 2].map(|it| test(&format!("--threads {it}"), "fails-if-taken", AT_LEAST_ONCE));
+    assert_eq!(one.status(), Status::Passed, "{}", one.text());
+    assert_eq!(json(&one)["schedules"]["diverged"], 0);
+    assert_eq!(json(&one)["schedules"], json(&two)["schedules"]);
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn long_work_gets_time_to_recover() {
+    let report = test("--kinds crash", "slow", AT_LEAST_ONCE);
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert_eq!(json(&report)["application"]["recovery_ms"], 330_000);
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_pass_needs_evidence() {
+    let hidden = format!("{ONCE}\n[checks.other]\nrun = 'cat missing | uniq -d'\nexpect = ''");
+    for (file, message) in [
+        (job("", "run = 'true'"), "all checks pass before"),
+        (job("", "run = 'false'"), "fails after copy A has run alone"),
+        (job("", "run = 'no-such-program'"), "cannot run"),
+        (job("", "run = 'sleep 9999'"), "did not end"),
+        (job("", "run = 'cat $MAIL_REQUEST'"), "MAIL_REQUEST: "),
+        (job("", &hidden), "may not have run"),
+        (job("daemon pid-file", ONCE), "copy B cannot start"),
+        (
+            job("daemon listens", ONCE).replace(
+                "PYTHONPATH",
+                &format!(
+                    "PORT={} PYTHONPATH",
+                    fencepost_harness::server::free_ports::<1>().unwrap()[0]
+                ),
+            ),
+            "copy B cannot start",
+        ),
+        (
+            job("", ONCE).replace("lease =", "setup = 'exit 4'\nlease ="),
+            "`setup` exited with code 4",
+        ),
+    ] {
+        let error = run("--fork --faults 0", &file).unwrap_err().to_string();
+        assert!(error.contains(message), "{file}: {error}");
+    }
+    let report = test("--kinds crash --yields 0", "varies", AT_LEAST_ONCE);
+    assert_eq!(report.status(), Status::Unknown, "{}", report.text());
+    assert!(
+        report
+            .text()
+            .starts_with("Unknown: the program did not repeat")
+    );
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_refused_connection_is_reported_with_its_address() {
+    let outside = TcpListener::bind("127.0.0.1:0").unwrap();
+    outside.set_nonblocking(true).unwrap();
+    let address = outside.local_addr().unwrap();
+    // The word `sh` selects the tracer.
+    for habits in ["telemetry", "telemetry sh"] {
+        let file = job(habits, ONCE).replace(
+            "PYTHONPATH",
+            &format!("OUTSIDE={} PYTHONPATH", address.port()),
+        );
+        let text = run("--fork --schedule none", &file).unwrap().text();
+        assert!(
+            text.lines().next().unwrap().contains(&address.to_string()),
+            "{text}"
+        );
+    }
+    let check = format!("run = '! redis-cli -p {} PING'", address.port());
+    let error = run("", &job("", &check)).unwrap_err().to_string();
+    assert!(error.contains(&address.to_string()), "{error}");
+    assert!(outside.accept().is_err());
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn expectations_name_checks() {
+    let options = "--kinds lose-reply --yields 0";
+    let saved = test(options, "", ONCE).expectations().unwrap();
+    assert!(saved.ends_with("mailed = [\"lose-reply\"]\n"), "{saved}");
+    let file = tempfile::NamedTempFile::new().unwrap();
+    fs::write(&file, saved).unwrap();
+    let options = format!("{options} --expect {}", file.path().display());
+    assert_eq!(test(&options, "", ONCE).status(), Status::Passed);
+    assert!(
+        test(&options, "", AT_LEAST_ONCE)
+            .text()
+            .contains("Gone: mailed")
+    );
+}
+
+/// Set-up takes virtual time, and the shell's `date` is on the same clock as the copies.
+#[test]
+#[ignore = "needs all servers, and their clients"]
+fn each_kind_of_server_is_reached_through_its_variables() {
+    let mariadb = "mariadb --no-defaults --skip-ssl -h $S_HOST -P $S_PORT -u test test -e";
+    for (server, write, read) in [
+        (
+            "redis",
+            "redis-cli -u $S_URL SET a done",
+            "redis-cli -u $S_URL GET a",
+        ),
+        (
+            "postgres",
+            "psql -c 'CREATE TABLE IF NOT EXISTS done ()'",
+            "psql $S_URL -c '\\d'",
+        ),
+        (
+            "etcd",
+            "curl -s $S_URL/v3/kv/put -d '{\"key\": \"done\"}'",
+            "curl -s $S_URL/v3/kv/range -d '{\"key\": \"done\"}'",
+        ),
+        (
+            "s3",
+            "curl -s -X PUT $S_URL/fencepost/a -d done",
+            "curl -s $S_URL/fencepost/a",
+        ),
+        (
+            "consul",
+            "curl -s -X PUT $S_URL/v1/kv/done -d 1",
+            "curl -s $S_URL/v1/kv/done",
+        ),
+        (
+            "mariadb",
+            &format!("{mariadb} 'CREATE TABLE IF NOT EXISTS done (a int)'"),
+            &format!("{mariadb} 'SHOW TABLES'"),
+        ),
+    ] {
+        let file = format!(
+            "format = 1\nlease = '10s'\nevery = '5s'\nsetup = 'sleep 2; date +%s > $FENCEPOST_DIR/time'\n\
+             run = '''test $(date +%s) -ge $(cat $FENCEPOST_DIR/time); {write} '''\n\
+             [servers]\nS_URL = '{server}'\n[checks.done]\nrun = '''{read} | grep -q done'''"
+        );
+        let report = run("--threads 1 --kinds crash --yields 0", &file)
+            .unwrap_or_else(|it| panic!("{server}: {it}"));
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
+}
