@@ -8,8 +8,6 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use fencepost_document::wording::listed;
-
 use super::added_worker::{AddedWorker, warn_under_old_contract};
 use super::application::{self, plan::Plan};
 use super::calibration::calibrate;
@@ -44,7 +42,7 @@ pub(crate) fn search(
                     let servers = Vec::from_iter(lane.nodes.iter().map(Node::version));
                     Ok((
                         application::calibration::calibrate(lane, application)?,
-                        listed(servers, "and"),
+                        servers.join(", "),
                     ))
                 })?
                 .remove(0);
