@@ -12,6 +12,7 @@ use crate::LoadError;
 use crate::check::{CheckResult, Conclusion, rendered};
 use crate::report::ReportOptions;
 use crate::report::formats::files::place;
+use crate::report::formats::test_suite::{self, Suite};
 use crate::report::formats::{github, json, junit, text};
 use crate::report::html;
 use crate::report::sanitise::Sanitised;
@@ -22,11 +23,11 @@ pub(super) enum Format {
     Human,
     /// JSON in a documented, versioned format
     Json,
-    /// JUnit XML: one suite per model, one test case per property
+    /// JUnit XML: one test case per property
     Junit,
-    /// GitHub Actions annotations on the model files
+    /// GitHub Actions annotations
     Github,
-    /// One page with sequence diagrams
+    /// One self-contained page
     Html,
 }
 
@@ -254,6 +255,20 @@ impl Outputs {
         }
     }
 
+    /// Writes an error of `test` or `audit` to the reports that have a form for it, and returns it.
+    pub(super) fn input_error(&self, message: String, suite: &Suite, annotation: &str) -> CliError {
+        let written = self.write_each(|format, to_file| {
+            Ok(match format {
+                Format::Human => to_file.then(|| Sanitised::plain(&message)),
+                Format::Json => None,
+                Format::Html => to_file.then(|| error_page(&message)),
+                Format::Junit => Some(junit_xml(suite)?),
+                Format::Github => Some(Sanitised::annotations(annotation)),
+            })
+        });
+        written.err().unwrap_or(CliError::InvalidInput(message))
+    }
+
     /// Writes what `report` returns for each format; its flag says whether that goes to a file. Files come first,
     /// so that they exist even if standard output is closed.
     pub(super) fn write_each(
@@ -272,6 +287,11 @@ impl Outputs {
         let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
         on_stdout.try_for_each(|output| report(output.format, false)?.map_or(Ok(()), emit))
     }
+}
+
+pub(super) fn junit_xml(suite: &Suite) -> Result<Sanitised, CliError> {
+    let xml = test_suite::xml(std::slice::from_ref(suite)).map_err(internal_error)?;
+    Ok(Sanitised::plain(&xml))
 }
 
 pub(super) fn error_page(message: &str) -> Sanitised {

@@ -3,6 +3,7 @@
 mod advice;
 pub(crate) mod annotations;
 mod assumptions;
+pub(crate) mod block;
 pub(crate) mod brief;
 mod case;
 pub mod catalogue;

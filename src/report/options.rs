@@ -3,7 +3,7 @@
 use super::{Invocation, Paint};
 
 /// The width of text reports, in columns.
-pub const WIDTH: usize = 80;
+pub const WIDTH: usize = 100;
 
 /// Options for text reports.
 #[derive(Clone, Debug)]
