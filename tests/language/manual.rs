@@ -1,7 +1,7 @@
 //! Checks the manual's samples, quoted output and links against the command.
 //!
-//! A `toml` block on any page is a complete model. Other TOML has a tag: `toml wrong`, `toml schedule` or
-//! `toml editor`. A `fence` block is a code fragment whose first line names the model that it belongs in.
+//! A `toml` block on any page is a complete model. Other TOML has a tag: `toml wrong`, `toml schedule`,
+//! `toml application` or `toml editor`. A `fence` block is a code fragment whose first line names the model that it belongs in.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -281,6 +281,13 @@ fn the_schedule_fails_only_without_fencing() {
         assert_eq!(run(&text, "run s.toml").0, 1);
         assert_eq!(run(&text, "run s.toml --fencing on").0, 0);
     }
+}
+
+#[test]
+fn the_tutorial_quotes_the_application_file_of_the_example() {
+    let file = include_str!("../../examples/applications/billing/plain.toml");
+    let (_comment, keys) = file.split_once('\n').unwrap();
+    assert!(blocks("toml application").iter().any(|it| it == keys));
 }
 
 /// The anchor that GitHub gives a heading.
