@@ -19,7 +19,7 @@ jobs:
         with:
           fetch-depth: 0 # .ci/install clones the checkout
       - uses: ./.github/setup
-      - uses: actions/setup-go@v6 # Debian's is too old for the libraries of .ci/clients
+      - uses: actions/setup-go@v6 # Debian's is too old for .ci/clients and .ci/applications
         with:
           go-version-file: examples/libraries/go/go.mod
           cache: false

@@ -1,4 +1,4 @@
-//! Tests that start real servers and workers. `.ci/clients` installs what they need, and runs them.
+//! Tests that start real servers and workers. `.ci/clients` and `.ci/applications` install what they need, and run them.
 
 #![cfg(virtual_time)]
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
@@ -13,6 +13,7 @@ mod with_servers {
     mod compiled;
     mod contract;
     mod defects;
+    mod example_applications;
     mod features;
     mod libraries;
     mod lifecycle;

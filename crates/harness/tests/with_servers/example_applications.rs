@@ -1,0 +1,133 @@
+//! `examples/applications`, in the copy that `.ci/applications` builds.
+//!
+//! A bug and its fixes run the schedule that shows the bug. `FENCEPOST_ALL_LOCKS=1` gives each version of the billing job
+//! a whole default search too.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use fencepost_harness::{Report, Status};
+use serde_json::Value;
+
+use crate::common::{json, library_directory, parse};
+
+fn test(file: &str, options: &str) -> Report {
+    let path = library_directory(&format!("applications/{file}.toml"));
+    // The file replaces the command.
+    let options = parse(options, &["unused"]).with_application(Path::new(&path));
+    fencepost_harness::run(&options.unwrap(), &Arc::default(), &mut |_| {}).unwrap()
+}
+
+/// `seen` is the wrong value that the file's only check must see, or `None` if it must pass.
+fn assert_result(file: &str, options: &str, seen: Option<&str>) {
+    let report = test(file, options);
+    let status = seen.map_or(Status::Passed, |_| Status::Failed);
+    assert_eq!(report.status(), status, "{}", report.text());
+    if let Some(seen) = seen {
+        let findings = json(&report)["properties"][0]["findings"].take();
+        let sees = |it: &Value| it["check"]["seen"] == seen;
+        assert!(
+            findings.as_array().unwrap().iter().any(sees),
+            "{}",
+            report.text()
+        );
+    }
+}
+
+/// The balance starts at 100, and the charges are 10 and 20.
+fn assert_billing(version: &str, schedule: &str, seen: Option<&str>) {
+    let file = format!("billing/{version}");
+    assert_result(&file, &format!("--fork --schedule {schedule}"), seen);
+    if std::env::var_os("FENCEPOST_ALL_LOCKS").is_some() {
+        let report = test(&file, "--fork");
+        let status = seen.map_or(Status::Passed, |_| Status::Failed);
+        assert_eq!(report.status(), status, "{}", report.text());
+        assert_eq!(json(&report)["schedules"]["diverged"], 0);
+    }
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_debits_twice_after_a_pause() {
+    assert_billing("plain", "A:7:pause", Some("40"));
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_debits_twice_despite_a_check_of_the_lock() {
+    assert_billing("recheck", "A:8:pause", Some("60"));
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_without_expiry_stops_after_a_crash() {
+    assert_billing("no-expiry", "A:4:crash", Some("100"));
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_loses_a_debit_between_two_commits() {
+    assert_billing("two-commits", "A:10:crash", Some("80"));
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_passes_with_a_guard() {
+    assert_billing("guard", "A:7:pause", None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_passes_with_a_fence() {
+    assert_billing("fence", "A:8:pause", None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn billing_passes_with_a_history_of_runs() {
+    assert_billing("history", "A:8:pause", None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn invoices_need_an_idempotency_key() {
+    for options in ["--schedule A:4:lose-reply", "--schedule A:5:crash"] {
+        assert_result("invoices/plain", options, Some("/send/1 /send/1 /send/2"));
+        assert_result("invoices/key", options, None);
+    }
+    assert_result(
+        "invoices/mark-first",
+        "--schedule A:5:crash",
+        Some("/send/2"),
+    );
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn a_controller_needs_a_fixed_name_for_its_child() {
+    let options = "--schedule A:5:pause";
+    assert_result("controller/generated", options, Some("2"));
+    assert_result("controller/named", options, None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn a_spring_job_needs_a_guard_despite_shedlock() {
+    assert_result("spring/plain", "--schedule A:9:pause", Some("40"));
+    assert_result("spring/guard", "--schedule A:9:pause", None);
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn yoyo_applies_a_migration_twice_or_never() {
+    assert_result("yoyo/yoyo", "--schedule A:33:lose-reply", Some("1000000"));
+    assert_result("yoyo/yoyo", "--schedule A:32:crash", Some("100"));
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn rq_scheduler_enqueues_a_job_twice() {
+    for options in ["--schedule A:8:pause", "--schedule A:9:crash"] {
+        assert_result("rq-scheduler/rq-scheduler", options, Some("2"));
+    }
+}
