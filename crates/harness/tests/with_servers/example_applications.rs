@@ -7,7 +7,6 @@ use std::path::Path;
 use std::sync::Arc;
 
 use fencepost_harness::{Report, Status};
-use serde_json::Value;
 
 use crate::common::{json, library_directory, parse};
 
@@ -18,20 +17,18 @@ fn test(file: &str, options: &str) -> Report {
     fencepost_harness::run(&options.unwrap(), &Arc::default(), &mut |_| {}).unwrap()
 }
 
-/// `seen` is the wrong value that the file's only check must see, or `None` if it must pass.
+/// `seen` is the wrong value that one check must see, or `None` if all must pass.
 fn assert_result(file: &str, options: &str, seen: Option<&str>) {
     let report = test(file, options);
     let status = seen.map_or(Status::Passed, |_| Status::Failed);
     assert_eq!(report.status(), status, "{}", report.text());
-    if let Some(seen) = seen {
-        let findings = json(&report)["properties"][0]["findings"].take();
-        let sees = |it: &Value| it["check"]["seen"] == seen;
-        assert!(
-            findings.as_array().unwrap().iter().any(sees),
-            "{}",
-            report.text()
-        );
-    }
+    let checks = json(&report)["properties"].take();
+    let values = checks
+        .as_array()
+        .unwrap()
+        .iter()
+        .filter_map(|it| it["findings"][0]["check"]["seen"].as_str());
+    assert_eq!(Vec::from_iter(values), seen.as_slice(), "{}", report.text());
 }
 
 /// The balance starts at 100, and the charges are 10 and 20.
