@@ -15,6 +15,7 @@ use crate::error::{Error, Result};
 use crate::policy::Policy;
 use crate::property::Property;
 use crate::schedule::{Kind, MOST_WORKERS, Millis, Schedule, Trigger, Work, Workload, name_of};
+use crate::server_file::ServerFile;
 pub(crate) use crate::server_kind::ServerKind;
 use crate::server_kind::ServerParser;
 
@@ -231,8 +232,10 @@ impl Options {
     }
 
     pub(crate) fn properties(&self) -> Vec<Property> {
-        self.application
-            .map_or_else(|| Property::all().collect(), Application::properties)
+        self.application.map_or_else(
+            || Property::all().collect(),
+            |it| it.checks.iter().map(Property::Check).collect(),
+        )
     }
 
     /// Rejects a schedule or a fault that is meant for the other kind of test.
@@ -257,6 +260,33 @@ impl Options {
         }))
     }
 
+    /// Rejects the options that the server of a file cannot serve.
+    fn validate_for(&self, file: &ServerFile) -> Result<()> {
+        let shown = |time| humantime::format_duration(Duration::from_millis(time));
+        let problem = if self.lease < file.shortest_lease {
+            let lease = shown(file.shortest_lease);
+            format!(
+                "the shortest lease of {} is {lease}; add --lease {}",
+                file.name,
+                lease.to_string().replace(' ', "")
+            )
+        } else if self.lease < 10 * file.timer_resolution {
+            format!(
+                "`timer-resolution` is {}, which is more than a tenth of the lease; lower it, or raise --lease",
+                shown(file.timer_resolution)
+            )
+        } else if self.names_kind(Kind::Restart) && !file.supports(Kind::Restart) {
+            "`restart` needs a server that keeps its data; set `saves-data`, or use restart-empty"
+                .into()
+        } else if self.lock_key.is_some() || self.names_kind(Kind::DeleteKey) {
+            "the test cannot see the keys of this server; leave out --lock-key and delete-key"
+                .into()
+        } else {
+            return Ok(());
+        };
+        Err(file.error(&problem))
+    }
+
     /// Rejects combinations that clap cannot.
     pub(crate) fn validate(&self) -> Result<()> {
         self.validate_subject()?;
@@ -265,7 +295,7 @@ impl Options {
         }
         self.validate_replicas()?;
         if let (Some(file), None) = (self.server.file(), self.application) {
-            file.validate(self)?;
+            self.validate_for(file)?;
         }
         if self.shares_store() && self.names_kind(Kind::RestartEmpty) {
             return Err(Error::new(

@@ -1,7 +1,6 @@
 //! A server file: the commands and properties of a lock server for which the harness has no code.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use fencepost_document::fields::{Field, must_be};
 use fencepost_document::keys::{Key, key, names};
@@ -11,7 +10,6 @@ use fencepost_document::{Errors, SourceText, SpecError, read, toml};
 
 use crate::error::Error;
 use crate::ignored_requests::IgnoredRequests;
-use crate::options::Options;
 use crate::schedule::{Kind, Millis};
 
 /// The commented server file that `fencepost new --server` writes.
@@ -110,7 +108,7 @@ pub(crate) struct ServerFile {
     pub(crate) ends_with_connection: Option<bool>,
     pub(crate) saves_data: SavesData,
     pub(crate) timer_resolution: Millis,
-    shortest_lease: Millis,
+    pub(crate) shortest_lease: Millis,
     pub(crate) trace: bool,
     /// Without a value, the variable is removed.
     pub(crate) worker_env: Vec<(String, Option<String>)>,
@@ -223,33 +221,6 @@ impl ServerFile {
             Kind::ErrorReply => !matches!(self.protocol, Protocol::Opaque | Protocol::Zookeeper),
             _ => true,
         }
-    }
-
-    /// Rejects the options that this server cannot serve.
-    pub(crate) fn validate(&self, options: &Options) -> crate::Result<()> {
-        let shown = |time| humantime::format_duration(Duration::from_millis(time));
-        let problem = if options.lease < self.shortest_lease {
-            let lease = shown(self.shortest_lease);
-            format!(
-                "the shortest lease of {} is {lease}; add --lease {}",
-                self.name,
-                lease.to_string().replace(' ', "")
-            )
-        } else if options.lease < 10 * self.timer_resolution {
-            format!(
-                "`timer-resolution` is {}, which is more than a tenth of the lease; lower it, or raise --lease",
-                shown(self.timer_resolution)
-            )
-        } else if options.names_kind(Kind::Restart) && !self.supports(Kind::Restart) {
-            "`restart` needs a server that keeps its data; set `saves-data`, or use restart-empty"
-                .into()
-        } else if options.lock_key.is_some() || options.names_kind(Kind::DeleteKey) {
-            "the test cannot see the keys of this server; leave out --lock-key and delete-key"
-                .into()
-        } else {
-            return Ok(());
-        };
-        Err(self.error(&problem))
     }
 }
 

@@ -5,7 +5,6 @@ mod file;
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::property::Property;
 use crate::schedule::Millis;
 use crate::server_kind::ServerKind;
 
@@ -48,10 +47,6 @@ pub(crate) struct Check {
 }
 
 impl Application {
-    pub(crate) fn properties(&'static self) -> Vec<Property> {
-        self.checks.iter().map(Property::Check).collect()
-    }
-
     /// `run` up to the name of its Python script, and from there on. `None` unless it is one such command.
     pub(crate) fn split_at_script(&self) -> Option<(&str, &str)> {
         let run = self.run.trim();

@@ -66,8 +66,6 @@ impl<'a> Lane<'a> {
             let commands = lane.directory.path().join(COMMANDS);
             fs::create_dir(&commands)?;
             worker::install(&commands)?;
-        } else {
-            super::ignored_check::count_acquisition(&mut lane)?;
         }
         Ok(lane)
     }

@@ -9,7 +9,7 @@ use fencepost_audit::{FOREVER, Op, Property as Audited, show_duration};
 
 use super::codec::Session;
 use super::codec::text::word;
-use super::record::{Change, End, Grant, Hold, Record, Write, nanos};
+use super::record::{Change, End, Grant, Hold, KeyViolation, Record, Write, nanos};
 use super::service::{Entries, Key, Keys};
 use crate::property::Property;
 use crate::schedule::{MOST_WORKERS, Millis, worker_name};
@@ -344,9 +344,12 @@ impl Ledger {
                 "{}'s key lasts {life}, but the lease is {lease}",
                 worker_name(worker)
             );
-            record
-                .key_violations
-                .push((Property::ShortLease, worker, message, record.moment()));
+            record.key_violations.push(KeyViolation {
+                property: Property::ShortLease,
+                worker,
+                message,
+                at: record.moment(),
+            });
         }
     }
 
@@ -390,9 +393,12 @@ impl Ledger {
             );
             record.note(None, &message);
             let property = Property::Audited(Audited::RegrantWhileHolding);
-            record
-                .key_violations
-                .push((property, worker, message, record.moment()));
+            record.key_violations.push(KeyViolation {
+                property,
+                worker,
+                message,
+                at: record.moment(),
+            });
         }
     }
 

@@ -24,6 +24,7 @@ mod order;
 mod pool;
 mod probes;
 mod proxy;
+mod queue;
 mod quiescence;
 mod record;
 mod reset_check;

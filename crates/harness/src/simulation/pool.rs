@@ -5,6 +5,7 @@ use std::sync::mpsc::{self, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
+use super::ignored_check::count_acquisition;
 use super::lane::Lane;
 use crate::Progress;
 use crate::error::{Error, Result};
@@ -42,7 +43,7 @@ pub(super) fn with_pool<T>(
             scope.spawn(|| {
                 let mut lane = None;
                 while let Some(job) = next_job() {
-                    let lane = lane.get_or_insert_with(|| Lane::start(options, stop));
+                    let lane = lane.get_or_insert_with(|| start_lane(options, stop));
                     job(lane.as_mut().map_err(|error| error.clone()));
                 }
             });
@@ -127,4 +128,12 @@ impl Pool<'_> {
             false => Err(Error::new("a thread of the test has failed")),
         }
     }
+}
+
+fn start_lane<'a>(options: &'a Options, stop: &'a Arc<AtomicBool>) -> Result<Lane<'a>> {
+    let mut lane = Lane::start(options, stop)?;
+    if options.application.is_none() {
+        count_acquisition(&mut lane)?;
+    }
+    Ok(lane)
 }

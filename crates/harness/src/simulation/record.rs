@@ -177,6 +177,15 @@ impl Hold {
     }
 }
 
+/// A violation that shows in the lock's key, and in no event.
+#[derive(Clone, Debug)]
+pub(super) struct KeyViolation {
+    pub(super) property: Property,
+    pub(super) worker: usize,
+    pub(super) message: String,
+    pub(super) at: Moment,
+}
+
 /// A change of the data.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Write {
@@ -265,8 +274,7 @@ pub(super) struct Record {
     pub(super) writes: Vec<Write>,
     /// The value of the last write.
     pub(super) data: Vec<u8>,
-    /// The violations that show in the lock's key, and in no event, each with its worker.
-    pub(super) key_violations: Vec<(Property, usize, String, Moment)>,
+    pub(super) key_violations: Vec<KeyViolation>,
     /// When each key first appeared on a lock server.
     pub(super) key_creations: BTreeMap<Vec<u8>, Moment>,
     /// The keys without an expiry or a session that a server has removed by itself, as ZooKeeper does an empty container.

@@ -12,8 +12,9 @@ use super::added_worker::{AddedWorker, warn_under_old_contract};
 use super::application::{self, plan::Plan};
 use super::calibration::calibrate;
 use super::node::Node;
-use super::order::{Priority, Queue, prioritised};
+use super::order::{Priority, prioritised};
 use super::pool::{Pool, with_pool};
+use super::queue::Queue;
 use super::record::FaultPoint;
 use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
@@ -139,7 +140,7 @@ impl Search<'_, '_> {
         let Some(application) = self.options.application else {
             return Ok(());
         };
-        let checks = application.properties().into_iter();
+        let checks = application.checks.iter().map(Property::Check);
         let mut best =
             Vec::from_iter(checks.filter_map(|it| self.rules().best_example(it).cloned()));
         best.retain(|it| {

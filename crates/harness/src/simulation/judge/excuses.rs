@@ -41,7 +41,7 @@ impl Judge<'_> {
 
     pub(super) fn has_short_lease(&self, by: Moment) -> bool {
         let mut violations = self.record.key_violations.iter();
-        violations.any(|it| it.0 == Property::ShortLease && it.3 <= by)
+        violations.any(|it| it.property == Property::ShortLease && it.at <= by)
     }
 
     /// The worker's faults from the end of its previous hold until then.

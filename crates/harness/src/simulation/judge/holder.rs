@@ -213,10 +213,10 @@ impl Judge<'_> {
             .record
             .key_violations
             .iter()
-            .filter(|it| it.0 != Property::ShortLease);
-        let mut all = grants.chain(extensions.map(|it| (it.1, it.3)));
+            .filter(|it| it.property != Property::ShortLease);
+        let mut all = grants.chain(extensions.map(|it| (it.worker, it.at)));
         let (worker, at) =
-            all.find(|it| it.0 == hold.worker && hold.includes(it.1) && it.1 <= by)?;
+            all.find(|&(worker, at)| worker == hold.worker && hold.includes(at) && at <= by)?;
         Some(defect(Defect::UncheckedRenewal, worker, at))
     }
 

@@ -27,16 +27,16 @@ impl Judge<'_> {
     pub(super) fn safety_violations(&self) -> Result<Vec<Violation>> {
         let record = self.record;
         let mut found = self.audit()?;
-        for (property, worker, message, at) in record.key_violations.iter().cloned() {
-            let name = match property {
+        for seen in &record.key_violations {
+            let name = match seen.property {
                 Property::ShortLease => Defect::ShortLease,
                 _ => Defect::UncheckedRenewal,
             };
             found.push(Violation::of_library(
-                property,
-                [defect(name, worker, at)],
-                message,
-                at,
+                seen.property,
+                [defect(name, seen.worker, seen.at)],
+                seen.message.clone(),
+                seen.at,
             ));
         }
         for hold in &record.holds {
