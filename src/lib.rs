@@ -54,6 +54,7 @@
 //! hidden. The `fencepost-*` crates are internal; do not depend on them directly.
 
 mod api;
+mod atomic_file;
 mod cli;
 mod compat;
 mod resolve;

@@ -124,7 +124,7 @@ fn write_pages(directory: &Path) -> Result<(), CliError> {
     for (name, text) in &pages {
         let path = directory.join(name);
         fs::create_dir_all(path.parent().unwrap_or(directory))
-            .and_then(|()| fs::write(&path, text))
+            .and_then(|()| crate::atomic_file::write(&path, text.as_bytes()))
             .map_err(|error| {
                 CliError::InvalidInput(format!("error: cannot write {}: {error}", path.display()))
             })?;

@@ -8,6 +8,7 @@ use clap::builder::PossibleValuesParser;
 use super::CliError;
 use super::output::{emit, emit_stderr};
 use super::write;
+use crate::atomic_file::directory_of;
 use crate::check::{CheckResult, Conclusion};
 use crate::report::formats::{files, schedules};
 use crate::report::sanitise::Sanitised;
@@ -165,7 +166,7 @@ impl Destinations {
         if let Some((format, target)) = &self.trace {
             let directory = match target {
                 Target::StandardOutput => Path::new("."),
-                Target::File(file, _) => write::directory_of(file),
+                Target::File(file, _) => directory_of(file),
             };
             let drawn = match *format {
                 Format::Trace(format) => {

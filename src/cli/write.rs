@@ -1,13 +1,13 @@
-//! Atomic file output: writes a temporary file in the target directory, then renames it.
+//! Checks and writes the output files of a command, and words the errors.
 
 use std::fs;
-use std::io::{self, Write};
+use std::io;
 use std::path::{Path, PathBuf};
 
 use fencepost_trace::escape::printable;
-use tempfile::NamedTempFile;
 
 use super::CliError;
+use crate::atomic_file::{self, directory_of};
 use crate::report::formats::files::{File, REPORT};
 
 /// Best-effort check that the file can be written.
@@ -22,17 +22,7 @@ pub(super) fn check_file(file: &Path) -> Result<(), CliError> {
             &format!("there is no directory {}", shown(directory)),
         ));
     }
-    probe(file).map_err(|error| write_error(file, &error.to_string()))
-}
-
-fn probe(file: &Path) -> io::Result<()> {
-    let file = fs::canonicalize(file).unwrap_or_else(|_| file.to_path_buf());
-    if fs::metadata(&file).is_ok_and(|metadata| !metadata.is_file()) {
-        return Ok(());
-    }
-    temp_file_builder()
-        .tempfile_in(directory_of(&file))
-        .map(drop)
+    atomic_file::probe(file).map_err(|error| write_error(file, &error.to_string()))
 }
 
 /// Accepts a missing or empty directory, or an earlier report, so that unrelated files are never replaced.
@@ -84,47 +74,15 @@ pub(super) fn into_directory(directory: &Path, files: &[File]) -> Result<(), Cli
 pub(super) fn replace(files: &[(PathBuf, impl AsRef<[u8]>)]) -> Result<(), CliError> {
     let mut staged = Vec::new();
     for (path, content) in files {
-        let stage =
-            stage(path, content.as_ref()).map_err(|error| write_error(path, &error.to_string()))?;
-        staged.extend(stage);
+        let file = atomic_file::stage(path, content.as_ref())
+            .map_err(|error| write_error(path, &error.to_string()))?;
+        staged.extend(file.map(|file| (file, path)));
     }
     for (file, path) in staged {
-        file.persist(&path)
-            .map_err(|error| write_error(&path, &error.error.to_string()))?;
+        file.commit()
+            .map_err(|error| write_error(path, &error.to_string()))?;
     }
     Ok(())
-}
-
-/// Returns the temporary file and its destination. Pipes and devices are written directly.
-fn stage(path: &Path, content: &[u8]) -> io::Result<Option<(NamedTempFile, PathBuf)>> {
-    // Replace a symlink's target, not the link.
-    let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
-    if fs::metadata(&path).is_ok_and(|metadata| !metadata.is_file()) {
-        fs::write(&path, content)?;
-        return Ok(None);
-    }
-    let mut file = temp_file_builder().tempfile_in(directory_of(&path))?;
-    file.write_all(content)?;
-    Ok(Some((file, path)))
-}
-
-/// Temporary files default to private permissions, but these become ordinary files.
-fn temp_file_builder() -> tempfile::Builder<'static, 'static> {
-    let mut builder = tempfile::Builder::new();
-    builder.prefix(".fencepost-");
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::PermissionsExt;
-        builder.permissions(fs::Permissions::from_mode(0o666));
-    }
-    builder
-}
-
-pub(super) fn directory_of(file: &Path) -> &Path {
-    match file.parent() {
-        Some(directory) if directory != Path::new("") => directory,
-        _ => Path::new("."),
-    }
 }
 
 /// A path for a message, on one line.

@@ -1,14 +1,14 @@
 //! Output destinations of a sweep: an atomically replaced file, or standard output.
 
 use std::fmt;
-use std::fs::{self, OpenOptions};
-use std::io::{self, Write};
+use std::fs::OpenOptions;
+use std::io;
 use std::path::{Path, PathBuf};
 
 use fencepost_language::document::harmless;
 use fencepost_language::document::wording::for_a_shell;
-use tempfile::NamedTempFile;
 
+use crate::atomic_file;
 use crate::report::files::place;
 
 /// An output destination.
@@ -112,10 +112,7 @@ impl Target {
     /// # Errors
     /// If it is not.
     pub fn probe(&self) -> Result<(), TargetError> {
-        self.with_file(|path| match WriteMode::of(path)? {
-            WriteMode::Direct(_) => Ok(()),
-            WriteMode::Replaced(path) => temp_file_beside(&path).map(drop),
-        })
+        self.with_file(atomic_file::probe)
     }
 
     /// Replaces a file atomically, or writes directly to a pipe or device. Standard output is left to the caller.
@@ -123,82 +120,40 @@ impl Target {
     /// # Errors
     /// If writing fails. An existing file is then unchanged.
     pub fn write(&self, content: &[u8]) -> Result<(), TargetError> {
-        self.with_file(|path| match WriteMode::of(path)? {
-            WriteMode::Direct(path) => OpenOptions::new()
-                .write(true)
-                .open(path)?
-                .write_all(content),
-            WriteMode::Replaced(path) => {
-                let mut file = temp_file_beside(&path)?;
-                file.write_all(content)?;
-                file.as_file().sync_all()?;
-                file.persist(&path)?;
-                Ok(())
-            }
-        })
+        self.with_file(|path| atomic_file::write(path, content))
     }
 
     fn with_file(&self, action: impl FnOnce(&Path) -> io::Result<()>) -> Result<(), TargetError> {
         let Target::File(path) = self else {
             return Ok(());
         };
-        action(path).map_err(|error| TargetError {
-            path: path.clone(),
-            error,
-        })
+        check_path(path)
+            .and_then(|()| action(path))
+            .map_err(|error| TargetError {
+                path: path.clone(),
+                error,
+            })
     }
 }
 
-enum WriteMode {
-    /// A pipe or device. It is never replaced, nor opened early: closing a pipe ends its reader's input.
-    Direct(PathBuf),
-    /// A regular or missing file, with symlinks resolved.
-    Replaced(PathBuf),
-}
-
-impl WriteMode {
-    fn of(path: &Path) -> io::Result<WriteMode> {
-        match fs::metadata(path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                let missing_name = || io::Error::from(io::ErrorKind::InvalidFilename);
-                path.file_name().ok_or_else(missing_name)?;
-                let directory = directory_of(path);
-                if !directory.exists() {
-                    let cause = PathError::NoDirectory(directory.to_path_buf());
-                    return Err(io::Error::other(cause));
-                }
-                Ok(WriteMode::Replaced(path.to_path_buf()))
-            }
-            Err(error) => Err(error),
-            Ok(metadata) if metadata.is_dir() => Err(io::ErrorKind::IsADirectory.into()),
-            // Opening it tests write permission.
-            Ok(metadata) if metadata.is_file() => {
-                OpenOptions::new().append(true).open(path)?;
-                Ok(WriteMode::Replaced(fs::canonicalize(path)?))
-            }
-            Ok(_) => Ok(WriteMode::Direct(path.to_path_buf())),
+/// Rejects a read-only file, and a path at which none can be created.
+fn check_path(path: &Path) -> io::Result<()> {
+    let directory = atomic_file::directory_of(path);
+    if path.is_file() {
+        OpenOptions::new().append(true).open(path)?;
+    } else if !path.try_exists()? {
+        path.file_name().ok_or(io::ErrorKind::InvalidFilename)?;
+        if !directory.exists() {
+            return Err(io::Error::other(PathError::NoDirectory(directory.into())));
         }
     }
-}
-
-/// In the same directory, so that the rename is atomic.
-fn temp_file_beside(path: &Path) -> io::Result<NamedTempFile> {
-    let mut builder = tempfile::Builder::new();
-    builder.prefix(".fencepost-");
-    // The usual permissions of a new file, subject to the umask.
-    #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    builder.tempfile_in(directory_of(path))
-}
-
-fn directory_of(path: &Path) -> &Path {
-    let parent = path.parent();
-    let named = parent.filter(|parent| !parent.as_os_str().is_empty());
-    named.unwrap_or(Path::new("."))
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
 
     fn names(directory: &Path) -> Vec<String> {

@@ -28,6 +28,7 @@ mod margin_remedies;
 mod options;
 mod parameter_limits;
 mod passing;
+mod permissions;
 mod readme;
 mod real_clients;
 mod reload;

@@ -1,0 +1,93 @@
+//! Atomic file output: writes a temporary file beside the destination, then renames it.
+//!
+//! A replaced file keeps its Unix permissions, and a symlink to it stays one. A pipe or a device is written directly.
+
+use std::fs::{self, File, Metadata};
+use std::io::{self, Write};
+use std::path::{Path, PathBuf};
+
+use tempfile::NamedTempFile;
+
+/// New content that is on disk, but not yet in place. Dropping it leaves the destination unchanged.
+#[must_use]
+pub(crate) struct Staged {
+    file: NamedTempFile,
+    destination: PathBuf,
+}
+
+impl Staged {
+    pub(crate) fn commit(self) -> io::Result<()> {
+        self.file.persist(self.destination)?;
+        Ok(())
+    }
+}
+
+/// Checks that a file can be staged. It does not open a pipe, because closing that would end its reader's input.
+pub(crate) fn probe(path: &Path) -> io::Result<()> {
+    create_beside(path).map(drop)
+}
+
+pub(crate) fn write(path: &Path, content: &[u8]) -> io::Result<()> {
+    stage(path, content)?.map_or(Ok(()), Staged::commit)
+}
+
+/// `None` for a pipe or a device, which gets the content at once.
+pub(crate) fn stage(path: &Path, content: &[u8]) -> io::Result<Option<Staged>> {
+    let Some(mut staged) = create_beside(path)? else {
+        return fs::write(path, content).map(|()| None);
+    };
+    staged.file.write_all(content)?;
+    staged.file.as_file().sync_all()?;
+    Ok(Some(staged))
+}
+
+pub(crate) fn directory_of(file: &Path) -> &Path {
+    match file.parent() {
+        Some(directory) if directory != Path::new("") => directory,
+        _ => Path::new("."),
+    }
+}
+
+/// An empty replacement; `None` for a pipe or a device.
+fn create_beside(path: &Path) -> io::Result<Option<Staged>> {
+    let destination = fs::canonicalize(path).unwrap_or_else(|_| path.to_path_buf());
+    let old = match fs::metadata(&destination) {
+        Ok(old) if old.is_file() => Some(old),
+        Ok(old) if old.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
+        Ok(_) => return Ok(None),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => None,
+        Err(error) => return Err(error),
+    };
+    let mut builder = tempfile::Builder::new();
+    builder.prefix(".fencepost-");
+    // A temporary file is private, but a new file gets what the umask allows.
+    #[cfg(unix)]
+    if old.is_none() {
+        builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
+    }
+    let file = builder.tempfile_in(directory_of(&destination))?;
+    if let Some(old) = old {
+        copy_permissions(&old, file.as_file());
+    }
+    Ok(Some(Staged { file, destination }))
+}
+
+/// Some file systems have no owners or modes. After a failure, the file is never more open than the old one.
+#[cfg(unix)]
+fn copy_permissions(old: &Metadata, new: &File) {
+    use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
+
+    const GROUP: u32 = 0o070;
+    let mut mode = old.mode() & 0o777;
+    if fchown(new, None, Some(old.gid())).is_err() {
+        // Another group gets no more than everyone has.
+        mode &= !GROUP | (mode << 3);
+    }
+    let _ = new.set_permissions(PermissionsExt::from_mode(mode));
+    // Only root can give a file away.
+    let _ = fchown(new, Some(old.uid()), None);
+}
+
+/// The file inherits the access rights of its directory.
+#[cfg(not(unix))]
+fn copy_permissions(_: &Metadata, _: &File) {}

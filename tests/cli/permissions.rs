@@ -1,0 +1,53 @@
+//! A command that rewrites a file keeps its permissions.
+
+#![cfg(unix)]
+
+use std::fs;
+use std::os::unix::fs::{PermissionsExt, symlink};
+use std::path::Path;
+
+use crate::process::{run_in, stderr};
+
+const UNFORMATTED: &str = "name = 'm'\n[service.lock]\ncode = '''\nstate\n  owner:   grant\n\
+    operation acquire\n  owner = caller for 3\n'''\n[client.a]\ncode = 'acquire: lock.acquire'\n";
+
+fn mode_of(file: &Path) -> u32 {
+    fs::metadata(file).unwrap().permissions().mode() & 0o7777
+}
+
+#[test]
+fn a_rewritten_file_keeps_its_mode() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("file.toml");
+    symlink(&file, directory.path().join("link")).unwrap();
+    let log = include_str!("../../docs/examples/paused-holder.jsonl");
+    fs::write(directory.path().join("log.jsonl"), log).unwrap();
+    for line in [
+        "fmt file.toml",
+        "audit log.jsonl --format json --out file.toml",
+        "audit log.jsonl --format json --out link",
+        "sweep ttl=3..4 --max-states 10 --csv file.toml",
+    ] {
+        // The usual umask would narrow the second.
+        for mode in [0o600, 0o776] {
+            fs::write(&file, UNFORMATTED).unwrap();
+            fs::set_permissions(&file, PermissionsExt::from_mode(mode)).unwrap();
+            let errors = stderr(&run_in(&directory, line));
+            assert_ne!(
+                fs::read_to_string(&file).unwrap(),
+                UNFORMATTED,
+                "{line}: {errors}"
+            );
+            assert_eq!(mode_of(&file), mode, "{line}");
+        }
+    }
+}
+
+#[test]
+fn a_new_file_follows_the_umask() {
+    let directory = tempfile::tempdir().unwrap();
+    let ordinary = directory.path().join("ordinary");
+    fs::write(&ordinary, "").unwrap();
+    run_in(&directory, "sweep ttl=3..4 --max-states 10 --csv new");
+    assert_eq!(mode_of(&directory.path().join("new")), mode_of(&ordinary));
+}
