@@ -10,7 +10,7 @@ use fencepost_loader::Fencing;
 use tempfile::TempDir;
 
 use crate::common::{short_form, workers};
-use crate::process::{WATCHDOG, command, signal, stderr, stdout, wait};
+use crate::process::{WATCHDOG, command, signal, stderr, stdout, wait, wait_until_searching};
 
 /// A model of tens of millions of states, in a directory of its own.
 struct Large {
@@ -149,8 +149,8 @@ fn a_signal_stops_every_subcommand_with_partial_results() {
     ];
     for (arguments, expected) in subcommands {
         for sent in ["-INT", "-TERM"] {
-            let child = start(command(arguments));
-            std::thread::sleep(Duration::from_secs(2));
+            let mut child = start(command(arguments));
+            wait_until_searching(&mut child);
             signal(&child, sent);
             let output = wait(child);
             let printed = readable_output(&output);

@@ -211,10 +211,11 @@ fn a_cut_off_sweep_cell_is_unknown() {
         "{}",
         stdout(&output)
     );
-    let output = fencepost(&["sweep", "ttl=3..60", "study-guide", "--timeout", "1"]);
-    let text = stdout(&output);
-    let is_reported = text.contains("by the limit of 1 s") || output.status.code() == Some(0);
-    assert!(is_reported, "{text}");
+    // The whole sweep would take hours.
+    let mut sweep =
+        crate::process::command(&["sweep", "ttl=3..10000", "study-guide", "--timeout=1"]);
+    let child = sweep.stdout(std::process::Stdio::piped()).spawn().unwrap();
+    crate::process::shows(&crate::process::wait(child), 3, &["by the limit of 1 s"]);
 }
 
 /// The Explorer's start page, with the verdicts of a search with these options.

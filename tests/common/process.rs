@@ -95,6 +95,26 @@ pub(crate) fn wait(child: Child) -> Output {
     output.expect("the output can be read")
 }
 
+/// Waits until a process has used a second of CPU time, and so is past its start however loaded the machine is.
+/// A search prints nothing that a test could wait for. Panics if the process exits, or after [`WATCHDOG`].
+#[cfg(unix)]
+pub(crate) fn wait_until_searching(child: &mut Child) {
+    let (id, begin) = (child.id().to_string(), std::time::Instant::now());
+    while begin.elapsed() < WATCHDOG {
+        assert_eq!(child.try_wait().unwrap(), None, "it has exited");
+        let time = Command::new("ps").args(["-o", "time=", "-p", &id]).output();
+        // Linux prints `00:00:01`, and macOS `0:01.25`.
+        let time = stdout(&time.expect("there is ps"));
+        let mut whole_seconds = time.chars().take_while(|it| *it != '.');
+        if whole_seconds.any(|it| matches!(it, '1'..='9')) {
+            return;
+        }
+        std::thread::sleep(Duration::from_millis(100));
+    }
+    let _ = child.kill();
+    panic!("process {id} did not start its search");
+}
+
 /// Sends a signal to a process, such as `-INT`, which is Ctrl-C.
 #[cfg(unix)]
 pub(crate) fn signal(child: &Child, signal: &str) {

@@ -4,19 +4,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fencepost::search::{Engine, Fast, Outcome, Verdict};
-use fencepost_loader::Model;
 use fencepost_search::{Limit, Limits, Reference, StaterightBfs};
 
 use crate::common::{asked_of, model};
 
 /// A model whose only step has `2^choices` outcomes.
-fn wide(choices: usize) -> Model {
+fn wide(choices: usize) -> String {
     let choices = "  either\n    n = 1\n  or\n    n = 2\n".repeat(choices);
-    model(&format!(
+    format!(
         "name = 'wide'\n[service.lock]\ncode = '''\nstate\n  owner: grant\n  n: 0..3\n\
          operation acquire\n  refuse unless n is 0\n{choices}  owner = caller for 3\n'''\n\
          [client.worker]\ncopies = 2\ncode = 'acquire: lock.acquire'\n"
-    ))
+    )
 }
 
 fn assert_unknown(outcome: &Outcome, limit: Limit) {
@@ -27,7 +26,7 @@ fn assert_unknown(outcome: &Outcome, limit: Limit) {
 }
 
 fn assert_all_stop(limits: &Limits, limit: Limit) {
-    let model = wide(40);
+    let model = model(&wide(40));
     let parallel = Fast {
         threads: 2,
         ..Fast::default()
@@ -59,8 +58,41 @@ fn a_timeout_ends_a_step() {
     );
 }
 
+#[cfg(unix)]
 #[test]
+#[ignore = "exhaustive"]
 fn an_interrupt_ends_a_step() {
+    use crate::process::{command, shows, signal, wait, wait_until_searching};
+
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("wide.toml"), wide(40)).unwrap();
+    for (engine, threads) in [
+        ("plain", "1"),
+        ("stateright", "2"),
+        ("fast", "1"),
+        ("fast", "2"),
+    ] {
+        let mut check = command(&[
+            "check",
+            "wide.toml",
+            "--engine",
+            engine,
+            "--threads",
+            threads,
+        ]);
+        let mut child = check
+            .current_dir(&directory)
+            .stdout(std::process::Stdio::piped())
+            .spawn()
+            .unwrap();
+        wait_until_searching(&mut child);
+        signal(&child, "-INT");
+        shows(&wait(child), 3, &["an interruption"]);
+    }
+}
+
+#[test]
+fn an_interrupt_before_the_search_leaves_all_verdicts_unknown() {
     let interrupt = Some(Arc::new(true.into()));
     assert_all_stop(
         &Limits {
@@ -86,7 +118,7 @@ fn a_memory_limit_ends_a_step() {
 #[test]
 #[ignore = "exhaustive"]
 fn a_step_too_wide_for_the_transition_cache_is_still_explored() {
-    let model = wide(16);
+    let model = model(&wide(16));
     let outcome = fencepost::search::explore(
         &Fast::default(),
         &model,

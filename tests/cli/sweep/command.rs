@@ -110,12 +110,12 @@ fn ctrl_c_keeps_finished_cells() {
         "--csv",
         table.to_str().unwrap(),
     ];
-    let child = command(&axes)
+    let mut child = command(&axes)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    std::thread::sleep(std::time::Duration::from_secs(2));
+    crate::process::wait_until_searching(&mut child);
     crate::process::signal(&child, "-INT");
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(3), "{}", stderr(&output));

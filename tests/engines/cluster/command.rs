@@ -2,14 +2,13 @@
 
 use std::io::Write;
 use std::process::{Child, Output, Stdio};
-use std::time::Duration;
 
 use tempfile::NamedTempFile;
 
 use super::hosts;
-#[cfg(unix)]
-use crate::process::signal;
 use crate::process::{command, stderr, stdout, wait};
+#[cfg(unix)]
+use crate::process::{signal, wait_until_searching};
 
 fn start(arguments: &[&str]) -> Child {
     let mut command = command(&["check", "--threads", "1"]);
@@ -45,6 +44,7 @@ fn start_all(count: usize, arguments: &[&str]) -> (NamedTempFile, Vec<Child>) {
 }
 
 /// A model that keeps two processes busy for a minute.
+#[cfg(unix)]
 fn large() -> NamedTempFile {
     let client = |name| {
         format!(
@@ -120,8 +120,8 @@ fn three_processes_print_the_single_process_report_for_many_variants() {
 fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
     let model = large();
     for pressed in [0, 1] {
-        let (_list, members) = start_all(2, &[path(&model), "--no-reductions"]);
-        std::thread::sleep(Duration::from_secs(2));
+        let (_list, mut members) = start_all(2, &[path(&model), "--no-reductions"]);
+        members.iter_mut().for_each(wait_until_searching);
         signal(&members[pressed], "-INT");
         let outputs: Vec<_> = members.into_iter().map(wait).collect();
         let report = stdout(&outputs[0]);
@@ -138,13 +138,16 @@ fn ctrl_c_on_one_process_makes_the_verdicts_unknown() {
 #[test]
 #[ignore = "exhaustive"]
 fn ctrl_c_ends_the_wait_for_peers() {
+    use std::io::{BufRead, BufReader, Read};
+
     let list = file(&hosts(2).join("\n"));
-    let child = start(&["--hosts", path(&list), "--process", "0"]);
-    std::thread::sleep(Duration::from_secs(2));
+    let mut child = start(&["--hosts", path(&list), "--process", "0"]);
+    let mut messages = BufReader::new(child.stderr.take().expect("a pipe"));
+    let mut message = String::new();
+    messages.read_line(&mut message).expect("a notice");
     signal(&child, "-INT");
-    let output = wait(child);
-    assert_eq!(code(&output), Some(3));
-    let message = stderr(&output);
+    assert_eq!(code(&wait(child)), Some(3));
+    messages.read_to_string(&mut message).expect("an error");
     assert!(
         message.starts_with("waiting for process 1 (127.0.0.1:"),
         "{message}"
@@ -155,13 +158,14 @@ fn ctrl_c_ends_the_wait_for_peers() {
     );
 }
 
+#[cfg(unix)]
 #[test]
 #[ignore = "exhaustive"]
 fn a_killed_peer_is_reported_as_lost() {
     let model = large();
     for victim in [0, 1] {
         let (_list, mut members) = start_all(2, &[path(&model), "--no-reductions"]);
-        std::thread::sleep(Duration::from_secs(2));
+        members.iter_mut().for_each(wait_until_searching);
         members[victim].kill().expect("it runs");
         let output = wait(members.remove(1 - victim));
         assert_eq!(code(&output), Some(3));
