@@ -1,5 +1,5 @@
 name: Set up
-description: Adds what .ci/run needs to a Rust container
+description: Adds what .ci/run needs to a Rust container, and caches the built dependencies
 
 runs:
   using: composite
@@ -12,3 +12,4 @@ runs:
         init-shell: none
     - run: rustup component add rustfmt clippy
       shell: bash
+    - uses: Swatinem/rust-cache@v2

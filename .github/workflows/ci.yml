@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # A release depends on these jobs
 
 permissions:
   contents: read
@@ -33,6 +34,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
+      - uses: Swatinem/rust-cache@v2
       - run: cargo test --locked --no-fail-fast
 
   oldest-rust:
@@ -42,6 +44,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+      - uses: Swatinem/rust-cache@v2
       - run: cargo check --locked --workspace --all-targets --all-features
 
   install:

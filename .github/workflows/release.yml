@@ -1,6 +1,6 @@
 name: Release
 
-# A tag builds the binaries and attaches them to a draft release. A manual run only builds them.
+# A tag builds the binaries and, if the tests pass, attaches them to a draft release. A manual run drafts none.
 on:
   push:
     tags: ["v*"]
@@ -14,6 +14,10 @@ defaults:
     shell: bash
 
 jobs:
+  test:
+    name: Tests
+    uses: ./.github/workflows/ci.yml
+
   build:
     name: ${{ matrix.target }}
     strategy:
@@ -65,7 +69,7 @@ jobs:
   draft:
     name: Draft the release
     if: github.event_name == 'push'
-    needs: build
+    needs: [test, build]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
