@@ -7,7 +7,8 @@ use fencepost_semantics::property::{CheckId, CheckSet};
 use super::cycles::CycleVerdict;
 use super::edge_log::EdgeLog;
 use super::explore::Summary;
-use super::job::{Job, LivenessMode};
+use super::goal::LivenessMode;
+use super::job::Job;
 use super::recurrent::Recurrent;
 use super::space::Space;
 use super::store::Store;
@@ -42,7 +43,7 @@ impl Job {
 
     /// Whether the search stops at a failed assumption of the compiler. It is then repeated, so its paths are of no use.
     pub(super) fn is_void(&self) -> bool {
-        self.until != Until::Complete && self.system.doubts() != 0
+        self.goal.until != Until::Complete && self.system.doubts() != 0
     }
 
     fn sum_up(&self, summary: &Summary) -> Findings {
@@ -91,7 +92,10 @@ impl Job {
         };
         let too_many = Limit::States(findings.statistics.states);
         let space = Space::new(self, store).map_or(Err(too_many), build);
-        let violated: CheckSet = first.keys().map(|bit| self.violable[*bit]).collect();
+        let violated: CheckSet = first
+            .keys()
+            .map(|bit| self.violations.properties[*bit])
+            .collect();
         let space = space.map_err(|it| findings.stop = Stop::Limit(it)).ok();
         let space = space.transpose()?;
         for property in violated.iter() {
@@ -117,7 +121,7 @@ impl Job {
         edges: Option<EdgeLog>,
         findings: &mut Findings,
     ) -> Result<(), Failure> {
-        let (threads, mode) = (self.threads, self.mode);
+        let (threads, mode) = (self.threads, self.goal.mode);
         let checks = self.system.checks();
         let mut families = Family::all(&checks.acceptance);
         if mode == LivenessMode::LeaveOpen {

@@ -17,7 +17,7 @@ use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Expander;
-use super::job::LivenessMode;
+use super::goal::LivenessMode;
 use super::paths::{Goal, Path, to_goals};
 use super::recurrent::Recurrent;
 use super::space::Space;

@@ -9,7 +9,7 @@ use super::Job;
 use super::budget::Claim;
 use super::columns::{BATCH, Column, Columns};
 use super::expand::Expander;
-use super::job::LivenessMode;
+use super::goal::LivenessMode;
 use super::queue::PackedRoots;
 use super::stored_successors::Filter;
 use super::transitions::Transitions;
@@ -74,7 +74,7 @@ impl Recorder {
     /// `None` if the search will not look for cycles.
     pub(super) fn new(job: &Job) -> Option<Recorder> {
         let is_needed =
-            job.mode != LivenessMode::LeaveOpen && !job.system.checks().acceptance.is_empty();
+            job.goal.mode != LivenessMode::LeaveOpen && !job.system.checks().acceptance.is_empty();
         is_needed.then(|| Recorder {
             filter: Repeatable::new(job),
             blocks: Vec::new(),

@@ -7,50 +7,61 @@ use fencepost_semantics::property::CheckId;
 
 use super::budget::Budget;
 use super::cross_check::CrossCheck;
+use super::goal::Goal;
 use super::locality::Locality;
 use super::normalise::Normaliser;
 use super::pack::{Field, Packing};
 use super::plan::Plan;
 use super::renaming::Renamings;
 use super::transition_cache::TransitionCache;
-use crate::engine::Until;
 use crate::reductions::Reductions;
 
+/// [`Job::new`] derives all of it from the model, the limits and the goal.
 #[derive(Debug)]
 pub(crate) struct Job {
+    // What is asked.
     pub(super) system: Arc<dyn NextState>,
-    pub(super) packing: Arc<Packing>,
-    pub(super) names: Arc<Normaliser>,
-    pub(super) plan: Arc<Plan>,
-    pub(super) locality: Locality,
-    pub(super) reductions: Reductions,
+    pub(super) goal: Goal,
     pub(super) budget: Arc<Budget>,
+
+    // Who does the work.
     /// Workers in this process.
     pub(super) threads: usize,
-    /// The concrete initial state; `initial` is its representative.
-    pub(super) concrete_initial: Vec<u64>,
-    pub(super) initial: Vec<u64>,
-    /// The bit set of violated properties; `violable` names its bits.
-    pub(super) violated: Option<Field>,
-    pub(super) violable: Vec<CheckId>,
-    /// Unless it must be complete, the search also ends with a level that refutes a speculation of the compiler.
-    pub(super) until: Until,
-    /// It ends with the first level after which more states are stored.
-    pub(super) enough_states: Option<usize>,
-    pub(super) mode: LivenessMode,
+    /// Which process of a cluster owns a state.
+    pub(super) locality: Locality,
+
+    // How a state is stored.
+    pub(super) packing: Arc<Packing>,
+    pub(super) initial: InitialState,
+    pub(super) violations: ViolationBits,
+
+    // Which states count as one.
+    pub(super) normaliser: Arc<Normaliser>,
+    pub(super) reductions: Reductions,
     /// Whether client symmetry applies.
     pub(super) merges_clients: bool,
-    pub(super) cross_check: CrossCheck,
+
+    // How successors are found.
+    pub(super) plan: Arc<Plan>,
     pub(super) cache: Arc<TransitionCache>,
     pub(super) renamings: Renamings,
+    pub(super) cross_check: CrossCheck,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum LivenessMode {
-    /// Find the cheapest lasso of each property.
-    FindLassos,
-    /// Only prove the absence of cycles; leave other properties open.
-    RuleOut,
-    /// Do not look for cycles.
-    LeaveOpen,
+/// Both forms are packed.
+#[derive(Debug)]
+pub(super) struct InitialState {
+    /// Where a counterexample starts.
+    pub(super) concrete: Vec<u64>,
+    /// Its representative under symmetry, where the search starts.
+    pub(super) canonical: Vec<u64>,
+}
+
+/// Where a state records the safety properties that the last transition has violated.
+#[derive(Debug)]
+pub(super) struct ViolationBits {
+    /// `None` without safety properties.
+    pub(super) field: Option<Field>,
+    /// The property of each bit.
+    pub(super) properties: Vec<CheckId>,
 }

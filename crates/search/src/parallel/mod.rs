@@ -21,6 +21,7 @@ mod edge_log;
 mod edges;
 mod expand;
 mod explore;
+mod goal;
 mod graph;
 mod huge_pages;
 mod intern;
@@ -59,7 +60,10 @@ use std::sync::Arc;
 use self::budget::Budget;
 use self::cross_check::CrossCheck;
 pub use self::cross_check::cross_checked;
-use self::job::{Job, LivenessMode};
+pub(crate) use self::goal::Goal;
+use self::goal::LivenessMode;
+use self::job::Job;
+use self::job::{InitialState, ViolationBits};
 use self::locality::Locality;
 use self::normalise::Normaliser;
 use self::pack::Packing;
@@ -74,7 +78,7 @@ use super::result::SearchResult;
 use super::sequential::guarded;
 use fencepost_semantics::next_state::NextState;
 
-use super::{Cause, Failure, Findings, Limits, Pass, Until, threads};
+use super::{Cause, Failure, Findings, Limits, threads};
 
 /// The parallel explicit-state search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,46 +94,6 @@ impl Default for ParallelSearch {
         ParallelSearch {
             threads: 1,
             reductions: Reductions::ALL,
-        }
-    }
-}
-
-/// What a search is looking for.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Goal {
-    until: Until,
-    enough_states: Option<usize>,
-    mode: LivenessMode,
-}
-
-impl Goal {
-    pub(crate) fn of(pass: &Pass) -> Goal {
-        Goal {
-            until: pass.until,
-            enough_states: pass.enough_states,
-            mode: match pass.builds_lassos {
-                true => LivenessMode::FindLassos,
-                false => LivenessMode::RuleOut,
-            },
-        }
-    }
-
-    /// Only process 0 would know that it can skip a later pass, so a cluster looks for cycles only if it builds lassos.
-    pub(crate) fn in_cluster(pass: &Pass) -> Goal {
-        match pass.builds_lassos {
-            true => Goal::of(pass),
-            false => Goal {
-                mode: LivenessMode::LeaveOpen,
-                ..Goal::of(pass)
-            },
-        }
-    }
-
-    fn complete(mode: LivenessMode) -> Goal {
-        Goal {
-            until: Until::Complete,
-            enough_states: None,
-            mode,
         }
     }
 }
@@ -211,17 +175,13 @@ impl Job {
         goal: Goal,
     ) -> Result<Job, Failure> {
         let packing = Packing::new(system);
-        let names = Normaliser::of(&**system);
+        let normaliser = Normaliser::of(&**system);
         let invalid = |error: pack::ExpandError| Failure::new(Cause::World, error.to_string());
         let mut initial = vec![0; packing.words()];
         packing
             .pack(&system.initial(), &mut initial)
             .map_err(invalid)?;
-        let (slot, violable) = (
-            system.violated().map(|it| it.0),
-            system.checks().safety.clone(),
-        );
-        let (plan, tables) = Plan::new(&**system, &packing, &names);
+        let (plan, tables) = Plan::new(&**system, &packing, &normaliser);
         let budget = Arc::new(Budget::new(limits));
         let mut job = Job {
             threads: threads.max(1),
@@ -229,22 +189,24 @@ impl Job {
             renamings: Renamings::new(),
             plan: Arc::new(plan),
             locality: Locality::new(&**system, &packing),
-            violated: slot.and_then(|slot| packing.field(slot)),
-            violable,
-            until: goal.until,
-            enough_states: goal.enough_states,
-            mode: goal.mode,
+            violations: ViolationBits {
+                field: system.violated().and_then(|(slot, _)| packing.field(slot)),
+                properties: system.checks().safety.clone(),
+            },
+            goal,
             merges_clients: reductions.clients && symmetry::merges_clients(&**system),
             system: Arc::clone(system),
             packing: Arc::new(packing),
-            names: Arc::new(names),
+            normaliser: Arc::new(normaliser),
             reductions,
             budget,
-            concrete_initial: initial.clone(),
-            initial,
+            initial: InitialState {
+                concrete: initial.clone(),
+                canonical: initial,
+            },
             cross_check: CrossCheck::for_this_thread(),
         };
-        Symmetry::new(&**system, &job.packing, reductions).canonicalise(&mut job.initial);
+        Symmetry::new(&**system, &job.packing, reductions).canonicalise(&mut job.initial.canonical);
         Ok(job)
     }
 }

@@ -45,7 +45,7 @@ pub(super) fn to_violations(
     threads: usize,
 ) -> BTreeMap<CheckId, Counterexample> {
     let violated = |number| {
-        let state = space.job.violated.zip(space.state(number));
+        let state = space.job.violations.field.zip(space.state(number));
         state.map_or(0, |(field, state)| field.of(&state))
     };
     let goals: Vec<_> = first
@@ -61,7 +61,7 @@ pub(super) fn to_violations(
             choices: path?.choices,
             loop_from: None,
         };
-        Some((space.job.violable[*bit], choices))
+        Some((space.job.violations.properties[*bit], choices))
     });
     found.collect()
 }
@@ -181,7 +181,7 @@ impl<'a> Marked<'a> {
     fn reach(&mut self, goals: &[Goal<'_>]) -> BTreeMap<Cost, Vec<u32>> {
         let mut levels = BTreeMap::new();
         let mut waiting = BTreeMap::new();
-        let initial = self.space.job.initial.clone();
+        let initial = self.space.job.initial.canonical.clone();
         let initial = self.space.find(&mut Scratch::default(), &initial);
         let initial = initial.into_iter().collect();
         self.arrive(Cost::default(), initial, &mut waiting);
@@ -333,7 +333,7 @@ impl<'a> Marked<'a> {
         let mut path = Path {
             choices: Vec::new(),
             cost: Cost::default(),
-            end: job.concrete_initial.clone(),
+            end: job.initial.concrete.clone(),
         };
         while path.cost != to {
             cancel::checkpoint();

@@ -31,7 +31,7 @@ pub(crate) fn slot_values(
         search,
         Goal::complete(LivenessMode::LeaveOpen),
     ) {
-        let (mut expander, mut state) = (Expander::new(&job), job.initial.clone());
+        let (mut expander, mut state) = (Expander::new(&job), job.initial.canonical.clone());
         let _ = job.budget.deadline().run(|| {
             for step in 1..=steps {
                 cancel::checkpoint();
@@ -43,7 +43,7 @@ pub(crate) fn slot_values(
                     let choice = mix(step as u64).checked_rem(all.len() as u64)?;
                     Some(all.target(choice.try_into().ok()?))
                 });
-                state.copy_from_slice(next.unwrap_or(&job.initial));
+                state.copy_from_slice(next.unwrap_or(&job.initial.canonical));
                 for field in job.packing.fields() {
                     seen[usize::from(field.slot)].insert(field.of(&state));
                 }

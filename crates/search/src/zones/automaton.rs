@@ -9,7 +9,6 @@ use std::collections::{BTreeSet, HashMap};
 use std::hash::{BuildHasher, Hash};
 use std::ops::Range;
 use std::rc::Rc;
-use std::time::{Duration, Instant};
 
 use fencepost_language::program::{ClassId, Program, ThreadId};
 use fencepost_semantics::coverage::{CoverageRecorder, has_noted};
@@ -23,49 +22,47 @@ use foldhash::fast::FixedState;
 use super::acceleration::{LoopCache, LoopHistory};
 use super::dbm::Window;
 use super::edge::{Edge, EdgeId, Effect, LocationId, Repetition};
+use super::memory_guard::{self, MemoryGuard};
 use super::rates::Rates;
 use super::states::{States, Table};
+use super::timer_tags::{tag_of, tag_timers};
 use super::wakeups;
 use super::windows::Windows;
 
 pub(super) const INITIAL: LocationId = 0;
 
-/// Locations and zones between two checks of the memory limit.
-const MEMORY_INTERVAL: usize = 256;
-
-/// The least time between two such checks, each of which reads several files.
-const MEMORY_PERIOD: Duration = Duration::from_millis(20);
-
-/// The bytes for what a search allocates between two checks, and for its cancellation and report.
-const HEADROOM: usize = 4 << 20;
-
-/// The tables that double when they are full take about this much for each location.
-const BYTES_PER_LOCATION: usize = 256;
-
-/// Shortest paths and components take about this much for each location and each edge.
-const BYTES_PER_ELEMENT: usize = 64;
-
 pub(super) struct Automaton {
     pub(super) product: Product,
     pub(super) symmetry: Option<Symmetry>,
+    pub(super) options: Options,
+
+    // The graph so far.
+    pub(super) states: States,
+    locations: Vec<Location>,
+    pub(super) windows: Windows,
+    pub(super) edges: Vec<Edge>,
+    /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
+    pub(super) repetitions: HashMap<EdgeId, Repetition>,
+
+    // What its construction has shown.
+    pub(super) coverage: CoverageRecorder,
+    pub(super) loop_history: LoopHistory,
+    /// A counter class whose rank abstraction is inexact.
+    pub(super) inexact_ranks: Option<ClassId>,
+    /// Whether [`Options::merges_wakeups`] has changed any edge.
+    has_merged: bool,
+
+    cache: Cache,
+    memory: MemoryGuard,
+}
+
+/// Independent departures from the plain automaton. The first two change the graph, so they are set before any
+/// search. The shrinker sets the others for one path at a time.
+#[derive(Default)]
+pub(super) struct Options {
     /// Whether a thread takes a step or is paused on the same edge that wakes it up, and a reply that decides nothing
     /// arrives on the edge that sends it.
     pub(super) merges_wakeups: bool,
-    /// Whether any edge does.
-    has_merged: bool,
-    pub(super) states: States,
-    locations: Vec<Location>,
-    pub(super) edges: Vec<Edge>,
-    action_lists: RefCell<Table<Rc<Actions>>>,
-    effects: Table<Rc<Effect>>,
-    /// The location whose actions were last executed, with its state and highest counters.
-    source: Option<(LocationId, ProductState, Vec<u16>)>,
-    /// The last target, whose parts the next action reuses.
-    spare: Option<(LocationId, ProductState)>,
-    workspace: Workspace,
-    pub(super) coverage: CoverageRecorder,
-    /// A counter class whose rank abstraction is inexact.
-    pub(super) inexact_ranks: Option<ClassId>,
     /// Whether this is the automaton of a relaxation. It ignores the deadlines of handlers, skips empty waits, and
     /// delivers plain replies before anything else.
     pub(super) is_relaxed: bool,
@@ -74,14 +71,17 @@ pub(super) struct Automaton {
     pub(super) is_shrinking: bool,
     /// The threads whose loops with faults are never accelerated.
     pub(super) reliable: BTreeSet<ThreadId>,
-    pub(super) windows: Windows,
-    pub(super) loop_history: LoopHistory,
-    /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
-    pub(super) repetitions: HashMap<EdgeId, Repetition>,
-    /// The locations and zones that have been made.
-    growth: usize,
-    /// When the next check of the memory limit is due.
-    memory_check: Instant,
+}
+
+/// Saves time and memory, and has no effect on the graph.
+struct Cache {
+    action_lists: RefCell<Table<Rc<Actions>>>,
+    effects: Table<Rc<Effect>>,
+    /// The location whose actions were last executed, with its state and highest counters.
+    source: Option<(LocationId, ProductState, Vec<u16>)>,
+    /// The last target, whose parts the next action reuses.
+    spare: Option<(LocationId, ProductState)>,
+    workspace: Workspace,
 }
 
 struct Location {
@@ -144,26 +144,24 @@ impl Automaton {
         let mut automaton = Automaton {
             coverage: CoverageRecorder::of(&product.world.program),
             symmetry: Symmetry::new(&product, symmetric),
-            workspace: Workspace::new(&product.world.program),
+            cache: Cache {
+                action_lists: RefCell::default(),
+                effects: Table::default(),
+                source: None,
+                spare: None,
+                workspace: Workspace::new(&product.world.program),
+            },
             product,
-            spare: None,
-            merges_wakeups: false,
-            has_merged: false,
+            options: Options::default(),
             states: States::default(),
             locations: Vec::new(),
-            edges: Vec::new(),
-            action_lists: RefCell::default(),
-            effects: Table::default(),
-            source: None,
-            inexact_ranks: None,
-            is_relaxed: false,
-            is_shrinking: false,
-            reliable: BTreeSet::new(),
             windows: Windows::default(),
-            loop_history: LoopHistory::default(),
+            edges: Vec::new(),
             repetitions: HashMap::new(),
-            growth: 0,
-            memory_check: Instant::now(),
+            loop_history: LoopHistory::default(),
+            inexact_ranks: None,
+            has_merged: false,
+            memory: MemoryGuard::new(),
         };
         automaton.intern(&mut automaton.product.initial(), None);
         automaton
@@ -182,19 +180,12 @@ impl Automaton {
 
     /// Counts a new location or zone, and cancels the search at the memory limit.
     pub(super) fn note_growth(&mut self) {
-        self.growth += 1;
-        if self.growth.is_multiple_of(MEMORY_INTERVAL) && Instant::now() >= self.memory_check {
-            self.memory_check = Instant::now() + MEMORY_PERIOD;
-            crate::cancel::reserve(HEADROOM + BYTES_PER_LOCATION * self.locations());
-        }
+        self.memory.note_growth(self.locations());
     }
 
     /// Cancels the search unless there is room for an algorithm on the graph.
     pub(super) fn reserve_for_graph(&self) {
-        let bytes = BYTES_PER_ELEMENT * (self.locations() + self.edges.len());
-        if bytes > HEADROOM / 4 {
-            crate::cancel::reserve(HEADROOM + bytes);
-        }
+        memory_guard::reserve_for_graph(self.locations() + self.edges.len());
     }
 
     pub(super) fn locations(&self) -> usize {
@@ -243,12 +234,14 @@ impl Automaton {
                 .iter()
                 .any(|it| it.site.is_half_open() && it.most <= 0);
             let is_early = |it: &&Event| {
-                self.is_relaxed && !is_due && node.state.only_wakes_thread(self.program(), it)
+                self.options.is_relaxed
+                    && !is_due
+                    && node.state.only_wakes_thread(self.program(), it)
             };
             if let Some(event) = events.iter().find(is_early).cloned() {
                 let all = vec![Action { event, guard: None }];
                 return share(
-                    &mut self.action_lists.borrow_mut(),
+                    &mut self.cache.action_lists.borrow_mut(),
                     Actions {
                         all,
                         may_wait: false,
@@ -261,7 +254,7 @@ impl Automaton {
             });
             let all = actions.collect();
             share(
-                &mut self.action_lists.borrow_mut(),
+                &mut self.cache.action_lists.borrow_mut(),
                 Actions { all, may_wait },
             )
         })
@@ -271,15 +264,15 @@ impl Automaton {
         &mut self.locations[id].loops
     }
 
-    /// Reassembles a location's state. The age of each timer is its position plus 1.
+    /// Reassembles a location's state. Its timers have [tags](super::timer_tags) instead of ages.
     pub(super) fn state(&self, id: LocationId) -> ProductState {
         self.states.get(id)
     }
 
     /// The liveness facts of a location.
     pub(super) fn facts(&mut self, id: LocationId) -> u64 {
-        let node = self.states.get_from(self.spare.take(), id);
-        self.product.facts(&self.spare.insert((id, node)).1)
+        let node = self.states.get_from(self.cache.spare.take(), id);
+        self.product.facts(&self.cache.spare.insert((id, node)).1)
     }
 
     pub(super) fn timers(&self, id: LocationId) -> &[Timer] {
@@ -306,10 +299,7 @@ impl Automaton {
         node: &mut ProductState,
         similar: Option<LocationId>,
     ) -> LocationId {
-        // Events keep the age of a running timer, so these numbers show in a successor where each timer came from.
-        for (number, timer) in (1..).zip(&mut node.state.timers) {
-            timer.age = number;
-        }
+        tag_timers(node);
         node.state.clocks.all.iter_mut().for_each(|it| it.beat = 0);
         let id = self.states.insert(node, similar);
         if id == self.locations.len() {
@@ -357,22 +347,24 @@ impl Automaton {
 
     /// Appends the edges of an action.
     fn execute(&mut self, from: LocationId, action: &Action) -> Findings {
-        let (source, highest) = match self.source.take() {
+        let (source, highest) = match self.cache.source.take() {
             Some((at, node, highest)) if at == from => (node, highest),
             other => {
-                let mut node = self.states.get_from(other.map(|it| (it.0, it.1)), from);
+                let mut node = self
+                    .states
+                    .get_from(other.map(|(at, node, _)| (at, node)), from);
                 let highest = self.product.highest_in_place(&mut node);
                 (node, highest)
             }
         };
-        self.workspace.copy = Some(self.states.get_from(self.spare.take(), from).state);
+        self.cache.workspace.copy = Some(self.states.get_from(self.cache.spare.take(), from).state);
         let mut findings = Findings::default();
         let (product, cutoffs) = (&self.product, &findings.cutoffs);
         let wakes = source.state.woken_by(self.program(), &action.event);
         let is_postponed = action
             .guard
             .is_some_and(|it| source.state.timers[it].slack > 0);
-        let (workspace, mut outcomes) = (&mut self.workspace, Vec::with_capacity(1));
+        let (workspace, mut outcomes) = (&mut self.cache.workspace, Vec::with_capacity(1));
         for (event, result) in
             product.outcomes_in(workspace, &source, &highest, &action.event, cutoffs)
         {
@@ -381,7 +373,10 @@ impl Automaton {
                     let all = wakeups::continuations(
                         product, workspace, &step, thread, &highest, cutoffs,
                     );
-                    outcomes.extend(all.into_iter().map(|it| (event.clone(), Some(it.0), it.1)));
+                    outcomes.extend(
+                        all.into_iter()
+                            .map(|(then, result)| (event.clone(), Some(then), result)),
+                    );
                     workspace.recycle(step.node.state);
                 }
                 (result, _) => outcomes.push((event, None, result)),
@@ -393,7 +388,6 @@ impl Automaton {
             let (mut node, faults, marks) = self.target(&source, result, &mut findings);
             let symmetry = self.symmetry.as_ref().filter(|_| !node.is_mistake);
             let permutation = symmetry.map(|it| it.normalise(&mut node));
-            let ages = node.state.timers.iter().map(|it| it.age);
             let effect = Effect {
                 event,
                 guard: action.guard,
@@ -403,21 +397,19 @@ impl Automaton {
                 faults,
                 marks,
                 permutation: permutation.unwrap_or_default(),
-                origins: ages
-                    .map(|it| u16::try_from(it).expect("a position"))
-                    .collect(),
+                origins: node.state.timers.iter().map(tag_of).collect(),
             };
             let to = self.intern(&mut node, Some(from));
             // A search follows faults last, if at all.
             if faults == 0 {
                 self.listed(to, Some(&node));
             }
-            if let Some((_, old)) = self.spare.replace((to, node)) {
-                self.workspace.recycle(old.state);
+            if let Some((_, old)) = self.cache.spare.replace((to, node)) {
+                self.cache.workspace.recycle(old.state);
             }
             self.add_edge(from, to, effect);
         }
-        self.source = Some((from, source, highest));
+        self.cache.source = Some((from, source, highest));
         findings
     }
 
@@ -439,10 +431,10 @@ impl Automaton {
             findings.executed.branches.extend(step.branches);
         }
         findings.inexact_ranks = findings.inexact_ranks.or(step.lagged);
-        if self.is_relaxed {
+        if self.options.is_relaxed {
             step.node.state.skip_empty_waits(self.program());
         }
-        if self.merges_wakeups {
+        if self.options.merges_wakeups {
             let (state, program) = (&mut step.node.state, &self.product.world.program);
             self.has_merged |= state.deliver_early_replies(program);
             state.postpone_wakeups(program);
@@ -452,7 +444,7 @@ impl Automaton {
     }
 
     pub(super) fn add_edge(&mut self, from: LocationId, to: LocationId, effect: Effect) -> EdgeId {
-        let effect = share(&mut self.effects, effect);
+        let effect = share(&mut self.cache.effects, effect);
         self.edges.push(Edge { from, to, effect });
         self.edges.len() - 1
     }

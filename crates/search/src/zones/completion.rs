@@ -7,6 +7,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use super::automaton::{Automaton, INITIAL};
+use super::concretise;
 use super::dbm::Zone;
 use super::edge::{EdgeId, Effect, LocationId};
 use super::outline::{is_automatic, is_movable};
@@ -42,13 +43,13 @@ impl Outline {
         is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
     ) -> Option<Witness> {
         let path = self.complete(automaton, &Abstraction::new(loops), is_goal)?;
-        witness::finite(automaton, &path, loops, is_goal).or_else(|| {
+        concretise::finite(automaton, &path, loops, is_goal).or_else(|| {
             let mut choices = witness::clock_choices(automaton, &path[..path.len().min(1)]);
             choices.dedup_by(|a, b| a.1.rates == b.1.rates);
             choices.into_iter().find_map(|(_, clocks)| {
                 let fixed = Abstraction::with_rates(loops, Rates::Fixed(clocks.rates));
                 let other = self.complete(automaton, &fixed, is_goal);
-                witness::finite(automaton, &other.filter(|it| *it != path)?, loops, is_goal)
+                concretise::finite(automaton, &other.filter(|it| *it != path)?, loops, is_goal)
             })
         })
     }

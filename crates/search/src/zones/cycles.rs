@@ -4,12 +4,12 @@ use std::collections::{HashMap, VecDeque};
 
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
+use super::concretise;
 use super::dbm::Zone;
 use super::edge::{EdgeId, LocationId};
 use super::guided::Arrival;
 use super::paths::Paths;
 use super::successor::Abstraction;
-use super::witness;
 use crate::Counterexample;
 use crate::hints::Loops;
 
@@ -54,7 +54,7 @@ pub(super) fn shortest(
             tried += 1;
             let accepts = |automaton: &Automaton, cycle: &[_]| acceptance.accepts(automaton, cycle);
             if let Some(lasso) =
-                witness::lasso(automaton, &entry.path, &paths.to(node), loops, &accepts)
+                concretise::lasso(automaton, &entry.path, &paths.to(node), loops, &accepts)
             {
                 return Some(lasso);
             }
@@ -119,7 +119,7 @@ pub(super) fn on_long_run(
             edges.sort_unstable();
             if !tried.contains(&edges) {
                 tried.push(edges);
-                let lasso = witness::lasso(automaton, stem, cycle, loops, &accepts);
+                let lasso = concretise::lasso(automaton, stem, cycle, loops, &accepts);
                 if lasso.is_some() || tried.len() == MAX_SEGMENTS {
                     return lasso;
                 }

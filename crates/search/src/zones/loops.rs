@@ -34,7 +34,7 @@ impl Automaton {
             Kind::Step(thread) if loops != Loops::None => {
                 self.is_busy(at, thread, self.level(thread, loops))
             }
-            Kind::Handler => self.is_relaxed,
+            Kind::Handler => self.options.is_relaxed,
             _ => false,
         }
     }
@@ -68,7 +68,7 @@ impl Automaton {
     }
 
     fn level(&self, thread: ThreadId, loops: Loops) -> Loops {
-        match self.reliable.contains(&thread) {
+        match self.options.reliable.contains(&thread) {
             true => loops.min(Loops::WithoutFaults),
             false => loops,
         }

@@ -52,7 +52,7 @@ impl Relaxation {
         let mut product = Product::new(program, asked.into());
         product.world.program = Arc::new(self.apply(program)?);
         let mut automaton = Automaton::new(product, symmetric);
-        automaton.is_relaxed = true;
+        automaton.options.is_relaxed = true;
         let reach = Reach::from_initial(&mut automaton, Abstraction::new(Loops::None), Join::Hull);
         Some(Relaxed { automaton, reach })
     }

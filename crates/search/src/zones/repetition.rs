@@ -38,7 +38,7 @@ pub(super) fn for_long_waits(
     aligns: bool,
 ) -> Vec<(usize, EdgeId)> {
     let step = automaton.program().timing.as_ref().map_or(1, |it| it.step);
-    let min_edges = match automaton.is_shrinking {
+    let min_edges = match automaton.options.is_shrinking {
         true => MIN_SHRUNK_EDGES,
         false => MIN_EDGES,
     };

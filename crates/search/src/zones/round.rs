@@ -107,7 +107,7 @@ impl<'a> Round<'a> {
             strategy.symmetric.clients.clear();
         }
         let mut automaton = Automaton::new(product, &strategy.symmetric);
-        automaton.merges_wakeups = strategy.merges_wakeups;
+        automaton.options.merges_wakeups = strategy.merges_wakeups;
         Round {
             automaton,
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),

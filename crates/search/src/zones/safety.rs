@@ -7,6 +7,7 @@ use fencepost_semantics::property::CheckId;
 
 use super::Answer;
 use super::automaton::{Automaton, INITIAL};
+use super::concretise;
 use super::edge::{Edge, EdgeId, LocationId};
 use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
@@ -176,7 +177,7 @@ impl Goal<'_> {
     /// Undoes the reductions of a path, and looks for its times.
     fn witness(&self, automaton: &mut Automaton, path: &[EdgeId], loops: Loops) -> Option<Witness> {
         if !automaton.is_reduced() {
-            return witness::finite(automaton, path, loops, self.contains)
+            return concretise::finite(automaton, path, loops, self.contains)
                 .or_else(|| Outline::of(automaton, path).witness(automaton, loops, self.contains));
         }
         let product = match automaton.symmetry {
@@ -185,7 +186,7 @@ impl Goal<'_> {
         };
         let mut full = Automaton::new(product, &Interchangeable::default());
         let witness = if automaton.symmetry.is_some() {
-            full.merges_wakeups = automaton.merges_wakeups;
+            full.options.merges_wakeups = automaton.options.merges_wakeups;
             full.windows.pause_length = automaton.windows.pause_length;
             let path = symmetry::lift(automaton, path, &mut full);
             debug_assert!(path.is_some(), "renaming commutes with every event");

@@ -5,6 +5,7 @@ use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
 
 use super::automaton::{Automaton, INITIAL};
 use super::edge::EdgeId;
+use super::timer_tags::origin_of;
 
 /// The clients and servers that the explicit search would reduce. Its conditions do not depend on the kind of time.
 pub(super) fn interchangeable(program: &Program) -> Interchangeable {
@@ -33,11 +34,7 @@ pub(super) fn lift(
         back = symmetry.undo_before(&edge.permutation, &back);
         let mut target = reduced.state(edge.to);
         symmetry.apply(&back, &mut target);
-        let positions = target
-            .state
-            .timers
-            .iter()
-            .map(|it| usize::try_from(it.age - 1).ok());
+        let positions = target.state.timers.iter().map(origin_of);
         let next: Vec<usize> = positions.collect::<Option<_>>()?;
         let origins: Vec<_> = edge.origins().collect();
         let in_reduced = |timer: Option<usize>| timer.map(|it| timers[it]);

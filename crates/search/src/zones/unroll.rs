@@ -58,7 +58,7 @@ impl Accelerated<'_> {
             return Some((self.path.to_vec(), self.anchors.to_vec()));
         }
         // The shortest waits can leave no room for whole rounds.
-        if automaton.is_shrinking
+        if automaton.options.is_shrinking
             && let Some(found) = self.fill_waits(automaton, clocks, busy_waits::shortest_times)
         {
             return Some(found);

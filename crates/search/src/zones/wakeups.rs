@@ -8,10 +8,12 @@ use fencepost_semantics::interpreter::cutoff::Cutoffs;
 use fencepost_semantics::interpreter::timed::Site;
 use fencepost_semantics::interpreter::{Event, ModelError, ObservedStep, Product, Workspace};
 
+use super::timer_tags::origin_of;
+
 /// Whether an event has made a thread ready.
 pub(super) fn has_woken(step: &ObservedStep, thread: ThreadId) -> bool {
     let mut timers = step.node.state.timers.iter();
-    step.faults == 0 && timers.any(|it| it.site == Site::Step(thread) && it.age == 0)
+    step.faults == 0 && timers.any(|it| it.site == Site::Step(thread) && origin_of(it).is_none())
 }
 
 /// The steps and pauses that can follow the wake-up of a thread, each combined with it.

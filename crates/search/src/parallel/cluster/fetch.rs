@@ -116,7 +116,8 @@ impl Marks<'_> {
             for index in states.all().iter().copied() {
                 let violated = self
                     .job
-                    .violated
+                    .violations
+                    .field
                     .map_or(0, |field| states.field(field)(index));
                 if leads_on[usize::from(index)]
                     || violated & goals != 0

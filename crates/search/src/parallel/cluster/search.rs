@@ -107,7 +107,9 @@ fn explore_all(job: &Job, channel: &mut Channel) -> Result<Option<Explored>, Fai
         system.execute(&executed);
     }
     let is_complete = all.cut_off.is_none() && !all.is_answered && all.failed_states.is_empty();
-    if is_complete && job.mode != LivenessMode::LeaveOpen && !system.checks().acceptance.is_empty()
+    if is_complete
+        && job.goal.mode != LivenessMode::LeaveOpen
+        && !system.checks().acceptance.is_empty()
     {
         return Ok(None);
     }
@@ -135,7 +137,7 @@ fn digest(job: &Job) -> u64 {
     );
     let mut hasher = FixedState::with_seed(0).build_hasher();
     hasher.write(text.as_bytes());
-    hasher.write_u64(word::hash(job.initial.iter().copied())); // The layout too.
+    hasher.write_u64(word::hash(job.initial.canonical.iter().copied())); // The layout too.
     hasher.finish()
 }
 

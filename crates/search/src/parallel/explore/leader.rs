@@ -97,9 +97,9 @@ impl<'scope, 'env> Leader<'scope, 'env> {
     ) -> Result<(Summary, Vec<(Cost, Queue)>), Failure> {
         let (shared, job, (process, processes)) =
             (self.shared, self.shared.job, self.shared.process);
-        if job.locality.owner_of(&job.initial, processes) == process {
+        if job.locality.owner_of(&job.initial.canonical, processes) == process {
             let received = &mut threads::lock(&shared.lanes[0]).received;
-            received.push((0, job.initial.clone()));
+            received.push((0, job.initial.canonical.clone()));
         }
         loop {
             threads::lock(shared.worker(0)).take_part(shared);
@@ -179,12 +179,13 @@ impl<'scope, 'env> Leader<'scope, 'env> {
     /// Whether the search ends with the level that was expanded. Ending only there makes its result deterministic.
     fn is_last(&mut self, status: Status) -> bool {
         let job = self.shared.job;
-        let violable = job.violable.iter().enumerate();
+        let violable = job.violations.properties.iter().enumerate();
         let violated = violable.filter(|(bit, _)| status.violated >> bit & 1 == 1);
         let violated = violated.map(|(_, property)| *property).collect();
         self.summary.is_answered = status.is_void
-            || job.until.is_met(job.system.checks().asked, violated)
+            || job.goal.until.is_met(job.system.checks().asked, violated)
             || job
+                .goal
                 .enough_states
                 .is_some_and(|it| status.states > it as u64);
         self.summary.is_answered || status.has_error

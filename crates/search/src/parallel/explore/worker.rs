@@ -126,11 +126,13 @@ impl Worker {
     /// Decompresses a batch and records its violations.
     pub(super) fn load(&mut self, shared: &Shared<'_>, roots: &[Root], cost: Cost) {
         shared.store.tree.unfold(roots, &mut self.batch);
-        let violated = shared.job.violated.map_or(0, |field| {
+        let violated = shared.job.violations.field.map_or(0, |field| {
             let words = &self.batch.words[usize::from(field.word)][..roots.len()];
             field.in_word(words.iter().fold(0, |all, it| all | it))
         });
-        for bit in (0..shared.job.violable.len()).filter(|bit| violated >> bit & 1 == 1) {
+        for bit in
+            (0..shared.job.violations.properties.len()).filter(|bit| violated >> bit & 1 == 1)
+        {
             self.summary.note_violation(bit, cost);
         }
     }

@@ -36,9 +36,9 @@ impl Learner {
         Learner {
             system: Arc::clone(&job.system),
             packing: Arc::clone(&job.packing),
-            names: Arc::clone(&job.names),
+            names: Arc::clone(&job.normaliser),
             plan: Arc::clone(&job.plan),
-            unpacked: Unpacked::new(&job.system, &job.packing, &job.names),
+            unpacked: Unpacked::new(&job.system, &job.packing, &job.normaliser),
             before: Vec::new(),
             packed: vec![0; job.packing.words()],
             renamings: job.renamings.clone(),

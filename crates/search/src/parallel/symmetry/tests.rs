@@ -62,7 +62,7 @@ fn compare_on_random_walk(
         reducer.canonicalise(&mut state);
         state
     };
-    let (mut rng, mut state, mut renamed) = (Rng::new(seed), job.concrete_initial.clone(), 0);
+    let (mut rng, mut state, mut renamed) = (Rng::new(seed), job.initial.concrete.clone(), 0);
     for _ in 0..scale(200, 1000) {
         let representative = reduce(&state);
         renamed += usize::from(representative != state);
@@ -88,7 +88,7 @@ fn compare_on_random_walk(
         }
         state = match expander.concrete(&state) {
             Ok(all) if all.len() > 0 => all.target(rng.below(all.len())).to_vec(),
-            _ => job.concrete_initial.clone(),
+            _ => job.initial.concrete.clone(),
         };
     }
     Ok(renamed)

@@ -120,11 +120,14 @@ fn execution(
     candidate: &Candidate,
     build: Build<'_>,
 ) -> Option<Witness> {
-    automaton.is_shrinking = true;
-    automaton.reliable.clone_from(&candidate.script.reliable);
+    automaton.options.is_shrinking = true;
+    automaton
+        .options
+        .reliable
+        .clone_from(&candidate.script.reliable);
     let built = build(automaton, &candidate.path(), &candidate.script.clocks);
-    automaton.is_shrinking = false;
-    automaton.reliable.clear();
+    automaton.options.is_shrinking = false;
+    automaton.options.reliable.clear();
     built
 }
 

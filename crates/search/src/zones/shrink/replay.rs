@@ -37,7 +37,7 @@ type Continuation = (Vec<EdgeId>, Zone);
 
 impl<'a> Replay<'a> {
     pub(super) fn new(automaton: &'a mut Automaton, script: &Script, loops: Loops) -> Self {
-        automaton.reliable.clone_from(&script.reliable);
+        automaton.options.reliable.clone_from(&script.reliable);
         Replay {
             automaton,
             abstraction: Abstraction::with_rates(loops, Rates::Fixed(script.clocks.rates.clone())),

@@ -1,0 +1,50 @@
+//! Cancels a search of zones at the memory limit.
+
+use std::time::{Duration, Instant};
+
+/// Locations and zones between two checks of the memory limit.
+const MEMORY_INTERVAL: usize = 256;
+
+/// The least time between two such checks, each of which reads several files.
+const MEMORY_PERIOD: Duration = Duration::from_millis(20);
+
+/// The bytes for what a search allocates between two checks, and for its cancellation and report.
+const HEADROOM: usize = 4 << 20;
+
+/// The tables that double when they are full take about this much for each location.
+const BYTES_PER_LOCATION: usize = 256;
+
+/// Shortest paths and components take about this much for each location and each edge.
+const BYTES_PER_ELEMENT: usize = 64;
+
+pub(super) struct MemoryGuard {
+    /// The locations and zones that have been made.
+    growth: usize,
+    next_check: Instant,
+}
+
+impl MemoryGuard {
+    pub(super) fn new() -> MemoryGuard {
+        MemoryGuard {
+            growth: 0,
+            next_check: Instant::now(),
+        }
+    }
+
+    /// Counts a new location or zone of an automaton with this many locations.
+    pub(super) fn note_growth(&mut self, locations: usize) {
+        self.growth += 1;
+        if self.growth.is_multiple_of(MEMORY_INTERVAL) && Instant::now() >= self.next_check {
+            self.next_check = Instant::now() + MEMORY_PERIOD;
+            crate::cancel::reserve(HEADROOM + BYTES_PER_LOCATION * locations);
+        }
+    }
+}
+
+/// Requires room for an algorithm on this many locations and edges.
+pub(super) fn reserve_for_graph(elements: usize) {
+    let bytes = BYTES_PER_ELEMENT * elements;
+    if bytes > HEADROOM / 4 {
+        crate::cancel::reserve(HEADROOM + bytes);
+    }
+}

@@ -1,0 +1,23 @@
+//! Follows each timer from a location to its successors.
+//!
+//! The zones have the ages of the timers, so a location uses the field `age` for a *tag*: the timer's position plus 1.
+//! The interpreter keeps the age of a running timer, and starts a new one at 0. So the tags of a successor show
+//! where each of its timers came from.
+
+use fencepost_semantics::interpreter::ProductState;
+use fencepost_semantics::interpreter::timed::Timer;
+
+pub(super) fn tag_timers(node: &mut ProductState) {
+    for (tag, timer) in (1..).zip(&mut node.state.timers) {
+        timer.age = tag;
+    }
+}
+
+pub(super) fn tag_of(timer: &Timer) -> u16 {
+    u16::try_from(timer.age).expect("the timer has a tag")
+}
+
+/// Its position when it was tagged; `None` if it has started since.
+pub(super) fn origin_of(timer: &Timer) -> Option<usize> {
+    usize::try_from(timer.age - 1).ok()
+}
