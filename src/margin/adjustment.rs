@@ -2,8 +2,8 @@
 
 use fencepost_language::document::duration;
 
+use super::inequality::Threshold;
 use super::plan::is_of_system;
-use super::schedule::Threshold;
 
 const SECOND: i64 = 1_000_000_000;
 

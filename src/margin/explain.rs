@@ -4,9 +4,9 @@ use fencepost_loader::{Model, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::faults::Fault;
-use super::inequality::{Inequality, Reason};
+use super::inequality::{Inequality, Reason, Threshold};
 use super::remedy::{Goal, Remedies};
-use super::schedule::{Schedule, Threshold};
+use super::schedule::Schedule;
 use super::trials::{Effort, Searcher, Trials};
 use super::{Margin, Plan, Verdict, first_failure};
 use crate::check::{CheckResult, is_progress};

@@ -4,7 +4,7 @@ use fencepost_language::document::fraction::Fraction;
 use fencepost_language::program::timing::STEP_KEY;
 use fencepost_semantics::property::Property;
 
-use super::schedule::Threshold;
+pub(super) const MILLISECOND: i64 = 1_000_000;
 
 pub(super) const PAUSE_KEY: &str = "adversary.pauses.length";
 
@@ -37,6 +37,33 @@ pub(super) struct Term {
     pub(super) value: i64,
     /// The model rounds the key down to a multiple of this.
     pub(super) unit: i64,
+}
+
+/// How far one duration can move before a schedule becomes impossible. Another schedule may remain.
+#[derive(Clone, Debug)]
+pub(super) struct Threshold {
+    pub(super) key: String,
+    /// Its value in the schedule.
+    pub(super) value: i64,
+    /// The model rounds the key down to a multiple of this.
+    pub(super) unit: i64,
+    /// 1 for longer, and -1 for shorter.
+    pub(super) direction: i64,
+    /// The last value at which the inequality holds.
+    pub(super) last: i64,
+    pub(super) inequality: Inequality,
+}
+
+impl Threshold {
+    pub(super) fn moves_like(&self, other: &Threshold) -> bool {
+        self.key == other.key && self.direction == other.direction
+    }
+
+    pub(super) fn just_beyond(&self) -> i64 {
+        let first = self.last + self.direction;
+        (first + self.direction * (-self.direction * first).rem_euclid(self.unit.max(MILLISECOND)))
+            .max(0)
+    }
 }
 
 pub(super) fn scaled(value: i64, factor: Fraction) -> i128 {

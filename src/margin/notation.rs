@@ -7,8 +7,7 @@ use fencepost_language::program::timing::STEP_KEY;
 use indexmap::IndexSet;
 
 use super::Plan;
-use super::inequality::{Inequality, PAUSE_KEY, Term, scaled};
-use super::schedule::MILLISECOND;
+use super::inequality::{Inequality, MILLISECOND, PAUSE_KEY, Term, scaled};
 
 /// A term is small if the largest one is this many times as long.
 const SMALL: i128 = 20;

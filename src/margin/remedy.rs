@@ -7,8 +7,9 @@ use fencepost_loader::{BrokenLimit, Model, Override, Tunable, broken_limits};
 use fencepost_semantics::property::PropertyId;
 
 use super::adjustment::{Adjustment, round_values};
+use super::inequality::Threshold;
 use super::plan::with_setting;
-use super::schedule::{Schedule, Threshold, sketch_of};
+use super::schedule::{Schedule, sketch_of};
 use super::trials::Trials;
 use super::{Plan, Verdict, first_failure};
 use crate::check::{CheckPlan, CheckResult};

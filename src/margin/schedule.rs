@@ -15,11 +15,9 @@ use fencepost_loader::Tunable;
 use fencepost_search::{Constraint, Sketch};
 
 use super::cycle::{self, Cycle};
-use super::inequality::{Inequality, Reason, Term};
+use super::inequality::{Inequality, MILLISECOND, Reason, Term, Threshold};
 use super::{Plan, first_failure};
 use crate::check::CheckResult;
-
-pub(super) const MILLISECOND: i64 = 1_000_000;
 
 /// A change of which thirds, percents and other common fractions are whole nanoseconds.
 const SMALL_CHANGE: i64 = 630_000;
@@ -29,33 +27,6 @@ const UNITS: [i64; 5] = [1, 10, 100, 1_000, 60_000];
 
 /// A threshold that needs a duration this many times shorter comes from the order of unrelated events.
 const IMPLAUSIBLE_REDUCTION: i64 = 20;
-
-/// How far one duration can move before a schedule becomes impossible. Another schedule may remain.
-#[derive(Clone, Debug)]
-pub(super) struct Threshold {
-    pub(super) key: String,
-    /// Its value in the schedule.
-    pub(super) value: i64,
-    /// The model rounds the key down to a multiple of this.
-    pub(super) unit: i64,
-    /// 1 for longer, and -1 for shorter.
-    pub(super) direction: i64,
-    /// The last value at which the inequality holds.
-    pub(super) last: i64,
-    pub(super) inequality: Inequality,
-}
-
-impl Threshold {
-    pub(super) fn moves_like(&self, other: &Threshold) -> bool {
-        self.key == other.key && self.direction == other.direction
-    }
-
-    pub(super) fn just_beyond(&self) -> i64 {
-        let first = self.last + self.direction;
-        (first + self.direction * (-self.direction * first).rem_euclid(self.unit.max(MILLISECOND)))
-            .max(0)
-    }
-}
 
 /// That of the first counterexample in the check's report; `None` unless that is timed, and violates a built-in
 /// safety property.

@@ -10,7 +10,7 @@ use fencepost_semantics::property::{CheckId, Property};
 use fencepost_trace::Trace;
 use indexmap::IndexSet;
 
-use super::coverage::source_line;
+use super::evidence::{annotation, statement, witness};
 use super::threads;
 use crate::check::PropertyResult;
 
@@ -136,11 +136,6 @@ pub(super) fn advice(model: &Model, trace: &Trace, property: CheckId) -> Option<
     shared_hold(model, trace, property)
         .or_else(|| missing_mark(model, trace, property))
         .or_else(|| of_witness(model, trace, property))
-}
-
-pub(super) fn witness(program: &Program, trace: &Trace, property: CheckId) -> Option<Witness> {
-    let events = trace.steps.iter().map(|it| it.event.clone());
-    fencepost_oracle::witness(program, property, events.collect(), trace.loop_from).ok()
 }
 
 /// For a violation that is none if threads share their holds and do not nest them.
@@ -291,16 +286,4 @@ fn late_release(row: &PropertyResult) -> Option<String> {
         annotation("under", program, lock),
         statement(model, code, pc)
     ))
-}
-
-pub(super) fn annotation(word: &str, program: &Program, lock: LockId) -> String {
-    match &program.locks[..] {
-        [_] => word.to_owned(),
-        locks => format!("{word} {}", locks[usize::from(lock)].name),
-    }
-}
-
-pub(super) fn statement(model: &Model, code: CodeId, pc: Pc) -> String {
-    let (place, text) = source_line(model, code, pc);
-    format!("`{text}` ({place})")
 }

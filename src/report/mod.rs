@@ -11,6 +11,7 @@ pub(crate) mod clients;
 pub(crate) mod colour;
 mod command;
 mod coverage;
+mod evidence;
 pub(crate) mod explanation;
 mod file_names;
 mod finding;

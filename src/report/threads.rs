@@ -9,7 +9,7 @@ use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::property::Property;
 use indexmap::IndexSet;
 
-use super::annotations::{annotation, witness};
+use super::evidence::{annotation, witness};
 use crate::check::{PropertyResult, place};
 
 /// Why a thread of an older file prevents a proof.

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::analysis::older_files::Guesses;
 use fencepost_language::document::node::Node;
 use fencepost_language::document::{Errors, SourceText, SpecError, toml};
+use fencepost_language::program::guesses::Guesses;
 use fencepost_language::resolve::declaration::LocatedDiagnostic;
 use fencepost_language::resolve::{resolve_timed, resolve_with};
 use fencepost_semantics::property::PropertySet;

@@ -3,7 +3,7 @@
 use fencepost_semantics::property::{Property, PropertyId};
 use serde_json::{Map, Value, json};
 
-use crate::expectation::{ExpectedVerdict, UNKNOWN, fits};
+use crate::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};
 use crate::key::{Key, described, kebab_case, key, one_of, table, words};
 use crate::times;
 use crate::variant_kind::VariantKind;

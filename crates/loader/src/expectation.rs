@@ -7,42 +7,9 @@ use fencepost_language::document::node::{Entry, Node};
 use fencepost_language::document::{Errors, SpecError};
 use fencepost_semantics::property::{Property, PropertyId, PropertyInfo};
 
+use super::expected_verdict::{ExpectedVerdict, UNKNOWN, fits};
 use super::model::Model;
 use super::properties::check_name;
-
-/// A verdict that a model file can expect.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum ExpectedVerdict {
-    /// Holds in every execution of any length.
-    Proved,
-    /// Holds in every execution within the model's bounds.
-    ProvedWithinBounds,
-    /// Does not hold.
-    Violated,
-    /// An informational property has a witness.
-    Reached,
-}
-
-impl ExpectedVerdict {
-    /// Every verdict that can be expected.
-    pub const ALL: [ExpectedVerdict; 4] = [
-        ExpectedVerdict::Proved,
-        ExpectedVerdict::ProvedWithinBounds,
-        ExpectedVerdict::Violated,
-        ExpectedVerdict::Reached,
-    ];
-
-    /// The word for it, the same as in reports.
-    #[must_use]
-    pub fn word(self) -> &'static str {
-        match self {
-            ExpectedVerdict::Proved => "proved",
-            ExpectedVerdict::ProvedWithinBounds => "proved within bounds",
-            ExpectedVerdict::Violated => "violated",
-            ExpectedVerdict::Reached => "reached",
-        }
-    }
-}
 
 /// An expected verdict and its location.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,9 +33,6 @@ pub struct Expectation {
     /// Whether the property is a reachability goal.
     pub is_goal: bool,
 }
-
-/// The expectation that a bound or a guard leaves a property undecided.
-pub(super) const UNKNOWN: &str = "unknown";
 
 pub(super) struct Bounds<'a> {
     /// The bounds known before a search.
@@ -156,15 +120,6 @@ fn expectation(
         }),
         is_goal,
     })
-}
-
-/// Notes and goals have examples and can be reached; other properties can be violated.
-pub(super) fn fits(verdict: ExpectedVerdict, has_examples: bool) -> bool {
-    match verdict {
-        ExpectedVerdict::Proved | ExpectedVerdict::ProvedWithinBounds => true,
-        ExpectedVerdict::Violated => !has_examples,
-        ExpectedVerdict::Reached => has_examples,
-    }
 }
 
 fn verdict(

@@ -17,6 +17,7 @@ pub mod draft;
 mod escapes;
 mod evaluate;
 mod expectation;
+mod expected_verdict;
 mod faults;
 mod fencing;
 mod file_format;
@@ -63,7 +64,8 @@ pub use tunable::Tunable;
 pub use variant::Variant;
 pub use variant_kind::VariantKind;
 
-pub use expectation::{Expectation, Expected, ExpectedVerdict};
+pub use expectation::{Expectation, Expected};
+pub use expected_verdict::ExpectedVerdict;
 pub use fencepost_language::document::{DEFAULT_MODEL, Override, SpecError};
 
 /// The first error, for callers that can report only one.

@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use fencepost_language::analysis::missing_annotations::Site;
 use fencepost_language::program::annotations::Annotations;
 use fencepost_language::program::control_flow::{reach_from, successors};
 use fencepost_language::program::operands::{Access, Operand};
+use fencepost_language::program::site::Site;
 use fencepost_language::program::{
     Base, Call, ClientId, CodeId, Domain, Expr, Instruction, Literal, LockId, PathStep, Pc, Place,
     Program,

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::analysis::missing_annotations::Site;
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::quoted;
+use fencepost_language::program::site::Site;
 use fencepost_language::program::{CodeId, Program};
 use fencepost_language::resolve::{Remark, RemarkKind};
 

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use fencepost_language::analysis::older_files::Guesses;
 use fencepost_language::document::SpecError;
 use fencepost_language::program::CodeId;
+use fencepost_language::program::guesses::Guesses;
 use fencepost_language::syntax::ast::{Item, Span};
 
 use crate::model::Model;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use fencepost_language::analysis::work::Worker;
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::concrete::Execution;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
 use super::witness::{Action, Claim, Conflict, Witness};
-use super::work::Interval;
 
 /// A position in [`History::records`].
 pub(super) type Position = usize;
@@ -26,6 +26,18 @@ pub(super) struct History<'a> {
     beliefs: BTreeMap<(ClientId, LockId), BTreeMap<Position, bool>>,
 }
 
+/// A stretch of one thread's section. A new one begins where its timer starts or stops.
+#[derive(Clone, Copy)]
+pub(super) struct Interval {
+    pub(super) worker: Worker,
+    pub(super) from: Position,
+    pub(super) until: Option<Position>,
+    /// After the thread's own `hold`, whether its timer runs.
+    pub(super) holds: Option<bool>,
+    /// The contender with rivals whose separate hold has started the thread, directly or not.
+    pub(super) job_of: Option<ThreadId>,
+}
+
 pub(super) struct Record<'a> {
     pub(super) tick: u64,
     pub(super) what: What<'a>,
@@ -40,7 +52,7 @@ pub(super) enum What<'a> {
 }
 
 impl<'a> History<'a> {
-    pub(super) fn of(execution: &'a Execution) -> History<'a> {
+    pub(super) fn without_work(execution: &'a Execution) -> History<'a> {
         let mut history = History {
             program: execution.program(),
             records: Vec::new(),
@@ -73,7 +85,6 @@ impl<'a> History<'a> {
             }
             history.ends.push(history.records.len());
         }
-        history.work = history.intervals_of_work();
         history
     }
 

@@ -147,3 +147,11 @@ fn events_of(
         false => Err("the loop does not return to its first state".to_owned()),
     }
 }
+
+impl<'a> History<'a> {
+    fn of(execution: &'a Execution) -> History<'a> {
+        let mut history = History::without_work(execution);
+        history.work = history.intervals_of_work();
+        history
+    }
+}

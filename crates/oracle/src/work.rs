@@ -1,24 +1,13 @@
 //! The intervals in which threads are at work, and what they overlap.
 
-use fencepost_language::analysis::work::{Change, Worker, inherits_hold, workers};
+use fencepost_language::analysis::work::{Worker, inherits_hold, workers};
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Machine, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::{Agent, Signal};
 
-use super::history::{History, Position, What};
+use super::history::{History, Interval, Position, What};
 use super::witness::Claim;
-
-/// A stretch of one thread's section. A new one begins where its timer starts or stops.
-#[derive(Clone, Copy)]
-pub(super) struct Interval {
-    worker: Worker,
-    from: Position,
-    until: Option<Position>,
-    /// After the thread's own `hold`, whether its timer runs.
-    holds: Option<bool>,
-    /// The contender with rivals whose separate hold has started the thread, directly or not.
-    job_of: Option<ThreadId>,
-}
 
 impl History<'_> {
     /// Before format 6, work violates nothing.

@@ -8,6 +8,7 @@ pub mod interpreter;
 pub mod naive;
 pub mod next_state;
 pub mod property;
+mod slots;
 pub mod space;
 pub mod static_cutoffs;
 pub mod trap;

@@ -14,69 +14,9 @@
 
 use std::borrow::Cow;
 
+pub use crate::property::acceptance::AcceptanceCondition;
 use crate::property::{CheckId, CheckSet, Property, PropertySet, carrier};
-
-/// A state vector.
-pub type Slots = [u16];
-
-/// Sorted slot indices.
-pub type SlotSet = Vec<u16>;
-
-/// One element of the state vector.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Slot {
-    /// Its name in the model's terms: `lock[2].owner`, `A.token`.
-    pub name: String,
-    /// Its maximum value; the minimum is 0.
-    pub most: u16,
-    /// Its owner.
-    pub owner: Owner,
-    /// Its type.
-    pub meaning: SlotType,
-}
-
-/// The owner of a slot, for symmetry reduction. Symmetric owners have corresponding slots in the
-/// same order.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum Owner {
-    /// Global.
-    World,
-    /// A server of a service.
-    Server(u8, u8),
-    /// A client, including its threads.
-    Client(u8),
-    /// A service, server and client (`per client` variables, leases).
-    ServerOfClient(u8, u8, u8),
-    /// A pair of clients (a client's `per client` table).
-    Clients(u8, u8),
-}
-
-/// How normalisation and symmetry reduction treat a slot's values.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-pub enum SlotType {
-    /// Never renamed.
-    Plain,
-    /// A client index plus this offset; 0 may mean nobody.
-    Client(u16),
-    /// A server index of this service, plus this offset.
-    Server(u8, u16),
-    /// A set of clients, one bit each.
-    Clients,
-    /// A counter of this class. Values from the offset up are normalised to offset + rank; lower
-    /// ones are unchanged.
-    Rank(u8, u16),
-    /// A weak [`SlotType::Rank`]: it becomes 0 when no strong slot holds the value.
-    WeakRank(u8, u16),
-    /// An id, stored as offset + pool × [`IDS_PER_POOL`] + number. Numbers start at 1 and are
-    /// normalised per pool. The clients' pools come first and are permuted with the clients; the
-    /// services' pools follow.
-    Id(u16),
-    /// A weak [`SlotType::Id`]: it becomes 0 when no strong slot holds the id.
-    WeakId(u16),
-}
-
-/// The size of an id pool, including 0 for `none`.
-pub const IDS_PER_POOL: u16 = 16;
+pub use crate::slots::{IDS_PER_POOL, Owner, Slot, SlotSet, SlotType, Slots, TickPart};
 
 /// A transition group.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -89,15 +29,6 @@ pub struct Group {
     pub writes: SlotSet,
     /// Guard conjuncts of the form slot = value. The first slot belongs to the group's owner.
     pub needs: Vec<(u16, u16)>,
-}
-
-/// A set of slots that a tick updates independently of all others.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TickPart {
-    /// Its display name: `lock[2].owner`.
-    pub label: String,
-    /// The slots that it reads and writes. Parts are disjoint.
-    pub slots: SlotSet,
 }
 
 /// The cost and marks of a transition.
@@ -248,33 +179,4 @@ pub struct Checks {
     /// For the properties whose conditions tell clients apart, weaker conditions that do not. A cycle that meets one of
     /// the former meets one of these.
     pub relaxed: Vec<AcceptanceCondition>,
-}
-
-/// A liveness violation: a reachable fault-free cycle within a restricted subgraph that meets a
-/// generalised Büchi condition.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AcceptanceCondition<Key = CheckId> {
-    /// The property that it violates.
-    pub property: Key,
-    /// Facts that all states of the loop have.
-    pub with: u64,
-    /// Facts that none of them has.
-    pub without: u64,
-    /// Marks that no transition of the loop has.
-    pub never: u32,
-    /// For each of these, at least one transition of the loop has one of the marks.
-    pub each: Vec<u32>,
-    /// Fairness: for each pair, some transition has one of the marks or some state has one of the
-    /// facts.
-    pub fair: Vec<(u32, u64)>,
-}
-
-impl<Key> AcceptanceCondition<Key> {
-    /// Whether it depends on facts of states.
-    #[must_use]
-    #[inline]
-    pub fn needs_facts(&self) -> bool {
-        let fair = self.fair.iter().any(|(_, facts)| *facts != 0);
-        self.with | self.without != 0 || fair
-    }
 }

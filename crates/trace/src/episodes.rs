@@ -11,12 +11,9 @@ use std::ops::Range;
 use fencepost_language::program::Program;
 use fencepost_semantics::interpreter::{Event, Observation};
 
-use crate::losses::LossRuns;
+use crate::losses::{LossRuns, MIN_REPEATS};
 use crate::narrate::grouped;
 use crate::{Step, Trace, describe_event, time};
-
-/// Fewer similar steps are shown one by one.
-pub(crate) const MIN_REPEATS: usize = 4;
 
 impl Step {
     /// Whether this is a delay or the expiry of a timer, without a visible effect.

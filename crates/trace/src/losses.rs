@@ -5,10 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use fencepost_semantics::interpreter::{Event, Observation};
 
 use crate::calls::{self, Call, Stage};
-use crate::episodes::MIN_REPEATS;
 use crate::narrate::grouped;
-use crate::slice::is_passive;
+use crate::queries::is_passive;
 use crate::{Trace, phrase, time};
+
+/// Fewer similar steps are shown one by one.
+pub(crate) const MIN_REPEATS: usize = 4;
 
 /// Steps that lose the same request of one thread, while none of its kind arrives.
 pub(crate) struct LossRun {

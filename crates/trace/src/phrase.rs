@@ -7,7 +7,6 @@ use fencepost_language::program::{
 };
 
 use super::escape::printable;
-use super::{Frame, queries};
 
 /// "A", "A and B", "A, B and C".
 pub(super) fn listed(items: &[String]) -> String {
@@ -161,8 +160,8 @@ pub(super) fn data(program: &Program, id: DataId) -> String {
 }
 
 /// A lock's holders according to its servers: "held by A".
-pub(super) fn held(program: &Program, now: &Frame, lock: LockId) -> String {
-    let holders = match queries::holders(program, now, lock).as_slice() {
+pub(super) fn held(program: &Program, lock: LockId, holders: &[ClientId]) -> String {
+    let holders = match holders {
         [] => "nobody".to_string(),
         holders => names(program, holders),
     };

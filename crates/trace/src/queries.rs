@@ -455,3 +455,12 @@ pub(super) fn paused_by(program: &Program, target: PauseTarget) -> Vec<ClientId>
         _ => program.clients_paused_by(target).collect(),
     }
 }
+
+/// Whether an instruction only marks or delays what follows.
+pub(crate) fn is_passive(line: &Instruction) -> bool {
+    use Instruction::{Jump, NextTick, Step, Wait, WaitAny, Want};
+    matches!(
+        line,
+        Step | Jump(_) | Wait { .. } | WaitAny | NextTick | Want(_)
+    )
+}

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Deref;
 
 use fencepost_search::result::SearchResult;
-use fencepost_search::{self as inner, Counterexample, Task, Undecided};
-use fencepost_semantics::property::{CheckId, Property, PropertyId, PropertySet, carrier};
-
-use crate::check::search::Query;
+use fencepost_search::{self as inner, Counterexample, Undecided};
+use fencepost_semantics::property::{CheckId, Property, PropertySet, carrier};
 
 /// [`inner::Findings`] with carriers in place of keys. It dereferences to the other fields and the methods.
 #[derive(Clone, Debug, Default)]
@@ -63,23 +61,5 @@ impl Deref for Findings {
 impl From<Findings> for SearchResult {
     fn from(findings: Findings) -> SearchResult {
         findings.rest.into()
-    }
-}
-
-impl Query {
-    /// The name of a property in the released types.
-    #[must_use]
-    pub fn carrier(&self, id: PropertyId) -> Property {
-        carrier::of(self.check(id)).expect("every released property has a carrier")
-    }
-
-    /// What to ask of a released engine.
-    #[must_use]
-    pub fn task(&self) -> Task {
-        let Task { program, asked } = self.keyed_task();
-        Task {
-            program,
-            asked: asked.iter().collect(),
-        }
     }
 }

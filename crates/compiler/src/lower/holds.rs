@@ -4,8 +4,8 @@
 
 use std::sync::Arc;
 
-use fencepost_language::analysis::work::Change;
-use fencepost_language::program::annotations::{Contender, mode};
+use fencepost_language::program::annotations::{Contender, Mode};
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Expr as Source, LockId, Pc, Place, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 use fencepost_semantics::interpreter::signal::Signal;
@@ -58,7 +58,7 @@ impl<'a> Builder<'a> {
         self.when(nests.not(), |b| b.change_work(scope, pc, lock));
         self.set(
             self.slot_of(thread, own.mode),
-            nests.if_else(mode::NESTING, mode::OWN),
+            nests.if_else(Mode::Nesting.number(), Mode::Own.number()),
         );
     }
 
@@ -66,7 +66,7 @@ impl<'a> Builder<'a> {
     pub(super) fn share_holds(&mut self, scope: &Scope, pc: Pc) {
         for lock in self.program.annotations().under_at(scope.code, pc) {
             if let Some((thread, own)) = self.contender(scope, lock) {
-                self.set(self.slot_of(thread, own.mode), mode::SHARING);
+                self.set(self.slot_of(thread, own.mode), Mode::Sharing.number());
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
             }
             self.change_work(scope, pc, lock);
@@ -119,9 +119,9 @@ impl<'a> Builder<'a> {
     fn open_section(&mut self, thread: ThreadId, own: &Contender, max: i32) {
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
         self.branch(
-            self.get(mode).is(mode::NESTING),
+            self.get(mode).is(Mode::Nesting.number()),
             |b| {
-                b.set(mode, mode::OWN);
+                b.set(mode, Mode::Own.number());
                 b.branch(
                     b.get(depth).lt(max),
                     |b| b.set(depth, b.get(depth).plus(1)),
@@ -141,9 +141,9 @@ impl<'a> Builder<'a> {
         let [depth, mode] = [own.depth, own.mode].map(|it| self.slot_of(thread, it));
         let is_inner = self.program.thread_code(thread).is_inner_drop(pc, lock);
         let cases = [
-            self.get(mode).is(mode::NESTING).and(is_inner),
+            self.get(mode).is(Mode::Nesting.number()).and(is_inner),
             self.get(depth).gt(1),
-            self.get(mode).is(mode::SHARING),
+            self.get(mode).is(Mode::Sharing.number()),
         ];
         self.first_match(&cases, &mut |b, case| match case {
             Some(0) => {}
@@ -161,7 +161,7 @@ impl<'a> Builder<'a> {
                 });
             }
         });
-        self.set(mode, mode::OWN);
+        self.set(mode, Mode::Own.number());
     }
 
     fn close_sections(&mut self, thread: ThreadId, lock: LockId, own: &Contender) {

@@ -3,7 +3,7 @@
 //! This is a syntactic guess. The evaluator validates it on every transition, and the search restarts
 //! without it if it fails.
 
-use fencepost_language::program::{Instruction, Type};
+use fencepost_language::program::{Instruction, LockId, Place, Type};
 use fencepost_semantics::property::Monitors;
 
 use super::builder::Builder;
@@ -49,9 +49,7 @@ impl Builder<'_> {
                 promised,
                 joins,
                 ..
-            } if *joins || promised.is_some() => {
-                matches!(place.ty, Type::Grant(first) if first == field.lock || first < field.lock && !place.path.is_empty())
-            }
+            } if *joins || promised.is_some() => may_name(place, field.lock),
             _ => false,
         };
         !field.can_be_lost
@@ -64,5 +62,15 @@ impl Builder<'_> {
                 .iter()
                 .flat_map(|it| &it.lines)
                 .any(differs)
+    }
+}
+
+/// The locks of a table have consecutive numbers, and its type has only the first. So an indexed place may be any
+/// lock from there on. A wrong "yes" only stores a slot that could have been derived.
+fn may_name(place: &Place, lock: LockId) -> bool {
+    match place.ty {
+        Type::Grant(only) if place.path.is_empty() => only == lock,
+        Type::Grant(first) => first <= lock,
+        _ => false,
     }
 }

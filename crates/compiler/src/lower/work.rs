@@ -1,6 +1,6 @@
 //! Lowers the signals of where a thread begins or ceases to be [at work](fencepost_language::analysis::work).
 
-use fencepost_language::analysis::work::Change;
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Pc, ThreadId};
 use fencepost_semantics::interpreter::signal::Signal;
 

@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use super::missing_annotations::Site;
-use crate::program::annotations::{Contender, mode};
+use crate::program::annotations::{Contender, Mode};
 use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::site::Site;
 use crate::program::{
     ClientId, Code, Instruction, Literal, LockId, Pc, Program, ThreadId, Type, Variable,
 };
@@ -120,7 +120,7 @@ impl Program {
                         has_rivals,
                         can_nest,
                         depth: declare("holds", code.max_depth(lock)),
-                        mode: declare("mode", mode::SHARING),
+                        mode: declare("mode", Mode::Sharing.number()),
                         belief,
                     };
                     self.properties

@@ -119,10 +119,7 @@ impl Program {
     /// The routines of a client: its threads, its handlers and `on restart`.
     pub fn codes_of(&self, client: ClientId) -> impl Iterator<Item = CodeId> {
         let kind = &self.kinds[usize::from(self.clients[usize::from(client)].kind)];
-        kind.threads
-            .iter()
-            .map(|it| it.code)
-            .chain(kind.other_codes())
+        kind.codes()
     }
 
     /// Whether a client is alone on its node, and one of its threads has its `want`, its `hold` and all that depends on

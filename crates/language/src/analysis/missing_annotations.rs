@@ -3,10 +3,8 @@
 use std::collections::BTreeSet;
 
 use crate::program::control_flow::{reach_from, successors};
+use crate::program::site::Site;
 use crate::program::{Call, ClientId, CodeId, Instruction, LockId, Pc, Program};
-
-/// An instruction in front of which an annotation for a lock belongs.
-pub type Site = (CodeId, Pc, LockId);
 
 impl Program {
     /// The first call that can grant a lock, or else `hold`, of a client that has no `want` for that lock. One `want`

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::missing_annotations::Site;
 use crate::program::control_flow::{reach, reach_from, successors};
 use crate::program::operands::{Access, Operand};
+use crate::program::site::Site;
 use crate::program::{Base, ClientId, Code, CodeId, Instruction, LockId, Pc, Program};
 
 impl Code {

@@ -3,47 +3,14 @@
 //! A thread is at work from its own `hold` or `under`, or from being started by code that holds. That lasts until its own
 //! `drop` or next `want`, the end of its own `while` timer, or its end. A `background` thread is never at work.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-use super::missing_annotations::Site;
 use crate::program::control_flow::{reach, reach_from, successors};
+use crate::program::work::Change;
 use crate::program::{
     ClientId, ClientKind, Code, CodeId, Instruction, LockId, Pc, Program, ThreadId,
 };
 use crate::syntax::ast::Span;
-
-/// What a model says about the work of its threads.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Work {
-    /// Whether work without the lock is a violation. Before format 6 it only prevents a proof.
-    pub is_enforced: bool,
-    /// The threads that are declared `background`.
-    pub background: BTreeSet<CodeId>,
-    /// The other threads that may run beside a hold of their client without ever being at work.
-    pub undeclared: BTreeSet<CodeId>,
-    /// The threads whose work can differ from their client's hold.
-    pub workers: BTreeSet<(CodeId, LockId)>,
-    /// For each of them that has a `hold while`, the number of that belief among those of its client.
-    pub beliefs: BTreeMap<(CodeId, LockId), usize>,
-    /// What their `want`s, `under`s and `drop`s do.
-    pub changes: BTreeMap<Site, Change>,
-}
-
-/// A change in whether a thread is at work.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Change {
-    /// `hold`, with whether its timer runs.
-    Holds(bool),
-    /// Whether that timer runs from now on.
-    Timer(bool),
-    /// `under`.
-    Joins,
-    /// `under` directly after `want`. The thread is at work only if its client already holds.
-    JoinsIfHeld,
-    /// `drop` or `want`, other than those of an inner section.
-    Ends,
-}
 
 /// A thread that can be at work.
 #[derive(Clone, Copy, Debug)]
@@ -58,7 +25,7 @@ pub struct Worker {
 }
 
 impl Program {
-    /// Fills in [`Work`]. It follows [`Program::add_contenders`], whose beliefs come first.
+    /// Fills in [`Work`](crate::program::work::Work). It follows [`Program::add_contenders`], whose beliefs come first.
     pub(crate) fn add_workers(&mut self) {
         let mut work = self.annotations().work.clone();
         let first_belief = self.locks.len() + self.annotations().contenders.len();
@@ -93,9 +60,11 @@ impl Program {
     /// the hold of its client then covers its work.
     fn working_threads(&self, kind: &ClientKind, lock: LockId) -> Vec<CodeId> {
         let has = |id, test: &dyn Fn(&Instruction) -> bool| self.code(id).lines.iter().any(test);
-        let is_started =
-            |number| codes(kind).any(|it| self.code(it).has(Instruction::StartThread(number)));
-        let uses_lock = codes(kind).any(|it| self.declares_work(it, lock));
+        let is_started = |number| {
+            kind.codes()
+                .any(|it| self.code(it).has(Instruction::StartThread(number)))
+        };
+        let uses_lock = kind.codes().any(|it| self.declares_work(it, lock));
         let workers: Vec<CodeId> = (0..)
             .zip(kind.threads.iter().map(|it| it.code))
             .filter(|&(number, id)| self.declares_work(id, lock) || uses_lock && is_started(number))
@@ -108,7 +77,7 @@ impl Program {
         match workers[..] {
             [only]
                 if self.changes(only, lock).all(|(_, it)| it == Change::Ends)
-                    && codes(kind).all(|it| it == only || !has(it, &interferes)) =>
+                    && kind.codes().all(|it| it == only || !has(it, &interferes)) =>
             {
                 Vec::new()
             }
@@ -146,7 +115,7 @@ impl Program {
     /// In a client that holds, the threads that have no annotation and are no [jobs](Program::jobs).
     fn undeclared_threads(&self, kind: &ClientKind) -> Vec<CodeId> {
         let locks: Vec<LockId> = (0..).take(self.locks.len()).collect();
-        let mut lines = codes(kind).flat_map(|it| &self.code(it).lines);
+        let mut lines = kind.codes().flat_map(|it| &self.code(it).lines);
         let holds = lines.any(|it| matches!(it, Instruction::Hold { .. }));
         let mut threads: Vec<CodeId> = kind.threads.iter().map(|it| it.code).collect();
         threads.retain(|id| {
@@ -180,7 +149,7 @@ impl Program {
         let mut jobs: BTreeSet<CodeId> = stopped.filter(has_one_section).collect();
         loop {
             let before = jobs.len();
-            for id in codes(kind) {
+            for id in kind.codes() {
                 let is_outside = self.may_not_hold(kind, id, locks, jobs.contains(&id));
                 for (line, is_outside) in self.code(id).lines.iter().zip(is_outside) {
                     if let (Instruction::StartThread(number), true) = (line, is_outside) {
@@ -320,13 +289,6 @@ impl Code {
             |span: &&Span| (0..self.lines.len()).any(|it| self.spans[it] == **span && test(it));
         !statements.is_empty() && statements.iter().all(has)
     }
-}
-
-fn codes(kind: &ClientKind) -> impl Iterator<Item = CodeId> {
-    kind.threads
-        .iter()
-        .map(|it| it.code)
-        .chain(kind.other_codes())
 }
 
 pub(super) fn has_timer(line: &Instruction) -> bool {

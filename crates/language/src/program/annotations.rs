@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::older_files::Guesses;
-use crate::analysis::work::Work;
+use crate::program::guesses::Guesses;
+use crate::program::site::locks_at;
+use crate::program::work::Work;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 /// Annotated instructions of client code. None of them changes what the code does.
@@ -45,13 +46,21 @@ pub struct Annotations {
 }
 
 /// What a contender's next `hold` and `drop` mean.
-pub mod mode {
-    /// They are its own.
-    pub const OWN: i32 = 0;
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// They are its own. This is the initial mode.
+    Own,
     /// It has said `want` as holder, so `hold` opens an inner section.
-    pub const NESTING: i32 = 1;
+    Nesting,
     /// It has said `under`, so it acts for its client.
-    pub const SHARING: i32 = 2;
+    Sharing,
+}
+
+impl Mode {
+    /// Its value in the variable [`Contender::mode`].
+    pub const fn number(self) -> i32 {
+        self as i32
+    }
 }
 
 /// Where a contender keeps its hold of one lock.
@@ -64,7 +73,7 @@ pub struct Contender {
     pub can_nest: bool,
     /// The generated variable of its client that counts its open holds.
     pub depth: usize,
-    /// The one for its [`mode`].
+    /// The one for its [`Mode`].
     pub mode: usize,
     /// The number of its `hold while` among those of its client. The client's own have the numbers of their locks.
     pub belief: usize,
@@ -90,15 +99,6 @@ impl Annotations {
     pub fn assumed_wants_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.assumed_wants, code, pc)
     }
-}
-
-pub(crate) fn locks_at(
-    all: &BTreeSet<(CodeId, Pc, LockId)>,
-    code: CodeId,
-    pc: Pc,
-) -> impl Iterator<Item = LockId> {
-    all.range((code, pc, 0)..=(code, pc, LockId::MAX))
-        .map(|it| it.2)
 }
 
 impl Program {

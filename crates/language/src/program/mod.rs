@@ -8,6 +8,7 @@ pub mod annotations;
 pub mod call_failure;
 pub mod clocks;
 pub mod control_flow;
+pub mod guesses;
 pub(crate) mod index_words;
 pub mod initial_state;
 pub mod network;
@@ -16,8 +17,10 @@ pub mod partition;
 pub mod pauses;
 pub mod properties;
 pub mod sharing;
+pub mod site;
 pub mod stamps;
 pub mod timing;
+pub mod work;
 
 use std::collections::BTreeSet;
 
@@ -101,8 +104,7 @@ impl Program {
     /// Whether a thread can be started by others of its client.
     #[must_use]
     pub fn is_started(&self, kind: &ClientKind, thread: u8) -> bool {
-        let threads = kind.threads.iter().map(|thread| thread.code);
-        let mut codes = threads.chain(kind.other_codes());
+        let mut codes = kind.codes();
         let starts = Instruction::StartThread(thread);
         codes.any(|code| self.codes[usize::from(code)].lines.contains(&starts))
     }
@@ -444,6 +446,12 @@ pub struct ClientKind {
 }
 
 impl ClientKind {
+    /// All code that each copy executes.
+    pub(crate) fn codes(&self) -> impl Iterator<Item = CodeId> {
+        let threads = self.threads.iter().map(|thread| thread.code);
+        threads.chain(self.other_codes())
+    }
+
     /// The code that each copy executes besides that of its threads.
     pub fn other_codes(&self) -> impl Iterator<Item = CodeId> + '_ {
         let handlers = self.handlers.iter().map(|handler| handler.code);

@@ -191,8 +191,7 @@ fn settings(program: &Program, is_compared: &dyn Fn(CodeId) -> bool) -> Vec<Sett
     }
     for client in &program.clients {
         let kind = &program.kinds[usize::from(client.kind)];
-        let threads = kind.threads.iter().map(|it| it.code);
-        if threads.chain(kind.other_codes()).any(is_compared) {
+        if kind.codes().any(is_compared) {
             owners.push(ClockOwner::Node(client.node));
         }
     }

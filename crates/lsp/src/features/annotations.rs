@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use fencepost_language::analysis::missing_annotations::Site;
+use fencepost_language::program::site::Site;
 use fencepost_language::syntax::tokens;
 use fencepost_loader::Model;
 use fencepost_loader::threads::Declaration;

@@ -188,8 +188,10 @@ impl Reads {
         self.bases.signal(&mut printer, signal);
         self.rivals.signal(&mut printer, signal);
         let believes = |_: &Printer<'_>, client, lock| Expression(believes(client, lock));
+        let is_separate =
+            |store: &Printer<'_>, rival, lock| self.rivals.is_separate(store, rival, lock);
         self.workers
-            .signal(&mut printer, signal, &self.rivals, believes);
+            .signal(&mut printer, signal, is_separate, believes);
         self.older
             .signal(&mut printer, signal, &self.workers, believes);
         printer.block

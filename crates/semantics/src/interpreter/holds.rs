@@ -3,8 +3,8 @@
 //! A [`Contender`] has holds of its own, and its client acts as holder while any of them does. Other code acts for the
 //! client: its `hold` renews the contenders' holds if there are any, and its `drop` ends them.
 
-use fencepost_language::analysis::work::Change;
-use fencepost_language::program::annotations::{Contender, mode};
+use fencepost_language::program::annotations::{Contender, Mode};
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{
     Base, ClientId, CodeId, Expr, Instruction, LockId, Pc, Place, ThreadId,
 };
@@ -14,6 +14,15 @@ use super::run::{Executor, Fallible, Frame, Run};
 use super::signal::Signal;
 use super::state::{TimedBelief, Value};
 use super::update::thread_of;
+
+/// Whose `hold while` is meant. A client's state has one list for all of them.
+#[derive(Clone, Copy)]
+pub(super) enum Believer {
+    /// The client itself, for this lock. These come first in the list.
+    Client(LockId),
+    /// A contender or a working thread, by the position that the program gives to its belief in a lock.
+    Thread(usize),
+}
 
 impl<'a> Run<'a> {
     fn contender(&self, frame: &Frame, lock: LockId) -> Option<(ThreadId, &'a Contender)> {
@@ -29,7 +38,20 @@ impl<'a> Run<'a> {
         }
     }
 
-    pub(super) fn belief(&mut self, client: ClientId, index: usize) -> &mut Option<TimedBelief> {
+    fn is_in_mode(&mut self, client: ClientId, contender: &Contender, mode: Mode) -> bool {
+        *self.variable_of(client, contender.mode) == mode.number()
+    }
+
+    fn set_mode(&mut self, client: ClientId, contender: &Contender, mode: Mode) {
+        *self.variable_of(client, contender.mode) = mode.number();
+    }
+
+    /// The `hold while` in force, if there is one.
+    pub(super) fn belief(&mut self, client: ClientId, of: Believer) -> &mut Option<TimedBelief> {
+        let index = match of {
+            Believer::Client(lock) => lock.into(),
+            Believer::Thread(number) => number,
+        };
         &mut self.state.clients[usize::from(client)].holds[index]
     }
 
@@ -48,7 +70,7 @@ impl<'a> Run<'a> {
     ) -> Fallible<()> {
         if let Some((_, own)) = self.contender(frame, lock) {
             let nests = own.can_nest && self.acts(Some(frame), client, own)?;
-            *self.variable_of(client, own.mode) = if nests { mode::NESTING } else { mode::OWN };
+            self.set_mode(client, own, if nests { Mode::Nesting } else { Mode::Own });
             if nests {
                 return Ok(());
             }
@@ -61,7 +83,7 @@ impl<'a> Run<'a> {
         let program = self.program();
         for lock in program.annotations().under_at(frame.code, pc) {
             if let Some(own) = program.contender(thread, lock) {
-                *self.variable_of(program.client_of(thread), own.mode) = mode::SHARING;
+                self.set_mode(program.client_of(thread), own, Mode::Sharing);
                 self.signal_all(own.has_rivals.then_some(Signal::Shares(thread, lock)));
             }
             self.change_work(frame, pc, lock)?;
@@ -106,11 +128,12 @@ impl<'a> Run<'a> {
             );
             self.signal_all((runs && own.has_rivals).then_some(Signal::Holds(thread, lock)));
         }
-        *self.belief(client, lock.into()) = held;
+        *self.belief(client, Believer::Client(lock)) = held;
+        // If a contender has an open section, the timer is its own instead of the client's.
         for (thread, it) in self.program().contenders(client, lock) {
-            if own.is_none_or(|own| own.0 == thread) && *self.variable_of(client, it.depth) > 0 {
-                *self.belief(client, lock.into()) = None;
-                *self.belief(client, it.belief) = held;
+            if own.is_none_or(|(own, _)| own == thread) && *self.variable_of(client, it.depth) > 0 {
+                *self.belief(client, Believer::Client(lock)) = None;
+                *self.belief(client, Believer::Thread(it.belief)) = held;
                 self.signal_acts(thread, lock, runs);
             }
         }
@@ -126,8 +149,8 @@ impl<'a> Run<'a> {
 
     fn open_section(&mut self, client: ClientId, own: &Contender, max: i32) {
         let mut depth = *self.variable_of(client, own.depth);
-        if *self.variable_of(client, own.mode) == mode::NESTING {
-            *self.variable_of(client, own.mode) = mode::OWN;
+        if self.is_in_mode(client, own, Mode::Nesting) {
+            self.set_mode(client, own, Mode::Own);
             self.signal_all((depth == max).then_some(Signal::NestsTooDeep));
             depth += 1;
         }
@@ -143,25 +166,27 @@ impl<'a> Run<'a> {
     ) -> Fallible<()> {
         let (program, mut only) = (self.program(), None);
         if let Some((thread, own)) = self.contender(frame, lock) {
-            let mode = std::mem::replace(self.variable_of(client, own.mode), mode::OWN);
-            if mode == mode::NESTING && program.thread_code(thread).is_inner_drop(pc, lock) {
+            let was_nesting = self.is_in_mode(client, own, Mode::Nesting);
+            let was_sharing = self.is_in_mode(client, own, Mode::Sharing);
+            self.set_mode(client, own, Mode::Own);
+            if was_nesting && program.thread_code(thread).is_inner_drop(pc, lock) {
                 return Ok(());
             }
             if let depth @ 2.. = self.variable_of(client, own.depth) {
                 *depth -= 1;
                 return Ok(());
             }
-            only = (mode != mode::SHARING).then_some(thread);
+            only = (!was_sharing).then_some(thread);
         }
         self.change_work(frame, pc, lock)?;
         for (thread, it) in program.contenders(client, lock) {
             if only.is_none_or(|only| only == thread) {
                 *self.variable_of(client, it.depth) = 0;
-                *self.belief(client, it.belief) = None;
+                *self.belief(client, Believer::Thread(it.belief)) = None;
                 self.signal_acts(thread, lock, false);
             }
         }
-        *self.belief(client, lock.into()) = None;
+        *self.belief(client, Believer::Client(lock)) = None;
         if !self.any_acts(Some(frame), client, lock)? {
             self.emit(Observation::Dropped(client, lock));
         }
@@ -175,7 +200,7 @@ impl<'a> Run<'a> {
         client: ClientId,
         it: &Contender,
     ) -> Fallible<bool> {
-        match *self.belief(client, it.belief) {
+        match *self.belief(client, Believer::Thread(it.belief)) {
             Some(held) => self.timer_runs(running, held),
             None => Ok(*self.variable_of(client, it.depth) > 0),
         }
@@ -188,10 +213,9 @@ impl<'a> Run<'a> {
         lock: LockId,
     ) -> Fallible<bool> {
         let mut contenders = self.program().contenders(client, lock);
-        contenders.try_fold(
-            false,
-            |any, it| Ok(any || self.acts(running, client, it.1)?),
-        )
+        contenders.try_fold(false, |any, (_, it)| {
+            Ok(any || self.acts(running, client, it)?)
+        })
     }
 
     /// Updates each `hold while` belief from its timer.
@@ -201,13 +225,16 @@ impl<'a> Run<'a> {
             for lock in self.locks() {
                 let contenders = self.program().contenders(client, lock);
                 for own in [None].into_iter().chain(contenders.map(Some)) {
-                    let index = own.map_or(lock.into(), |it| it.1.belief);
-                    let Some(held) = *self.belief(client, index) else {
+                    let believer = match own {
+                        Some((_, it)) => Believer::Thread(it.belief),
+                        None => Believer::Client(lock),
+                    };
+                    let Some(held) = *self.belief(client, believer) else {
                         continue;
                     };
                     let now = self.timer_runs(None, held)?;
                     if now != held.runs {
-                        *self.belief(client, index) = Some(TimedBelief { runs: now, ..held });
+                        *self.belief(client, believer) = Some(TimedBelief { runs: now, ..held });
                         if let Some((thread, _)) = own {
                             self.signal_acts(thread, lock, now);
                         }

@@ -1,6 +1,6 @@
 //! What properties and traces need to know of an event beyond its [`Observation`](super::observation::Observation)s.
 
-use fencepost_language::analysis::work::Change;
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{
     Call, ClientId, CodeId, DataId, LockId, Pc, Program, ServerId, ServiceId, ThreadId,
 };

@@ -2,9 +2,10 @@
 //!
 //! The monitors remember who is at work. The model's state has only the timer of each thread's own `hold while`.
 
-use fencepost_language::analysis::work::Change;
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, LockId, Pc, Program, ThreadId};
 
+use super::holds::Believer;
 use super::run::{Fallible, Frame, Run};
 use super::signal::Signal;
 use super::state::TimedBelief;
@@ -51,7 +52,7 @@ impl Run<'_> {
                 .beliefs
                 .get(&(frame.code, lock))
             {
-                *self.belief(self.program().client_of(thread), *index) = timer;
+                *self.belief(self.program().client_of(thread), Believer::Thread(*index)) = timer;
             }
             self.signal(Signal::Work(thread, lock, change));
         }
@@ -59,8 +60,8 @@ impl Run<'_> {
 
     /// At the end of a thread.
     pub(super) fn forget_work_timers(&mut self, thread: ThreadId) {
-        for (_, index) in beliefs(self.program(), thread) {
-            *self.belief(self.program().client_of(thread), index) = None;
+        for (_, believer) in beliefs(self.program(), thread) {
+            *self.belief(self.program().client_of(thread), believer) = None;
         }
     }
 
@@ -71,12 +72,12 @@ impl Run<'_> {
         client: ClientId,
     ) -> Fallible<()> {
         for thread in self.program().clients[usize::from(client)].threads.clone() {
-            for (lock, index) in beliefs(self.program(), thread) {
-                if let Some(held) = *self.belief(client, index)
+            for (lock, believer) in beliefs(self.program(), thread) {
+                if let Some(held) = *self.belief(client, believer)
                     && self.timer_runs(running, held)? != held.runs
                 {
                     let runs = !held.runs;
-                    *self.belief(client, index) = Some(TimedBelief { runs, ..held });
+                    *self.belief(client, believer) = Some(TimedBelief { runs, ..held });
                     self.signal(Signal::Work(thread, lock, Change::Timer(runs)));
                 }
             }
@@ -85,9 +86,11 @@ impl Run<'_> {
     }
 }
 
-/// The lock and the number of each timed belief of a thread.
-fn beliefs(program: &Program, thread: ThreadId) -> impl Iterator<Item = (LockId, usize)> {
+/// The timed beliefs of a thread, each with its lock.
+fn beliefs(program: &Program, thread: ThreadId) -> impl Iterator<Item = (LockId, Believer)> {
     let own = program.threads[usize::from(thread)].code;
     let all = program.annotations().work.beliefs.iter();
-    all.filter_map(move |(&(code, lock), &index)| (code == own).then_some((lock, index)))
+    all.filter_map(move |(&(code, lock), &index)| {
+        (code == own).then_some((lock, Believer::Thread(index)))
+    })
 }

@@ -12,7 +12,7 @@ use super::layout::{Footprint, Layout, SlotIndex, get, of_lock};
 use super::uses::Uses;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::Owner;
+use crate::slots::Owner;
 
 /// Who asks for a lock and holds it: a thread with rivals, or else its client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

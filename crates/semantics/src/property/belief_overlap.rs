@@ -2,11 +2,12 @@
 
 use fencepost_language::program::{ClientId, LockId};
 
+use super::Workers;
 use super::beliefs::belief_change;
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult, Workers};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::Signal;
 

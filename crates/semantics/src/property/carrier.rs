@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use fencepost_language::program::Program;
 
+use super::acceptance::AcceptanceCondition;
 use super::{CheckId, CheckSet, Property};
-use crate::next_state::AcceptanceCondition;
 
 /// The name of a key in the released types.
 pub fn of(check: CheckId) -> Option<Property> {

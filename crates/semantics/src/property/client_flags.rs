@@ -4,7 +4,7 @@ use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::count::count;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
-use crate::next_state::Owner;
+use crate::slots::Owner;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClientFlags {

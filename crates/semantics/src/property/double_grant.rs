@@ -3,7 +3,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 
 /// Stateless: the ledger knows who holds a quorum when another client's grant begins.
 #[derive(Debug)]

@@ -9,10 +9,10 @@ use super::count::count;
 use super::ghost_state::GhostState;
 use super::jobs::Jobs;
 use super::layout::{Footprint, Layout, SlotIndex, get, set};
+use super::monitor::{Monitor, MonitorResult};
 use super::uses::Uses;
-use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::{Observation, ObservedValue};
-use crate::next_state::{IDS_PER_POOL, Owner, SlotType};
+use crate::slots::{IDS_PER_POOL, Owner, SlotType};
 
 /// The most live ids, or ranked counters, tracked per effect.
 const MAX_LIVE_JOBS: u16 = 8;

@@ -6,7 +6,7 @@ use super::context::Input;
 use super::ghost_state::GhostState;
 use super::grant_order::{GrantOrder, Principal};
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows the newest grant and whose leases are live.

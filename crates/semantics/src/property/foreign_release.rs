@@ -4,7 +4,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::{ClearedBy, Observation};
 
 /// Stateless: reads the ledger. A crash, an internal action or a `revoke` is not a violation.

@@ -32,7 +32,7 @@ pub(crate) struct GhostState {
     pub(crate) bases: Bases,
     pub(crate) rivals: Rivals,
     pub(crate) workers: Workers,
-    /// See [`Work::is_enforced`](fencepost_language::analysis::work::Work::is_enforced).
+    /// See [`Work::is_enforced`](fencepost_language::program::work::Work::is_enforced).
     pub(crate) enforces_work: bool,
     pub(crate) older: OlderFiles,
 }
@@ -162,7 +162,8 @@ impl GhostState {
 
     fn signal_work<S: Store + ?Sized>(&self, store: &mut S, signal: &Signal) {
         let believes = |store: &S, client, lock| self.beliefs.term(store, client, lock);
-        self.workers.signal(store, signal, &self.rivals, believes);
+        let is_separate = |store: &S, rival, lock| self.rivals.is_separate(store, rival, lock);
+        self.workers.signal(store, signal, is_separate, believes);
         self.older.signal(store, signal, &self.workers, believes);
     }
 
@@ -200,7 +201,6 @@ impl GhostState {
         self.bases.signal(footprint, signal);
         self.rivals.signal(footprint, signal);
         self.signal_work(footprint, signal);
-        self.older.add_reads(self, signal, footprint);
         if let Some((agent, locks)) = self.attempts.request(signal) {
             let client = self.client_of(agent);
             for lock in locks {

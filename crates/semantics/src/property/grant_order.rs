@@ -21,7 +21,7 @@ use super::rivals::Rivals;
 use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::Owner;
+use crate::slots::Owner;
 pub use ranks::GrantOrderSlots;
 pub(crate) use ranks::Principal;
 use ranks::Ranks;

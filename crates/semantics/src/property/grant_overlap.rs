@@ -3,7 +3,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: checks the live leases of the same server to other clients.

@@ -2,7 +2,7 @@
 
 use fencepost_language::program::{Link, LockId, Machine, Program, ServerId, ThreadId};
 
-use crate::next_state::{Owner, Slot, SlotSet, SlotType};
+use crate::slots::{Owner, Slot, SlotSet, SlotType};
 
 pub(crate) type SlotIndex = u16;
 

@@ -15,7 +15,7 @@ use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, server_name, set
 use super::uses::Uses;
 use super::{CheckId, CheckSet};
 use crate::interpreter::observation::{ClearedBy, Observation};
-use crate::next_state::{Owner, TickPart};
+use crate::slots::{Owner, TickPart};
 
 /// The leases and grant order of every lock.
 #[derive(Clone, Debug, Default)]

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fencepost_language::program::{ClientId, LockId, Program, ThreadId};
 
+use super::acceptance::AcceptanceCondition;
 use super::attempts::Party;
 use super::beliefs::belief_change;
 use super::context::Input;
@@ -20,7 +21,6 @@ use super::uses::Uses;
 use super::{CheckId, CheckSet, Property, marks};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
-use crate::next_state::AcceptanceCondition;
 use conditions::{Any, Builder, Condition, Conditions, Event};
 
 #[derive(Clone, Debug, Default)]

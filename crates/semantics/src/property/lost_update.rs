@@ -3,7 +3,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: reads the bases in the ghost state.

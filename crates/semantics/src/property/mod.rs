@@ -7,6 +7,7 @@
 //!
 //! A liveness property has no monitor; it describes cycles for the search to find.
 
+pub(crate) mod acceptance;
 mod acquisition;
 mod attempts;
 mod belief_overlap;
@@ -40,6 +41,7 @@ mod ledger;
 mod liveness;
 mod lost_update;
 pub mod marks;
+mod monitor;
 mod monitors;
 pub(crate) mod name;
 mod older_files;
@@ -77,44 +79,3 @@ pub use rivals::Rivals;
 pub use subjects::Subjects;
 pub use uses::Uses;
 pub use workers::Workers;
-
-use std::fmt::Debug;
-use std::ops::Range;
-
-use ghost_state::GhostState;
-
-use context::Input;
-use layout::SlotIndex;
-
-/// A safety monitor.
-trait Monitor: Debug + Send + Sync {
-    /// Checks an input against the ghost state before it, and updates the monitor's own slots.
-    fn check(&self, ghost: &GhostState, memory: &mut [u16], input: &Input<'_>) -> MonitorResult;
-
-    /// Adds every slot that [`Monitor::check`] can read or write for such an input.
-    fn add_footprint(&self, ghost: &GhostState, input: &Input<'_>, footprint: &mut Footprint);
-
-    /// Slot ranges that must be sorted again after normalisation.
-    fn lists(&self) -> Vec<Range<SlotIndex>> {
-        Vec::new()
-    }
-}
-
-/// A monitor's result for one input.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum MonitorResult {
-    Holds,
-    Violated,
-    /// The monitor's capacity is exceeded.
-    Full,
-}
-
-impl From<bool> for MonitorResult {
-    fn from(is_violated: bool) -> MonitorResult {
-        if is_violated {
-            MonitorResult::Violated
-        } else {
-            MonitorResult::Holds
-        }
-    }
-}

@@ -15,6 +15,7 @@ use super::context::Input;
 use super::double_grant::DoubleGrant;
 use super::duplicate_effect::DuplicateEffect;
 
+use super::acceptance::AcceptanceCondition;
 use super::false_rejection::FalseRejection;
 use super::foreign_release::ForeignRelease;
 use super::ghost_state::GhostState;
@@ -23,17 +24,18 @@ use super::grant_overlap::GrantOverlap;
 use super::layout::{Footprint, Layout, SlotIndex};
 use super::liveness::Liveness;
 use super::lost_update::LostUpdate;
+use super::monitor::{Monitor, MonitorResult};
 use super::stale_overwrite::StaleOverwrite;
 use super::stale_read::StaleRead;
 use super::subjects::Subjects;
 use super::token_order::TokenOrder;
 use super::unlocked_write::UnlockedWrite;
 use super::uses::Uses;
-use super::{CheckId, CheckSet, Monitor, MonitorResult, Property, PropertySet, carrier, ledger};
+use super::{CheckId, CheckSet, Property, PropertySet, carrier, ledger, older_files};
 use crate::interpreter::cutoff::{Cutoff, Cutoffs};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Activity, Signal};
-use crate::next_state::{AcceptanceCondition, Slot, TickPart};
+use crate::slots::{Slot, TickPart};
 
 /// The monitors of the checked properties and their shared ghost state.
 ///
@@ -170,10 +172,7 @@ impl Monitors {
                 .then_some(Property::LostUpdate)
                 .into_iter()
                 .collect(),
-            unseen_hold: self
-                .ghost
-                .older
-                .cutoff(&self.ghost, memory, signal)
+            unseen_hold: older_files::cutoffs::raised_by(&self.ghost, memory, signal)
                 .or_else(|| self.nesting(signal)),
             marks: self.liveness.signal_marks(&self.ghost, memory, signal)
                 | self.fulfil(memory, self.acquisition(signal)),
@@ -203,6 +202,7 @@ impl Monitors {
     pub fn signal_footprint(&self, signal: &Signal) -> Option<Footprint> {
         let mut footprint = Footprint::default();
         self.ghost.add_signal_footprint(signal, &mut footprint);
+        older_files::cutoffs::add_reads(&self.ghost, signal, &mut footprint);
         for (_, client, lock) in self.ghost.workers.begun_by(signal) {
             belief_overlap::add_reads(&self.ghost, (client, lock), &mut footprint);
         }

@@ -9,7 +9,7 @@ use super::Uses;
 use super::basis::{Allocate, Store, Term};
 use super::layout::{SlotIndex, message_name, message_owner, of_lock};
 use crate::interpreter::observation::Observation;
-use crate::next_state::Owner;
+use crate::slots::Owner;
 
 #[derive(Clone, Debug)]
 pub(super) struct ReleaseTags {

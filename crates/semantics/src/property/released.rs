@@ -2,12 +2,12 @@
 
 use fencepost_language::program::{DataId, ThreadId};
 
+use super::acceptance::AcceptanceCondition;
 use super::layout::Footprint;
 use super::{Monitors, Property, carrier};
 use crate::interpreter::Product;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::AcceptanceCondition;
 
 impl Product {
     /// [`Product::acceptance`], with carriers.

@@ -11,7 +11,7 @@ use super::layout::{Footprint, SlotIndex, get, of_lock, server_name};
 use super::{CheckSet, Property, Uses, Workers};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::Owner;
+use crate::slots::Owner;
 
 /// The values of [`Rival::claims`]. At 0 the thread has nothing to do with the promise.
 const USED: u16 = 1;

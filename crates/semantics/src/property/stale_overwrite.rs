@@ -6,7 +6,7 @@
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: the order of grants records which of them each value's writes have overtaken.

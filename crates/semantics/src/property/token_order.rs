@@ -7,10 +7,10 @@ use super::count::count;
 use super::ghost_state::GhostState;
 use super::grant_order::Principal;
 use super::layout::{Footprint, Layout, SlotIndex, get, of_lock, set};
+use super::monitor::{Monitor, MonitorResult};
 use super::uses::{Uses, highest};
-use super::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
-use crate::next_state::{Owner, SlotType};
+use crate::slots::{Owner, SlotType};
 
 /// Remembers the highest token of all grants, lock by lock.
 ///

@@ -7,7 +7,7 @@ use fencepost_language::program::{ClientId, LockId};
 use super::context::Input;
 use super::ghost_state::GhostState;
 use super::layout::Footprint;
-use super::{Monitor, MonitorResult};
+use super::monitor::{Monitor, MonitorResult};
 use crate::interpreter::observation::Observation;
 
 /// Stateless: the ledger knows whose leases are live.

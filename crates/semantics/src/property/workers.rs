@@ -4,16 +4,17 @@
 
 use std::collections::BTreeSet;
 
-use fencepost_language::analysis::work::{Change, can_release_beside, inherits_hold, workers};
+use fencepost_language::analysis::work::{can_release_beside, inherits_hold, workers};
+use fencepost_language::program::work::Change;
 use fencepost_language::program::{ClientId, Link, LockId, Machine, Program, ThreadId};
 
 use super::basis::{Allocate, Store, Term};
 use super::layout::{Footprint, SlotIndex, of_lock};
 use super::release_tags::ReleaseTags;
-use super::{CheckSet, Property, Rivals, Uses};
+use super::{CheckSet, Property, Uses};
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::Owner;
+use crate::slots::Owner;
 
 const IDLE: u16 = 0;
 /// At work by `under`, or since its start.
@@ -57,6 +58,29 @@ impl Worker {
         for (_, slot) in &self.job_of {
             store.set(*slot, Term::number(0));
         }
+    }
+
+    fn apply<S: Store + ?Sized>(
+        &self,
+        store: &mut S,
+        change: Change,
+        is_held: impl Fn(&S) -> S::Term,
+    ) {
+        let state = || store.get(self.state);
+        let replaced = |from, to| state().is(from).choose(Term::number(to), state());
+        let next = match change {
+            Change::Ends => return self.end(store),
+            Change::Holds(runs) => Term::number(if runs { HOLDS } else { EXPIRED }),
+            Change::Timer(true) => replaced(EXPIRED, HOLDS),
+            Change::Timer(false) => replaced(HOLDS, EXPIRED),
+            Change::Joins => state()
+                .is(HOLDS)
+                .choose(Term::number(HOLDS), Term::number(JOINED)),
+            Change::JoinsIfHeld => {
+                is_held(store).choose(replaced(IDLE, JOINED), Term::number(IDLE))
+            }
+        };
+        store.set(self.state, next);
     }
 
     fn is_at_work<S: Store + ?Sized>(&self, store: &S) -> S::Term {
@@ -253,27 +277,19 @@ impl Workers {
         }
     }
 
-    /// Records a signal. `believes` says whether a client holds.
+    /// Records a signal. `is_separate` says whether the hold of a rival is its own, and `believes` whether a client holds.
     pub fn signal<S: Store + ?Sized>(
         &self,
         store: &mut S,
         signal: &Signal,
-        rivals: &Rivals,
+        is_separate: impl Fn(&S, ThreadId, LockId) -> S::Term,
         believes: impl Fn(&S, ClientId, LockId) -> S::Term,
     ) {
         for it in &self.all {
             let is_held = |store: &S| believes(store, it.holder, it.lock);
             match *signal {
-                Signal::Work(thread, lock, Change::Ends)
-                    if (thread, lock) == (it.thread, it.lock) =>
-                {
-                    it.end(store);
-                }
                 Signal::Work(thread, lock, change) if (thread, lock) == (it.thread, it.lock) => {
-                    store.set(
-                        it.state,
-                        changed(&store.get(it.state), change, || is_held(store)),
-                    );
+                    it.apply(store, change, is_held);
                 }
                 Signal::Starts(starter, thread) if thread == it.thread => {
                     // The starter's timer does not limit the new thread, even if it is already over.
@@ -284,7 +300,7 @@ impl Workers {
                             .is(HOLDS)
                             .or(store.get(own.state).is(EXPIRED));
                         let is_job = match own.thread == rival {
-                            true => has_held.and(rivals.is_separate(store, rival, it.lock)),
+                            true => has_held.and(is_separate(store, rival, it.lock)),
                             false => own.is_job_of(store, rival),
                         };
                         store.set(slot, is_job);
@@ -311,21 +327,5 @@ impl Workers {
                 _ => {}
             }
         }
-    }
-}
-
-/// The next state of a worker.
-fn changed<T: Term>(state: &T, change: Change, is_held: impl Fn() -> T) -> T {
-    let replaced = |from, to| state.clone().is(from).choose(T::number(to), state.clone());
-    match change {
-        Change::Holds(runs) => T::number(if runs { HOLDS } else { EXPIRED }),
-        Change::Timer(true) => replaced(EXPIRED, HOLDS),
-        Change::Timer(false) => replaced(HOLDS, EXPIRED),
-        Change::Joins => state
-            .clone()
-            .is(HOLDS)
-            .choose(T::number(HOLDS), T::number(JOINED)),
-        Change::JoinsIfHeld => is_held().choose(replaced(IDLE, JOINED), T::number(IDLE)),
-        Change::Ends => T::number(IDLE),
     }
 }

@@ -268,7 +268,7 @@ impl Request<'_> {
         for lock in program.sharing.family(lock) {
             out.cell(
                 service,
-                phrase::held(program, before, lock),
+                phrase::held(program, lock, &queries::holders(program, before, lock)),
                 TextStyle::Plain,
             );
         }

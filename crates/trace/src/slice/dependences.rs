@@ -14,6 +14,7 @@ use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::calls::{self, Stage, Tracked};
+use crate::queries::is_passive;
 use crate::{Step, Trace, queries};
 
 #[derive(Clone, PartialEq)]
@@ -385,15 +386,6 @@ fn is_refusal(seen: &Observation) -> bool {
             answer: Response::No,
             ..
         }
-    )
-}
-
-/// Whether an instruction only marks or delays what follows.
-pub(crate) fn is_passive(line: &Instruction) -> bool {
-    use Instruction::{Jump, NextTick, Step, Wait, WaitAny, Want};
-    matches!(
-        line,
-        Step | Jump(_) | Wait { .. } | WaitAny | NextTick | Want(_)
     )
 }
 

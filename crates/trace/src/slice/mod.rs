@@ -15,12 +15,11 @@ use fencepost_semantics::property::CheckId;
 
 use crate::Trace;
 use crate::changes;
-use crate::episodes::MIN_REPEATS;
+use crate::losses::MIN_REPEATS;
 use crate::timeline::cell::assignment;
 use crate::timeline::row::Row;
 use crate::witness::witness;
 pub(crate) use criteria::Criteria;
-pub(crate) use dependences::is_passive;
 use dependences::{Dependences, Kind};
 use guards::Guards;
 pub(crate) use guards::{awaited, is_plain};

@@ -95,7 +95,7 @@ pub(super) fn idle_line(trace: &Trace, mut row: Row) -> Line {
             .map(|it| time::duration(program, it));
         let held = queries::locks_of(program, service)
             .filter(is_constant)
-            .map(|lock| phrase::held(program, now, lock));
+            .map(|lock| phrase::held(program, lock, &queries::holders(program, now, lock)));
         *cell = Cell::new(
             length
                 .into_iter()

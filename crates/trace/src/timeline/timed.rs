@@ -8,7 +8,7 @@ use super::cell::NBSP;
 use super::row::Row;
 use super::rows::{LOOP_START, Line, idle_line, merge};
 use super::selection::Selection;
-use crate::episodes::MIN_REPEATS;
+use crate::losses::MIN_REPEATS;
 use crate::narrate::Narration;
 
 /// A wait gets a row if it is longer than a step and than the trace's duration divided by this.

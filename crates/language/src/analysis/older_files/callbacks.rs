@@ -4,20 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::missing_annotations::Site;
 use crate::program::control_flow::reach_from;
+use crate::program::guesses::Callback;
+use crate::program::site::Site;
 use crate::program::{Base, ClientId, ClientKind, CodeId, Instruction, LockId, Pc, Program};
-
-/// What a callback's release depends on.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Callback {
-    /// The notices that can cause it.
-    pub notices: BTreeSet<u8>,
-    /// Whether the callback is unrelated to its client's hold: it cannot end that hold, and no holder starts it.
-    pub ignores_hold: bool,
-    /// Whether it ends the hold without telling a contender that may be at work.
-    pub interrupts_work: bool,
-}
 
 impl Program {
     /// See [`Guesses::callbacks`](super::Guesses::callbacks).

@@ -5,9 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::analysis::missing_annotations::Site;
 use crate::program::control_flow::{reach_from, successors};
 use crate::program::operands::{Access, Operand};
+use crate::program::site::Site;
 use crate::program::{Base, ClientKind, CodeId, Instruction, LockId, Pc, Program, ThreadId};
 
 impl Program {

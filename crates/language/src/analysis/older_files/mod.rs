@@ -7,24 +7,8 @@ pub mod callbacks;
 pub mod jobs;
 mod shared_holds;
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use super::missing_annotations::Site;
-use crate::program::annotations::locks_at;
-use crate::program::{CodeId, LockId, Pc, Program};
-use callbacks::Callback;
-
-/// Empty since format 6.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Guesses {
-    /// Where a thread relies on a hold that another thread can end.
-    pub shared_work: BTreeSet<Site>,
-    /// The yield points of the threads whose [section](jobs) other code can hide, and whether each is inside it.
-    pub sections: BTreeMap<Site, bool>,
-    /// The releases of [`callbacks`].
-    pub callbacks: BTreeMap<Site, Callback>,
-}
+use crate::program::Program;
+use crate::program::guesses::Guesses;
 
 impl Guesses {
     /// Those for a program.
@@ -34,10 +18,5 @@ impl Guesses {
             sections: program.job_sections(),
             callbacks: program.callbacks(),
         }
-    }
-
-    /// The locks whose shared hold an instruction relies on.
-    pub fn shared_work_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
-        locks_at(&self.shared_work, code, pc)
     }
 }

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::analysis::missing_annotations::Site;
 use crate::analysis::work::has_timer;
 use crate::program::control_flow::{reach_from, successors};
+use crate::program::site::Site;
 use crate::program::{CodeId, Instruction, LockId, Pc, Program};
 
 impl Program {

@@ -1,6 +1,6 @@
 //! Finds a `drop` that tells no other thread.
 
-use crate::analysis::missing_annotations::Site;
+use crate::program::site::Site;
 use crate::program::{CodeId, Instruction, Program};
 
 impl Program {

@@ -108,11 +108,7 @@ impl Program {
         let reached = reach(lines, opens, closes);
         // A thread that is stopped in between, and started again, is in between from its beginning.
         let stop = Instruction::StopThread(self.threads[usize::from(thread)].number);
-        let mut codes = kind
-            .threads
-            .iter()
-            .map(|it| it.code)
-            .chain(kind.other_codes());
+        let mut codes = kind.codes();
         let is_interrupted = codes.any(|code| {
             let lines = &self.codes[usize::from(code)].lines;
             let yields = |line: &Instruction| {

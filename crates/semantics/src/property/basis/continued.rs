@@ -2,22 +2,11 @@
 //!
 //! The first call is kept like a request that stays in flight, and each further call is a copy of that request.
 
-use std::collections::BTreeSet;
-
 use fencepost_language::program::ThreadId;
 
 use super::rows::{get, put_number};
 use super::store::{Store, Term};
-use super::table::{Cell, Request, Table};
-
-#[derive(Clone, Debug)]
-pub(super) struct Continued {
-    /// The calls that can be continued, as `Signal::Issues` numbers them.
-    pub(super) numbers: BTreeSet<u16>,
-    /// The number of the thread's latest write if it is one of those, or else 0.
-    pub(super) number: Cell,
-    pub(super) first: Request,
-}
+use super::table::{Continued, Request, Table};
 
 impl Table {
     /// Ends the continued write of a thread, unless its next write has the same number.

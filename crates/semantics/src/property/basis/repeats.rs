@@ -12,9 +12,9 @@ use super::store::{Store, Term};
 use super::table::{Allocate, Cell};
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::Signal;
-use crate::next_state::Owner;
 use crate::property::Uses;
 use crate::property::layout::{SlotIndex, message_name};
+use crate::slots::Owner;
 
 /// The latest write of one thread, and its messages.
 #[derive(Clone, Debug)]

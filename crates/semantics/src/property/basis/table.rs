@@ -11,10 +11,9 @@ use fencepost_language::program::{
     Basis, ClientId, DataId, Instruction, Link, Program, ServiceId, Snapshot, ThreadId,
 };
 
-use super::continued::Continued;
-use crate::next_state::Owner;
 use crate::property::layout::{SlotIndex, message_name, message_owner};
 use crate::property::{CheckSet, Property, Uses};
+use crate::slots::Owner;
 
 /// The values of [`Row::current`]. At 0 the version is the initial one, so the answer is whether the replica still is.
 pub(super) const INCLUDES: u16 = 1;
@@ -68,6 +67,16 @@ pub(super) struct Request {
     pub(super) column: Option<usize>,
     /// What each of several replicas answers to an instant call.
     pub(super) answers: Vec<RowId>,
+}
+
+/// A [continued](super::continued) write.
+#[derive(Clone, Debug)]
+pub(super) struct Continued {
+    /// The calls that can be continued, as `Signal::Issues` numbers them.
+    pub(super) numbers: BTreeSet<u16>,
+    /// The number of the thread's latest write if it is one of those, or else 0.
+    pub(super) number: Cell,
+    pub(super) first: Request,
 }
 
 /// A thread or a message. A message has only a request.

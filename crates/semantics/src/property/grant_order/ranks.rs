@@ -3,9 +3,9 @@
 use fencepost_language::program::{ClientId, DataId, ThreadId};
 
 use crate::interpreter::signal::Agent;
-use crate::next_state::Owner;
 use crate::property::count::count;
 use crate::property::layout::{Layout, SlotIndex, get, set};
+use crate::slots::Owner;
 
 /// What can be under a grant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

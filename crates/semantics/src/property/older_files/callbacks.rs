@@ -5,17 +5,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use fencepost_language::analysis::missing_annotations::Site;
-use fencepost_language::analysis::older_files::callbacks::{Callback, announces_grant};
+use fencepost_language::analysis::older_files::callbacks::announces_grant;
+use fencepost_language::program::guesses::Callback;
+use fencepost_language::program::site::Site;
 use fencepost_language::program::{ClientId, LockId, Machine, Program, ThreadId};
 
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::Signal;
-use crate::next_state::Owner;
 use crate::property::basis::{Allocate, Store, Term};
 use crate::property::layout::{SlotIndex, of_lock};
 use crate::property::release_tags::ReleaseTags;
 use crate::property::{CheckSet, Property, Uses};
+use crate::slots::Owner;
 
 /// The grant that a notice is about.
 const NO_NOTICE: u16 = 0;

@@ -4,15 +4,13 @@
 //! Like the [bases](super::basis), it has no branches, so it also yields its read and write sets and its Promela.
 
 mod callbacks;
+pub(super) mod cutoffs;
 mod sections;
 
 use fencepost_language::program::{ClientId, LockId, Program};
 
 use super::basis::{Allocate, Store};
-use super::ghost_state::GhostState;
-use super::layout::Footprint;
 use super::{CheckSet, Property, Uses, Workers};
-use crate::interpreter::cutoff::Cutoff;
 use crate::interpreter::observation::Observation;
 use crate::interpreter::signal::Signal;
 pub(super) use callbacks::Callbacks;
@@ -61,43 +59,5 @@ impl OlderFiles {
             .signal(store, signal, believes, |store, client, lock| {
                 self.sections.is_open(store, workers, client, lock)
             });
-    }
-
-    /// The cutoff that a signal raises, given the memory before it.
-    pub(super) fn cutoff(
-        &self,
-        ghost: &GhostState,
-        memory: &[u16],
-        signal: &Signal,
-    ) -> Option<Cutoff> {
-        self.checks_overlap.then_some(())?;
-        if let Signal::ReliesOnHold(client, lock) = *signal {
-            return (!ghost.beliefs.believes(memory, client, lock))
-                .then_some(Cutoff::EndedSharedHold);
-        }
-        let (agent, lock) = self.sections.entrant(signal)?;
-        let client = ghost.client_of(agent);
-        let acts = |client, lock| {
-            ghost.beliefs.believes(memory, client, lock)
-                || self.sections.is_open(memory, &ghost.workers, client, lock) == 1
-        };
-        (acts(client, lock) && ghost.is_excluded(client, lock, acts)).then_some(Cutoff::EndedHold)
-    }
-
-    /// Adds what [`OlderFiles::cutoff`] reads.
-    pub(super) fn add_reads(&self, ghost: &GhostState, signal: &Signal, footprint: &mut Footprint) {
-        if let Signal::ReliesOnHold(client, lock) = *signal {
-            ghost.beliefs.add_reads(client, lock, footprint);
-        }
-        if let Some((agent, lock)) = self.sections.entrant(signal) {
-            let client = ghost.client_of(agent);
-            for (client, lock) in ghost.conflicting(client, lock).chain([(client, lock)]) {
-                ghost.beliefs.add_reads(client, lock, footprint);
-                let sections = self
-                    .sections
-                    .is_open(footprint, &ghost.workers, client, lock);
-                footprint.reads.extend(sections.0);
-            }
-        }
     }
 }

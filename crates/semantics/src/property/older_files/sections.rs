@@ -9,10 +9,10 @@ use fencepost_language::program::{ClientId, Instruction, LockId, Machine, Progra
 use super::Callbacks;
 use crate::interpreter::observation::{ClearedBy, Observation};
 use crate::interpreter::signal::{Agent, Signal};
-use crate::next_state::Owner;
 use crate::property::basis::{Allocate, Store, Term};
 use crate::property::layout::{SlotIndex, of_lock};
 use crate::property::{CheckSet, Property, Uses, Workers};
+use crate::slots::Owner;
 
 const OUTSIDE: u16 = 0;
 const OPEN: u16 = 1;

@@ -7,8 +7,8 @@ use fencepost_test_support::rng::Rng;
 use super::*;
 use crate::interpreter::observation::Observation::*;
 use crate::interpreter::observation::{ClearedBy, ObservedValue, Provenance};
-use crate::next_state::{Owner, SlotType};
 use crate::property::fixtures::{Small, owner, place};
+use crate::slots::{Owner, SlotType};
 
 const CLIENTS: u8 = 3;
 const SERVERS: u8 = 3;

@@ -6,7 +6,7 @@ use super::*;
 use crate::interpreter::observation::ClearedBy;
 use crate::interpreter::observation::Observation::*;
 use crate::interpreter::signal::Activity;
-use crate::next_state::AcceptanceCondition;
+use crate::property::acceptance::AcceptanceCondition;
 use crate::property::fixtures::Small;
 
 const ALL_CLIENTS: &dyn Fn(ClientId) -> bool = &|_| true;

@@ -1,0 +1,72 @@
+//! The elements of a state vector.
+
+/// A state vector.
+pub type Slots = [u16];
+
+/// Sorted slot indices.
+pub type SlotSet = Vec<u16>;
+
+/// One element of the state vector.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Slot {
+    /// Its name in the model's terms: `lock[2].owner`, `A.token`.
+    pub name: String,
+    /// Its maximum value; the minimum is 0.
+    pub most: u16,
+    /// Its owner.
+    pub owner: Owner,
+    /// Its type.
+    pub meaning: SlotType,
+}
+
+/// The owner of a slot, for symmetry reduction. Symmetric owners have corresponding slots in the
+/// same order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum Owner {
+    /// Global.
+    World,
+    /// A server of a service.
+    Server(u8, u8),
+    /// A client, including its threads.
+    Client(u8),
+    /// A service, server and client (`per client` variables, leases).
+    ServerOfClient(u8, u8, u8),
+    /// A pair of clients (a client's `per client` table).
+    Clients(u8, u8),
+}
+
+/// How normalisation and symmetry reduction treat a slot's values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub enum SlotType {
+    /// Never renamed.
+    Plain,
+    /// A client index plus this offset; 0 may mean nobody.
+    Client(u16),
+    /// A server index of this service, plus this offset.
+    Server(u8, u16),
+    /// A set of clients, one bit each.
+    Clients,
+    /// A counter of this class. Values from the offset up are normalised to offset + rank; lower
+    /// ones are unchanged.
+    Rank(u8, u16),
+    /// A weak [`SlotType::Rank`]: it becomes 0 when no strong slot holds the value.
+    WeakRank(u8, u16),
+    /// An id, stored as offset + pool × [`IDS_PER_POOL`] + number. Numbers start at 1 and are
+    /// normalised per pool. The clients' pools come first and are permuted with the clients; the
+    /// services' pools follow.
+    Id(u16),
+    /// A weak [`SlotType::Id`]: it becomes 0 when no strong slot holds the id.
+    WeakId(u16),
+}
+
+/// The size of an id pool, including 0 for `none`.
+pub const IDS_PER_POOL: u16 = 16;
+
+/// A set of slots that a tick updates independently of all others.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TickPart {
+    /// Its display name: `lock[2].owner`.
+    pub label: String,
+    /// The slots that it reads and writes. Parts are disjoint.
+    pub slots: SlotSet,
+}
