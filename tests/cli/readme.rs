@@ -17,6 +17,20 @@ fn the_counterexample_is_quoted_exactly() {
 }
 
 #[test]
+fn the_excerpts_come_from_the_tutorials() {
+    let model = include_str!("../../docs/start/tutorial.md");
+    let application = include_str!("../../docs/start/tutorial-application.md");
+    for (start, page) in [("```toml\n", model), ("```toml application\n", application)] {
+        let (_, rest) = README.split_once(start).unwrap();
+        let (excerpt, _) = rest.split_once("```").unwrap();
+        let mut lines = page.lines();
+        for line in excerpt.lines() {
+            assert!(lines.any(|it| it.starts_with(line)), "{line}");
+        }
+    }
+}
+
+#[test]
 #[ignore = "exhaustive"]
 fn the_suggested_checks_run() {
     let rows: Vec<_> = README
