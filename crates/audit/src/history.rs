@@ -1,6 +1,7 @@
 //! The events of an audit, stored compactly.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 use foldhash::fast::FixedState;
@@ -34,6 +35,20 @@ pub(crate) enum Begins {
     EarlierHold,
 }
 
+/// How far a hold may reach beyond its events.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Extent {
+    pub(crate) from: Option<Bound>,
+    pub(crate) until: Option<Bound>,
+}
+
+/// The line that limits an [`Extent`].
+#[derive(Clone, Debug)]
+pub(crate) struct Bound {
+    pub(crate) time: Nanos,
+    pub(crate) place: Place,
+}
+
 /// An [`Event`] with interned names.
 #[derive(Clone, Debug)]
 pub(crate) struct Record {
@@ -57,12 +72,16 @@ pub(crate) struct Record {
     has_token: bool,
     seq: u64,
     has_seq: bool,
-    line: u32,
+    pub(crate) line: u32,
 }
 
 impl Record {
     pub(crate) fn ttl(&self) -> Option<Nanos> {
         (self.ttl > 0).then_some(self.ttl)
+    }
+
+    pub(crate) fn set_ttl(&mut self, ttl: Option<Nanos>) {
+        self.ttl = ttl.unwrap_or(0);
     }
 
     pub(crate) fn token(&self) -> Option<u64> {
@@ -95,6 +114,12 @@ pub struct History {
     pub(crate) has_assumed_unit: bool,
     /// Whether a profile has read it from logs of holds, which leave out the calls.
     pub(crate) logs_only_holds: bool,
+    /// Whether a profile has read it from the log of the lock service.
+    pub(crate) is_server_log: bool,
+    /// Whether the other lines of its logs have been searched for `extents`.
+    pub(crate) has_possible_extents: bool,
+    /// The possible extents of holds, by the index of their first event.
+    pub(crate) extents: BTreeMap<usize, Extent>,
     /// Whether a profile has assigned all lines of such logs to one client.
     pub(crate) has_one_client: bool,
     /// The step to which its times are rounded, if the user has given it.
@@ -236,12 +261,31 @@ impl History {
         Ok(())
     }
 
+    /// Adds another event for the line of an earlier one, and returns its index.
+    pub(crate) fn push_copy(&mut self, original: usize, copy: Record) -> usize {
+        self.begin_file(&self.place(original).file.unwrap_or_default());
+        self.records.push(copy);
+        self.len() - 1
+    }
+
+    /// Warns of the events with these indexes, if there are any.
+    pub(crate) fn warn(&mut self, what: &str, indexes: &[usize], advice: &str) {
+        if let Some(&first) = indexes.iter().min() {
+            let (count, place) = (indexes.len(), self.place(first));
+            self.warnings
+                .push(format!("{what}: {count}, first at {place}. {advice}"));
+        }
+    }
+
     /// Removes the events with these indexes.
     pub(crate) fn remove(&mut self, mut indexes: Vec<usize>) {
         indexes.sort_unstable();
+        let moved = |index: usize| index - indexes.partition_point(|it| *it < index);
         for (first, _) in &mut self.files {
-            *first -= indexes.partition_point(|it| it < first);
+            *first = moved(*first);
         }
+        let extents = std::mem::take(&mut self.extents).into_iter();
+        self.extents = extents.map(|(first, it)| (moved(first), it)).collect();
         let (mut removed, mut all) = (indexes.into_iter().peekable(), 0..);
         self.records
             .retain(|_| all.next().and_then(|it| removed.next_if_eq(&it)).is_none());

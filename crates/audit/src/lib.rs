@@ -43,7 +43,7 @@ mod report;
 mod summary;
 mod time;
 
-pub use check::{Options, check};
+pub use check::{Options, check, check_with_terms};
 pub use date::Zone;
 pub use error::Error;
 pub use event::{Event, Op, Outcome};
@@ -51,6 +51,6 @@ pub use history::History;
 pub use place::Place;
 pub use property::Property;
 pub use read::{Alias, Dialect, Profile, Reader};
-pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Verdict};
+pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
 pub use time::{FOREVER, Nanos, Unit, show as show_duration};

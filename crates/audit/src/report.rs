@@ -78,6 +78,24 @@ pub struct NearMiss {
     pub event: usize,
 }
 
+/// A time in which one client held a lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Term {
+    /// The index of its first event, which names the client and the lock.
+    pub event: usize,
+    /// The start of its certain extent.
+    pub from: Nanos,
+    /// The end of its certain extent.
+    pub until: Nanos,
+    /// The start of its possible extent.
+    pub possibly_from: Nanos,
+    /// The end of its possible extent.
+    pub possibly_until: Nanos,
+    /// Whether its end is logged.
+    pub has_end: bool,
+}
+
 /// The result of an audit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {

@@ -42,6 +42,25 @@ pub(super) struct Span {
     pub(super) until: Point,
 }
 
+impl Span {
+    /// Whether its client has logged its end.
+    pub(super) fn has_end(&self, timeline: &Timeline<'_>) -> bool {
+        self.last.is_some_and(|it| match timeline.record(it).op {
+            Op::Drop | Op::Lost => true,
+            op => op == Op::Release && !timeline.history.logs_only_holds,
+        })
+    }
+
+    /// The longest that a belief may have lasted.
+    pub(super) fn possible(mut self, timeline: &Timeline<'_>) -> Span {
+        if let Some(extent) = timeline.history.extents.get(&(self.first as usize)) {
+            self.from.time = extent.from.as_ref().map_or(self.from.time, |it| it.time);
+            self.until.time = extent.until.as_ref().map_or(self.until.time, |it| it.time);
+        }
+        self
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Lock {
     pub(super) grants: Vec<Grant>,
@@ -205,7 +224,8 @@ impl Client<'_, '_> {
     }
 
     fn abandon_belief(&mut self) {
-        if let Some(belief) = self.belief.filter(|_| self.lock.has_holds) {
+        let needs_end = self.lock.has_holds && !self.timeline.history.has_possible_extents;
+        if let Some(belief) = self.belief.filter(|_| needs_end) {
             self.found.unmatched(Unmatched::Hold, belief.first);
         }
         self.lock.beliefs.extend(self.belief.take());
@@ -216,7 +236,10 @@ impl Client<'_, '_> {
         let (is_ok, has_holds) = (record.result == Outcome::Ok, self.lock.has_holds);
         match record.begins {
             Begins::Nothing => {}
-            Begins::NewHold => self.abandon_belief(),
+            Begins::NewHold => {
+                self.abandon_belief();
+                self.hold(id);
+            }
             Begins::EarlierHold => {
                 self.found.unmatched(Unmatched::EarlierHold, id);
                 self.hold(id);

@@ -21,12 +21,12 @@ use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::{History, Id, Name};
 use crate::property::Property;
-use crate::report::{Report, Verdict};
+use crate::report::{Report, Term, Verdict};
 use crate::time::Nanos;
 
 use clocks::Timeline;
 use collector::{Collector, Evidence};
-use lock::Lock;
+use lock::{Lock, Span};
 use versions::Versions;
 
 /// What is known beyond the events.
@@ -58,6 +58,18 @@ impl Default for Options {
 /// # Errors
 /// If it has several hosts and no skew is given, or one client uses a lock from two hosts.
 pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
+    check_with_terms(history, options).map(|(report, _)| report)
+}
+
+/// Also returns who held each lock when, sorted by lock and time. Only a profile for holds or for a server gives terms.
+///
+/// # Errors
+/// As for [`check`].
+pub fn check_with_terms(
+    history: &History,
+    options: &Options,
+) -> Result<(Report, Vec<Term>), Error> {
+    let mut terms = Vec::new();
     let timeline = &Timeline::of(history, options)?;
     let mut found = Collector::new(timeline, options.examples);
     let versions = Versions::of(timeline);
@@ -72,6 +84,11 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         }
         let lock = Lock::of(timeline, options, &versions, &events, &mut found)?;
         grants += lock.grants.len();
+        if history.logs_only_holds || history.is_server_log {
+            let first = terms.len();
+            terms.extend(lock.beliefs.iter().map(|it| term(timeline, it)));
+            terms[first..].sort_by_key(|it| (it.from, it.until));
+        }
         overlap::grants(&lock, &mut found);
         overlap::beliefs(&lock, &mut found);
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
@@ -91,7 +108,7 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
     }
     let records = history.records.iter();
     let refused = records.filter(|it| (it.op, it.result) == (Op::Write, Outcome::Refused));
-    Ok(Report {
+    let report = Report {
         properties: found.results(),
         near_misses: found.near_misses(),
         refused_writes: refused.count(),
@@ -99,7 +116,21 @@ pub fn check(history: &History, options: &Options) -> Result<Report, Error> {
         has_legal_order,
         assumptions: timeline.assumptions(options),
         warnings: [history.warnings.clone(), found.warnings()].concat(),
-    })
+    };
+    Ok((report, terms))
+}
+
+fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {
+    let possible = belief.possible(timeline);
+    Term {
+        event: belief.first as usize,
+        // A server can log the end of an acquisition after the start of its release.
+        from: belief.from.min(belief.until).time,
+        until: belief.until.time,
+        possibly_from: possible.from.min(belief.until).time,
+        possibly_until: possible.until.time,
+        has_end: belief.has_end(timeline),
+    }
 }
 
 /// All events with their locks and clients, sorted by those and by time. If only one lock is named, all events belong to it.

@@ -4,7 +4,6 @@ use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lease::Lease;
 use super::lock::{Lock, Span};
-use crate::event::Op;
 use crate::history::{Begins, Name};
 use crate::property::Property;
 use crate::report::Verdict;
@@ -74,9 +73,15 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
         find(
             &mut spans,
             Property::GrantOverlap,
-            "have a lease",
             verdict,
             found,
+            |old, new| {
+                let mut evidence = evidence(timeline, old, new, "have a lease");
+                if verdict == Verdict::Possible {
+                    evidence.message += &timeline.rounding_doubt();
+                }
+                evidence
+            },
         );
     }
 }
@@ -84,14 +89,25 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
 pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
     let spans = lock.beliefs.iter().filter(|it| it.from <= it.until);
     let mut spans = Vec::from_iter(spans.copied());
+    let (timeline, property) = (found.timeline, Property::BeliefOverlap);
     find(
         &mut spans,
-        Property::BeliefOverlap,
-        "act as holder",
+        property,
         Verdict::Violated,
         found,
+        |old, new| evidence(timeline, old, new, "act as holder"),
     );
-    if found.timeline.history.logs_only_holds {
+    if !timeline.history.extents.is_empty() {
+        let mut spans = Vec::from_iter(spans.iter().map(|it| it.possible(timeline)));
+        find(
+            &mut spans,
+            property,
+            Verdict::Possible,
+            found,
+            |old, new| possible_evidence(timeline, old, new),
+        );
+    }
+    if timeline.history.logs_only_holds {
         spans
             .windows(2)
             .for_each(|it| compare_unbounded(&it[0], &it[1], found));
@@ -101,10 +117,7 @@ pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
 /// A hold without a logged end may overlap the next one, if that has no logged start.
 fn compare_unbounded(old: &Span, new: &Span, found: &mut Collector<'_>) {
     let timeline = found.timeline;
-    let has_end = old
-        .last
-        .is_some_and(|it| matches!(timeline.record(it).op, Op::Drop | Op::Lost));
-    if timeline.record(new.first).begins == Begins::EarlierHold && !has_end {
+    if timeline.record(new.first).begins == Begins::EarlierHold && !old.has_end(timeline) {
         let [first, second] = [old, new].map(|it| timeline.client(it.first));
         found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
             message: format!("{second} still acts as holder after {first} has begun to. The log lacks the start of {second}'s hold; add its earlier lines"),
@@ -115,13 +128,13 @@ fn compare_unbounded(old: &Span, new: &Span, found: &mut Collector<'_>) {
 }
 
 /// Two spans of different clients overlap if each lasts until after the other has begun. `strongest` is only *possible*
-/// for spans that ignore rounding.
+/// for spans that may be too long.
 fn find(
     spans: &mut [Span],
     property: Property,
-    verb: &str,
     strongest: Verdict,
     found: &mut Collector<'_>,
+    evidence: impl Fn(&Span, &Span) -> Evidence,
 ) {
     let timeline = found.timeline;
     if !spans.is_empty() {
@@ -143,12 +156,12 @@ fn find(
             if let Some((until, old)) = prefixes[begun].except(client)
                 && new.from.plus(skew) < until
             {
+                // A pair has the same culprit with its certain and its possible extents.
+                let mut pair = [&spans[old as usize], new];
+                pair.sort_by_key(|it| timeline.end(it.first));
+                let [old, new] = pair;
                 found.add(property, verdict.max(strongest), new.first, || {
-                    let mut evidence = evidence(timeline, &spans[old as usize], new, verb);
-                    if strongest == Verdict::Possible {
-                        evidence.message += &timeline.rounding_doubt();
-                    }
-                    evidence
+                    evidence(old, new)
                 });
             }
             prefixes.push(prefixes[seen].with(client, new.until, index));
@@ -179,6 +192,41 @@ fn evidence(timeline: &Timeline<'_>, old: &Span, new: &Span, verb: &str) -> Evid
         ),
         events: events.into_iter().flatten().collect(),
         skew: lead.and_then(|it| timeline.explaining_skew(old.first, new.first, it)),
+    }
+}
+
+/// `old` and `new` are possible extents.
+fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidence {
+    let history = timeline.history;
+    let [first, second] = [old, new].map(|it| timeline.client(it.first));
+    let (from, until) = (old.from.max(new.from), old.until.min(new.until));
+    let mut message = format!("{first} and {second} may both act as holder");
+    if from.time < until.time {
+        message += &format!(" for {}", show(until.since(from)));
+    }
+    message.extend(
+        history
+            .calendar_time(from.time)
+            .map(|it| format!(", from {it}")),
+    );
+    let extent = |it: &Span| history.extents.get(&(it.first as usize));
+    if let Some(bound) = extent(old).and_then(|it| it.until.as_ref()) {
+        let reason = match old.has_end(timeline) {
+            true => "is still stepping down",
+            false => "logs no end of its hold, and is still running",
+        };
+        message += &format!(". {first} {reason} at {}", bound.place);
+    }
+    if let Some(bound) = extent(new).and_then(|it| it.from.as_ref()) {
+        message += &format!(
+            ". {second}'s hold begins at an unknown time after {}",
+            bound.place
+        );
+    }
+    Evidence {
+        message,
+        events: [old.first].into_iter().chain(old.last).collect(),
+        skew: None,
     }
 }
 

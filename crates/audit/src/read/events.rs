@@ -8,8 +8,10 @@ use super::listed::Listed;
 use super::names::{BASED_ON, CLIENT, END, LOCK, NAMES, OP, START, TTL};
 use super::profile::{self, Import, Line, Profile};
 use super::unwrap::{self, Batch};
+use crate::error::Error;
 use crate::event::{Op, Outcome};
 use crate::history::History;
+use crate::place::Place;
 
 /// The lines of one file that are about other things.
 #[derive(Debug, Default)]
@@ -17,6 +19,8 @@ pub(super) struct OtherLines {
     count: usize,
     first: Option<u32>,
     first_broken: Option<u32>,
+    /// The first that has an unknown `op` and a `start`, but no `client`.
+    first_without_client: Option<u32>,
     words: Listed,
     keys: Listed,
 }
@@ -30,6 +34,8 @@ pub(super) struct Events {
     /// Whether it has events with an `op`, and so needs no profile.
     has_events: bool,
     import: Import,
+    /// For each file without a lock event, its name and the error.
+    quiet_files: Vec<(String, Error)>,
     has_plain_times: bool,
     has_empty_lock: bool,
     /// Whether some line has each field.
@@ -60,10 +66,7 @@ impl Events {
         line: u32,
         dialect: &Dialect,
     ) -> Result<(), BadLine> {
-        let add = |item, line| {
-            self.add_line(item, "", true, line, dialect)
-                .map_err(|it| (line, it))
-        };
+        let add = |item, line| self.add_line(item, "", true, line, dialect);
         if (Batch {
             text,
             line,
@@ -75,7 +78,6 @@ impl Events {
             return Ok(());
         }
         self.add_line(entries, text, false, line, dialect)
-            .map_err(|it| (line, it))
     }
 
     fn add_line(
@@ -85,9 +87,9 @@ impl Events {
         is_in_batch: bool,
         line: u32,
         dialect: &Dialect,
-    ) -> Result<(), String> {
+    ) -> Result<(), BadLine> {
         if entries.0.len() > MOST_FIELDS {
-            return Err(TOO_MANY_FIELDS.to_owned());
+            return Err((line, TOO_MANY_FIELDS.to_owned()));
         }
         if entries.0.is_empty() && text.starts_with("{\"") {
             self.other.first_broken.get_or_insert(line);
@@ -95,18 +97,29 @@ impl Events {
         let flattens = dialect.profile.is_some()
             || !entries.0.iter().any(|it| dialect.is_op(&it.0))
             || dialect.renamed().any(|it| it.1.contains('.'));
-        let is_wrapped = flattens && unwrap::flatten(&mut entries, dialect)? || is_in_batch;
+        let is_wrapped = flattens
+            && unwrap::flatten(&mut entries, dialect).map_err(|it| (line, it))?
+            || is_in_batch;
         let may_import = dialect.profile.is_some() || !self.has_events && !dialect.has_own_events();
         let copy = may_import.then(|| entries.clone());
         let fields = Fields::of(entries, flattens, dialect);
+        let [has_op, has_client, has_start] =
+            [OP, CLIENT, START].map(|it| fields.values[it].is_present());
         // The text of a message can mention an `op` by chance.
-        let is_meant = !is_wrapped
-            || [CLIENT, START]
-                .iter()
-                .any(|it| fields.values[*it].is_present());
+        let is_meant = !is_wrapped || has_client || has_start;
         if dialect.profile.is_none() && fields.is_event(dialect) && is_meant {
+            // If the first event lacks its client, earlier lines have been skipped for the same reason.
+            let earlier = self
+                .other
+                .first_without_client
+                .filter(|_| !has_client && !self.has_events);
             let added = self.add_event(&fields, line, dialect);
-            return added.map_err(|why| why + &profile_hint(text, dialect).unwrap_or_default());
+            return added.map_err(|why| {
+                (
+                    earlier.unwrap_or(line),
+                    why + &profile_hint(text, dialect).unwrap_or_default(),
+                )
+            });
         }
         // Text that is copied from a web page has no-break spaces.
         let text = if may_import && !text.is_ascii() {
@@ -114,13 +127,18 @@ impl Events {
         } else {
             text
         };
-        if let Some(entries) = &copy
-            && self
-                .import
-                .add(&Line::new(text, entries), line, &mut self.history, dialect)
-        {
+        if let Some(entries) = &copy {
+            let matches =
+                self.import
+                    .add(&Line::new(text, entries), line, &mut self.history, dialect);
             // The import defers its errors, but this one must end the reading.
-            return self.history.memory.require(0);
+            self.history.memory.require(0).map_err(|it| (line, it))?;
+            if matches {
+                return Ok(());
+            }
+        }
+        if has_op && has_start && !has_client && !dialect.has_own_events() {
+            self.other.first_without_client.get_or_insert(line);
         }
         self.other.add(line);
         match fields.values[OP].word() {
@@ -167,7 +185,7 @@ impl Events {
         history.push(&event, line)
     }
 
-    /// Reports the other lines of a file. It is an error if there are only such lines.
+    /// Reports the other lines of a file.
     pub(super) fn end_file(
         &mut self,
         name: &str,
@@ -210,10 +228,27 @@ impl Events {
                 dialect.name(OP)
             ),
         };
-        Err((
-            first,
-            format!("none of the file's lines is a lock event{advice}"),
-        ))
+        let place = Place {
+            file: Some(name.to_owned()),
+            line: first,
+        };
+        let message = format!("none of the file's lines is a lock event{advice}");
+        self.quiet_files
+            .push((name.to_owned(), Error::at(place, message)));
+        Ok(())
+    }
+
+    /// A file without a lock event is an error, except among the logs of a library.
+    pub(super) fn require_events(&mut self) -> Result<(), Error> {
+        let count = self.quiet_files.len();
+        match self.quiet_files.drain(..).next() {
+Some((_, error)) if !self.import.has_matches() => return Err(error),
+Some((name, _)) => self.history.warnings.push(format!(
+    "files without a lock event: {count}, first {name}. Unless they are rotated files, check the log's level"
+)),
+None => {}
+}
+        Ok(())
     }
 
     /// The history, with what was assumed and what is doubtful.

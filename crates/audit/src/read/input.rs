@@ -21,16 +21,21 @@ pub(super) fn line(
         > 0
         && !buffer.ends_with(b"\n")
     {
-        if buffer.len() > LONGEST_LINE {
-            return Err(format!(
-                "the line is longer than {} MiB; write one event on each line",
-                LONGEST_LINE >> 20
-            ));
-        }
-        // Each level of nesting is copied when it is unwrapped.
-        memory.require(buffer.len().saturating_mul(12))?;
+        require_for_line(buffer, memory)?;
     }
     Ok(())
+}
+
+/// Checks that a line is not too long to be unwrapped.
+pub(super) fn require_for_line(line: &[u8], memory: &mut Memory) -> Result<(), String> {
+    if line.len() > LONGEST_LINE {
+        return Err(format!(
+            "the line is longer than {} MiB; write one event on each line",
+            LONGEST_LINE >> 20
+        ));
+    }
+    // Each level of nesting is copied when it is unwrapped.
+    memory.require(line.len().saturating_mul(12))
 }
 
 /// Appends the rest of the input.

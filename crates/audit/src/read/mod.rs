@@ -8,6 +8,7 @@ mod events;
 mod fields;
 mod input;
 mod jepsen;
+mod lines;
 mod listed;
 mod logfmt;
 mod names;
@@ -27,6 +28,7 @@ use crate::time::Unit;
 pub use dialect::{Alias, Dialect};
 use events::{Events, OtherLines};
 use jepsen::Import;
+use lines::Lines;
 pub use profile::Profile;
 use syntax::Values;
 
@@ -73,6 +75,23 @@ impl Reader {
     /// At the first line that cannot be read, if no line is a lock event, or if a Jepsen history is combined with
     /// another file.
     pub fn read(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
+        self.read_part(name, input)?;
+        self.require_events()
+    }
+
+    /// Checks the files of [`Reader::read_part`] that have no lock event. Beside the logs of a library, they only get a warning.
+    ///
+    /// # Errors
+    /// If there is such a file, and no profile has read another.
+    pub fn require_events(&mut self) -> Result<(), Error> {
+        self.events.require_events()
+    }
+
+    /// As [`Reader::read`], but the file may have no lock event, like many rotated logs. Call [`Reader::require_events`] after the last.
+    ///
+    /// # Errors
+    /// At the first line that cannot be read, or if a Jepsen history is combined with another file.
+    pub fn read_part(&mut self, name: &str, input: impl BufRead) -> Result<(), Error> {
         self.files += 1;
         self.events.history.begin_file(name);
         let input = encoding::decoded(input, &mut self.events.history.memory);
@@ -101,12 +120,11 @@ impl Reader {
     /// memory first.
     fn read_text(&mut self, name: &str, mut input: impl BufRead) -> Result<(), BadLine> {
         let (mut bytes, mut is_first) = (Vec::new(), true);
-        for line in 1..=u32::MAX {
-            input::line(&mut input, &mut bytes, &mut self.events.history.memory)
-                .map_err(|it| (line, it))?;
-            if bytes.is_empty() {
-                return Ok(());
-            }
+        let mut lines = Lines::default();
+        while let Some(line) = lines
+            .read(&mut input, &mut bytes, &mut self.events.history.memory)
+            .map_err(|it| (lines.count, it))?
+        {
             let decoded =
                 str::from_utf8(&bytes).map_or_else(|_| self.lossy(&bytes).into(), Cow::Borrowed);
             let buffer = unwrap::without_colours(&decoded);
@@ -145,7 +163,7 @@ impl Reader {
                 unwrap::entries(text, &self.dialect).map_err(|it| syntax::json_error(line, &it))?;
             self.events.add(entries, text, line, &self.dialect)?;
         }
-        Err((u32::MAX, "the file has too many lines; split it".to_owned()))
+        Ok(())
     }
 
     fn read_rest(

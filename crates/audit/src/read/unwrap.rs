@@ -1,9 +1,7 @@
 //! Removes what terminals and log collectors put around a line: colours, prefixes, envelopes and batches.
 
 use std::borrow::Cow;
-use std::sync::LazyLock;
 
-use regex::Regex;
 use serde_json::value::RawValue;
 
 use super::dialect::Dialect;
@@ -67,12 +65,20 @@ pub(super) fn is_named(path: &str, names: &[&str]) -> bool {
 }
 
 pub(super) fn without_colours(text: &str) -> Cow<'_, str> {
-    static COLOUR: LazyLock<Regex> =
-        LazyLock::new(|| Regex::new(r"\x1b\[[0-9;:]*[mK]").expect("a valid pattern"));
-    match text.contains('\x1b') {
-        true => COLOUR.replace_all(text, ""),
-        false => text.into(),
+    let Some((first, rest)) = text.split_once('\x1b') else {
+        return text.into();
+    };
+    let mut plain = first.to_owned();
+    for part in rest.split('\x1b') {
+        let command = part
+            .strip_prefix('[')
+            .map(|it| it.trim_start_matches(|it| matches!(it, '0'..='9' | ':' | ';')));
+        match command.and_then(|it| it.strip_prefix(['m', 'K'])) {
+            Some(text) => plain += text,
+            None => plain.extend(["\x1b", part]),
+        }
     }
+    plain.into()
 }
 
 /// The JSON object or the logfmt pairs among other text. Broken JSON is an error if it may have been an event.

@@ -2,8 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "a test may panic")]
 
+mod elections;
 mod formats;
 mod jepsen;
+mod leases;
 mod profiles;
 mod random;
 mod reading;

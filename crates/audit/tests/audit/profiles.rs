@@ -6,29 +6,29 @@ use serde_json::{Value, json};
 
 use crate::{read, read_mapped, read_with, report};
 
-const ATTEMPT: &str = "attempting to acquire leader lease  ns/job...";
-const ACQUIRED: &str = "successfully acquired lease ns/job";
-const FAILED: &str = "failed to renew lease ns/job: timed out waiting for the condition";
+pub(crate) const ATTEMPT: &str = "attempting to acquire leader lease  ns/job...";
+pub(crate) const ACQUIRED: &str = "successfully acquired lease ns/job";
+pub(crate) const FAILED: &str = "failed to renew lease ns/job: timed out waiting for the condition";
 
 /// Messages, each with its second.
-type Log<'a> = &'a [(u8, &'a str)];
+pub(crate) type Log<'a> = &'a [(u8, &'a str)];
 type Layout = fn(u8, &str) -> String;
 
-fn klog(second: u8, message: &str) -> String {
+pub(crate) fn klog(second: u8, message: &str) -> String {
     format!("I0304 10:00:{second:02}.000000       1 leaderelection.go:258] {message}")
 }
 
-fn python(second: u8, message: &str) -> String {
+pub(crate) fn python(second: u8, message: &str) -> String {
     format!("2026-03-04 10:00:{second:02},000 INFO: {message}")
 }
 
-fn spring(second: u8, message: &str) -> String {
+pub(crate) fn spring(second: u8, message: &str) -> String {
     format!(
         "2026-03-04T10:00:{second:02}.000+01:00 DEBUG 1 --- [   scheduling-1] n.j.s.core.DefaultLockingTaskExecutor    : {message}"
     )
 }
 
-fn files(files: &[(&str, &str)]) -> History {
+pub(crate) fn files(files: &[(&str, &str)]) -> History {
     let mut reader = Reader::new(None);
     for (name, text) in files {
         reader.read(name, text.as_bytes()).unwrap();
@@ -36,17 +36,17 @@ fn files(files: &[(&str, &str)]) -> History {
     reader.finish()
 }
 
-fn two_logs(layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
+pub(crate) fn two_logs(layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
     let [a, b] =
         [a, b].map(|log| String::from_iter(log.iter().map(|it| layout(it.0, it.1) + "\n")));
     files(&[("logs/a.log", &a), ("logs/b.log", &b)])
 }
 
-fn verdict(history: &History) -> Verdict {
+pub(crate) fn verdict(history: &History) -> Verdict {
     report(history).property(Property::BeliefOverlap).verdict
 }
 
-fn finding(history: &History) -> String {
+pub(crate) fn finding(history: &History) -> String {
     let report = report(history);
     let findings = report.property(Property::BeliefOverlap).findings.iter();
     findings.map(|it| &*it.message).collect()
@@ -65,14 +65,14 @@ fn client_go_shows_a_paused_leader_but_not_a_killed_one() {
             (&[(0, attempt), (1, acquired), (30, failed)], Violated),
             (&[(30, failed), (1, acquired), (0, attempt)], Violated),
             (&[(1, acquired), (15, failed)], NotSeen),
-            (&[(1, acquired), (30, "shutting down")], NotSeen),
+            (&[(1, acquired), (30, "shutting down")], Possible),
             (&[(1, acquired), (30, attempt)], NotSeen),
             (&[(1, acquired), (40, acquired), (50, failed)], NotSeen),
             (&[(1, &other[0]), (30, &other[1])], NotSeen),
             (&[(30, failed)], Possible),
             (
                 &[(1, acquired), (30, "vault: failed to renew lease: denied")],
-                NotSeen,
+                Possible,
             ),
         ];
         for (log, expected) in cases {
@@ -85,7 +85,26 @@ fn client_go_shows_a_paused_leader_but_not_a_killed_one() {
 #[test]
 fn every_layout_gives_the_time_of_the_overlap() {
     let utc = "2026-03-04 10:00:20Z";
-    let layouts: [(Layout, &str); 11] = [
+    let layouts: [(Layout, &str); 14] = [
+        (
+            |at, it| format!("2026-03-04 10:00:{at:02} CET {it}"),
+            "2026-03-04 10:00:20+01:00",
+        ),
+        (
+            |at, it| {
+                format!(
+                    r#"{{"instant":{{"epochSecond":17726184{at:02},"nanoOfSecond":5000000}},"message":"{it}"}}"#
+                )
+            },
+            "2026-03-04 10:00:20.005Z",
+        ),
+        (
+            |at, it| {
+                let (time, (head, tail)) = (format!("2026-03-04T10:00:{at:02}Z"), it.split_at(13));
+                format!("{time} stderr P {head}\n{time} stdout F other\n{time} stderr F {tail}")
+            },
+            utc,
+        ),
         (
             |at, it| klog(at, it).replace(' ', "\u{a0}"),
             "Mar 4 10:00:20",
@@ -258,7 +277,7 @@ fn patroni_leads_until_its_demotion() {
                 &[
                     (15, "Demoting self (offline)"),
                     (
-                        21,
+                        19,
                         "demoted self because DCS is not accessible and I was a leader",
                     ),
                 ],
@@ -481,6 +500,7 @@ fn a_dated_file_is_from_the_same_process() {
     for (earlier, expected) in [
         ("a-2026-03-04.0.log", Violated),
         ("a-2026-03-04T10-00-10.000.log", Violated),
+        ("a.1.log", Violated),
         ("a-2.log", Possible),
     ] {
         let history = files(&[

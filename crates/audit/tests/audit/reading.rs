@@ -130,3 +130,11 @@ fn what_is_ignored_or_doubtful_gets_a_warning() {
     ];
     assert_eq!(report.warnings, expected);
 }
+
+#[test]
+fn a_missing_client_is_reported_at_its_first_line() {
+    let error = read("op,pod,start\nlock,a,0\nread,a,10")
+        .unwrap_err()
+        .to_string();
+    assert!(error.starts_with("log:2: `client` is missing"), "{error}");
+}

@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Datelike, Months};
 
-use super::import::{Log, Mark};
+use super::log::{Activity, Log, Mark};
 use super::stamp::Stamp;
 use crate::date::{Calendar, Missing, Zone};
 use crate::history::History;
@@ -77,7 +77,12 @@ fn nearest(time: Nanos, unit: Nanos) -> i64 {
 pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
     let direction = |pair: &[Mark]| {
         let (first, second) = (pair[0].stamp?, pair[1].stamp?);
-        let step = second.local - first.local;
+        let zones = first
+            .zone
+            .or(pair[0].zone)
+            .zip(second.zone.or(pair[1].zone));
+        let step = (second.local - first.local)
+            .saturating_sub(zones.map_or(0, |(old, new)| new.offset() - old.offset()));
         (step.abs() < first.disorder()).then_some(step.signum())
     };
     marks.windows(2).filter_map(direction).sum::<i64>() < 0
@@ -86,7 +91,7 @@ pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
 /// Completes the times of the records. Each log runs forwards, and all end as close to each other as possible.
 pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone: Option<Zone>) {
     let stamps = || marks.iter().filter_map(|it| Some((it, it.stamp?)));
-    let known_zone = |(mark, stamp): (&Mark, Stamp)| stamp.zone.or(zone).or(logs[mark.log].zone);
+    let known_zone = |(mark, _): (&Mark, Stamp)| zone_of(mark, &logs[mark.log], zone);
     let Some(last) = stamps().rev().map(|it| it.1).min_by_key(|it| it.missing) else {
         return;
     };
@@ -132,4 +137,53 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone
         zone: shown_zone,
         missing,
     });
+}
+
+fn zone_of(mark: &Mark, log: &Log, given: Option<Zone>) -> Option<Zone> {
+    mark.stamp?.zone.or(given).or(mark.zone).or(log.zone)
+}
+
+/// Fills in the activity of each log. Its other lines take what their times lack from its last event, and never move an event.
+pub(super) fn date_activity(
+    history: &History,
+    marks: &[Mark],
+    logs: &mut [Log],
+    zone: Option<Zone>,
+) {
+    let mut last_events = vec![None; logs.len()];
+    for mark in marks {
+        let (record, log) = (&history.records[mark.record], &mut logs[mark.log]);
+        log.activity.push(Activity {
+            time: record.start,
+            pid: mark.pid,
+            line: record.line,
+        });
+        last_events[mark.log] = Some((record.start, zone_of(mark, log, zone)));
+    }
+    let last_of_all = last_events
+        .iter()
+        .flatten()
+        .copied()
+        .max_by_key(|(time, _)| *time);
+    let (Some(calendar), Some(last_of_all)) = (history.calendar, last_of_all) else {
+        return;
+    };
+    for (log, last) in logs.iter_mut().zip(last_events) {
+        let (near, zone) = last.unwrap_or(last_of_all);
+        for Activity {
+            time: mut stamp,
+            pid,
+            line,
+        } in std::mem::take(&mut log.other_lines)
+        {
+            // Among lines with dates, a time of day alone is part of a message.
+            if stamp.missing == Missing::Date && calendar.missing != Missing::Date {
+                continue;
+            }
+            stamp.missing = stamp.missing.max(calendar.missing);
+            let offset = zone.map_or(0, |it| stamp.zone.unwrap_or(it).offset());
+            let time = stamp.after(stamp.periods_to(near)).saturating_sub(offset);
+            log.activity.push(Activity { time, pid, line });
+        }
+    }
 }

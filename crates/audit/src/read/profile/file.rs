@@ -8,14 +8,14 @@ use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{SourceText, SpecError, toml};
 use regex::Regex;
 
-use super::{Definition, Meaning, Profile, Rule, Template};
+use super::{Definition, Kind, Meaning, Profile, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};
 use crate::time::{FOREVER, Unit};
 
 type Parsed<T> = Result<T, SpecError>;
 
-const PROFILE_KEYS: &[&str] = &["name", "assumes", "skew", "writer", "rule", "when"];
+const PROFILE_KEYS: &[&str] = &["name", "assumes", "skew", "writer", "kind", "rule", "when"];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
 
@@ -36,6 +36,10 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
                 _ => return Err(value.must_be("a duration such as \"50ms\"")),
             },
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
+            "kind" => {
+                profile.kind =
+                    Some(value.choice(&[("election", Kind::Election), ("task", Kind::Task)])?)
+            }
             "rule" => profile.rules = list(node).iter().map(rule).collect::<Parsed<_>>()?,
             _ => add_key(&mut profile.common, entry, PROFILE_KEYS)?,
         }

@@ -3,9 +3,10 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use super::log::{Activity, Log, Mark, StoredTtl};
+use super::source::{Source, klog_pid};
 use super::stamp::{Stamp, Stamps};
-use super::{Line, Match, Meaning, Profile, calendar, holders};
-use crate::date::Zone;
+use super::{Kind, Line, Match, Meaning, Profile, calendar, grants, holds, processes};
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
 use crate::read::BadLine;
@@ -13,34 +14,12 @@ use crate::read::dialect::Dialect;
 use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
-use crate::time::Nanos;
-
-/// What is known about a line beside its record.
-#[derive(Debug)]
-pub(super) struct Mark {
-    pub(super) record: usize,
-    pub(super) log: usize,
-    pub(super) meaning: Meaning,
-    pub(super) has_client: bool,
-    /// Its start, unless that is a plain number.
-    pub(super) stamp: Option<Stamp>,
-}
-
-/// The lines of one process in one file.
-#[derive(Debug, Default)]
-pub(super) struct Log {
-    pub(super) file: String,
-    /// The collector's name for the process.
-    pub(super) source: Option<Name>,
-    /// The zone that follows from the collector's times, and the latest of those.
-    pub(super) zone: Option<Zone>,
-    pub(super) last_collected: Option<Nanos>,
-}
+use crate::time::{Nanos, show};
 
 /// The state of the file that is being read.
 #[derive(Debug, Default)]
 struct File {
-    logs: BTreeMap<Option<Name>, usize>,
+    logs: BTreeMap<Option<Source<Name>>, usize>,
     marks: usize,
     /// The number of lines that have matched, and the first.
     matched: Option<(usize, u32)>,
@@ -63,6 +42,11 @@ impl Import {
         self.file.matched.is_some()
     }
 
+    /// Whether a line of any file has.
+    pub(in crate::read) fn has_matches(&self) -> bool {
+        self.logs.iter().any(|it| it.has_matches)
+    }
+
     /// Returns whether the line matches. The first that does selects the profile.
     pub(in crate::read) fn add(
         &mut self,
@@ -78,20 +62,100 @@ impl Import {
                 .or_else(|| Profile::recognise(line))
                 .cloned();
         }
-        let Some(profile) = self.profile.clone() else {
-            return false;
-        };
-        let Some(found) = profile.find(line) else {
-            return false;
-        };
-        self.file.matched.get_or_insert((0, number)).0 += 1;
-        if self.file.error.is_none() {
-            self.file.error = self
-                .push(&profile, &found, number, history, dialect)
-                .err()
-                .map(|it| (number, it));
+        let profile = self.profile.clone();
+        let found = profile.as_ref().and_then(|it| Some((it, it.find(line)?)));
+        if found.is_some() {
+            self.file.matched.get_or_insert((0, number)).0 += 1;
         }
-        true
+        if self.file.error.is_none() {
+            let pushed = match &found {
+                Some((profile, found)) => self.push(profile, found, number, history, dialect),
+                None => self.push_other(line, number, history, dialect),
+            };
+            self.file.error = pushed.err().map(|it| (number, it));
+        }
+        found.is_some()
+    }
+
+    /// The index of a line's log, and its process id. `prefix` is the text before the message.
+    fn origin<'a>(
+        &mut self,
+        line: &Line<'a>,
+        prefix: &'a str,
+        history: &mut History,
+        dialect: &Dialect,
+    ) -> Result<(usize, Option<u32>), String> {
+        // Without a `kind`, one program of a host may log the start of a hold, and another its end.
+        let has_kind = self.profile.as_ref().is_none_or(|it| it.0.kind.is_some());
+        let mapped = dialect
+            .renamed()
+            .find(|(field, _)| has_kind && *field == CLIENT)
+            .and_then(|(_, name)| line.field(name));
+        let mapped = mapped.map(|name| Source {
+            name,
+            ..Source::default()
+        });
+        let source = match mapped.or_else(|| line.source(prefix)) {
+            Some(Source { name, unit, pid }) => Some(Source {
+                name: history.intern(&name)?,
+                unit: unit
+                    .filter(|_| has_kind)
+                    .map(|it| history.intern(&it))
+                    .transpose()?,
+                pid: pid.filter(|_| has_kind),
+            }),
+            None => None,
+        };
+        let log = *self.file.logs.entry(source).or_insert(self.logs.len());
+        if log == self.logs.len() {
+            self.logs.push(Log {
+                source,
+                ..Log::default()
+            });
+            history.memory.charge(8 * size_of::<Log>())?;
+        }
+        let pid = source
+            .and_then(|it| it.pid)
+            .or_else(|| line.messages().find_map(klog_pid));
+        Ok((log, pid))
+    }
+
+    /// Keeps the time of a line that is no event, if the log may be that of an election.
+    fn push_other(
+        &mut self,
+        line: &Line<'_>,
+        number: u32,
+        history: &mut History,
+        dialect: &Dialect,
+    ) -> Result<(), String> {
+        if self
+            .profile
+            .as_ref()
+            .is_some_and(|it| it.0.kind != Some(Kind::Election))
+        {
+            return Ok(());
+        }
+        let mapped = dialect
+            .renamed()
+            .filter(|(field, _)| *field == START)
+            .filter_map(|(_, name)| line.field(name));
+        // The fields of a bare line are about its subject, so its own timestamp comes first.
+        let mut texts = mapped
+            .chain([line.text.split('{').next().unwrap_or_default().into()])
+            .chain(line.times())
+            .chain(line.messages().map(Cow::Borrowed));
+        let Some(time) = texts.find_map(|it| self.stamps.leading(&it)) else {
+            return Ok(());
+        };
+        let (log, pid) = self.origin(line, line.text, history, dialect)?;
+        if self.logs[log].add_other_line(Activity {
+            time,
+            pid,
+            line: number,
+        }) {
+            history.memory.charge(3 * size_of::<Activity<Stamp>>())?;
+        }
+        Ok(())
     }
 
     fn push<'a>(
@@ -105,23 +169,14 @@ impl Import {
         if let Some(error) = &found.rule.error {
             return Err(error.clone());
         }
-        let source = found
-            .line
-            .source(found.prefix)
-            .map(|it| history.intern(&it))
-            .transpose()?;
-        let log = *self.file.logs.entry(source).or_insert(self.logs.len());
-        if log == self.logs.len() {
-            history.memory.charge(8 * size_of::<Log>())?;
-            self.logs.push(Log {
-                source,
-                ..Log::default()
-            });
-        }
+        let (log, pid) = self.origin(found.line, found.prefix, history, dialect)?;
+        self.logs[log].has_matches = true;
         let (mut fields, meaning) = (fields(profile, found, dialect)?, found.rule.meaning);
         let has_client = fields.values[CLIENT].is_present();
         let op = match meaning {
-            Meaning::Skip if !has_client => return Ok(()),
+            Meaning::Skip if !has_client => {
+                return self.push_other(found.line, line, history, dialect);
+            }
             Meaning::Event(op) => op,
             _ => Op::Hold,
         };
@@ -145,6 +200,14 @@ impl Import {
         for (field, default) in [(OP, op.name()), (RESULT, Outcome::Ok.name()), (CLIENT, "")] {
             fields.fill(field, || Some(default.into()));
         }
+        let ttl = match &mut fields.values[TTL] {
+            ttl if !profile.0.is_server || !ttl.is_present() => StoredTtl::Replaced(None),
+            ttl if ttl.text() == "unchanged" => {
+                *ttl = Scalar::Absent;
+                StoredTtl::Unchanged
+            }
+            ttl => StoredTtl::Replaced(history.ttl_unit().duration(&ttl.text()).ok()),
+        };
         history.has_plain_ttl |= fields.is_plain_number(TTL);
         let event = Event {
             start,
@@ -158,6 +221,9 @@ impl Import {
             meaning,
             has_client,
             stamp,
+            zone: self.logs[log].zone,
+            pid,
+            ttl,
         });
         self.file.marks += 1;
         Ok(())
@@ -199,7 +265,7 @@ impl Import {
         };
         let log = &mut self.logs[log];
         if let Some(collected) = valid.find_map(|it| it.absolute()) {
-            log.zone = log.zone.or_else(|| own.zone_by(collected));
+            log.zone = own.zone_by(collected).or(log.zone);
             log.last_collected = log.last_collected.max(Some(collected));
         }
         Ok(own)
@@ -211,7 +277,9 @@ impl Import {
         history.records.truncate(history.len() - file.marks);
         self.marks.truncate(self.marks.len() - file.marks);
         self.logs.truncate(self.logs.len() - file.logs.len());
-        self.profile.take_if(|_| self.logs.is_empty());
+        if !self.has_matches() {
+            self.profile = None;
+        }
         file.matched
     }
 
@@ -235,13 +303,15 @@ impl Import {
                 .zip(first_record..)
                 .for_each(|(mark, record)| mark.record = record);
         }
-        let is_server = self.profile.as_ref().is_some_and(|it| it.0.is_server);
-        let message =
-            "the line names no client, and its log has several; give a file for each process";
-        let ambiguous = holders::ambiguous_line(history, marks)
-            .filter(|_| !is_server)
-            .map(|it| (history.place(it.record).line, message.to_owned()));
-        file.error.or(ambiguous).map_or(Ok(()), Err)
+        file.error.map_or(Ok(()), Err)?;
+        if self.profile.as_ref().is_some_and(|it| !it.0.is_server)
+            && let Some(mark) = processes::ambiguous_line(history, marks)
+        {
+            let message =
+                "the line names no client, and its log has several; give a file for each process";
+            return Err((history.place(mark.record).line, message.to_owned()));
+        }
+        Ok(())
     }
 
     pub(in crate::read) fn finish(mut self, history: &mut History, dialect: &Dialect) {
@@ -254,19 +324,22 @@ impl Import {
         history.assumptions.extend(profile.assumes.clone());
         history.default_skew = profile.skew;
         calendar::complete(history, &self.marks, &self.logs, dialect.zone);
-        if !profile.is_server {
-            holders::name(history, &self.marks, &self.logs);
-        }
-        self.marks
-            .sort_by_key(|it| history.records[it.record].start);
         let has_holds = profile
             .rules
             .iter()
             .any(|it| matches!(it.meaning, Meaning::NewHold | Meaning::Event(Op::Hold)));
         if profile.is_server {
-            holders::follow_grants(history, &mut self.marks);
-        } else if has_holds {
-            holders::follow_holds(history, &mut self.marks);
+            grants::follow(history, &mut self.marks);
+        } else {
+            if profile.kind == Some(Kind::Election) {
+                holds::skip_ambiguous_locks(history, &mut self.marks);
+                history.assumptions.push(format!("the last {} of lines before a former leader rejoins are from its restart, unless process ids tell", show(holds::STARTUP)));
+            }
+            calendar::date_activity(history, &self.marks, &mut self.logs, dialect.zone);
+            let clients = processes::name(history, &self.marks, &self.logs);
+            if has_holds {
+                holds::follow(history, &mut self.marks, profile.kind, &self.logs, &clients);
+            }
         }
         let others = self
             .marks

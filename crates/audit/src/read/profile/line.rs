@@ -1,17 +1,16 @@
 //! An unwrapped line, as a profile sees it.
 
 use std::borrow::Cow;
-use std::sync::LazyLock;
 
-use regex::Regex;
-
+use super::source::{self, Source};
 use crate::read::entries::{Entries, Scalar};
 use crate::read::unwrap::{MESSAGES, TIMES, is_named};
 
 /// The fields in which collectors name the process, with the most specific first.
-const SOURCES: [&str; 9] = [
+const SOURCES: [&str; 10] = [
     "pod",
     "pod_name",
+    "podName",
     "logStreamName",
     "logStream",
     "instance",
@@ -21,17 +20,14 @@ const SOURCES: [&str; 9] = [
     "container",
 ];
 
-/// The prefixes that name the process.
-static SOURCE: LazyLock<Regex> = LazyLock::new(|| {
-    let pattern = r#"(?x)
-        ^\[pod/([^/\]]+)                                 # kubectl logs --prefix
-        | ^([a-z][^\s=]*)\ +\|\x20                       # docker compose logs
-        | ^([a-z][^\s=:]*[-./0-9][^\s=:]*)[\ :]          # stern and grep
-        | :[0-9]{2}\S*\ ([^\s\[]+)\ [^\s\[]+\[[0-9]+\]:  # syslog
-        | [{\ ]pod="([^"]+)"                             # logcli
-    "#;
-    Regex::new(pattern).expect("a valid pattern")
-});
+/// The fields in which they name its container or service.
+const UNITS: [&str; 5] = [
+    "container_name",
+    "containerName",
+    "container",
+    "systemd_unit",
+    "syslog_identifier",
+];
 
 pub(in crate::read) struct Line<'a> {
     /// The line as it is written, unless it is only JSON or a row of a table.
@@ -90,29 +86,35 @@ impl<'a> Line<'a> {
             .text
             .split_once('{')
             .filter(|_| !self.wrapped.is_empty());
-        fields
-            .map(|it| it.1.text())
+        let log4j = self.field("instant.epochSecond").and_then(|seconds| {
+            Some(format!("{seconds}.{:0>9}", self.field("instant.nanoOfSecond")?).into())
+        });
+        log4j
+            .into_iter()
+            .chain(fields.map(|it| it.1.text()))
             .chain(prefix.map(|it| it.0.into()))
     }
 
     /// The process that a collector names. `prefix` is the text before the message.
-    pub(super) fn source(&self, prefix: &'a str) -> Option<Cow<'a, str>> {
+    pub(super) fn source(&self, prefix: &'a str) -> Option<Source<Cow<'a, str>>> {
         let outer = if self.wrapped.is_empty() {
             prefix
         } else {
             self.text
         };
-        if SOURCE.is_match(outer) {
-            return SOURCE
-                .captures(outer)?
-                .iter()
-                .flatten()
-                .last()
-                .map(|it| it.as_str().into());
-        }
-        // The fields of a bare line are about its subject.
-        self.wrapped.first()?;
-        SOURCES.iter().find_map(|name| {
+        source::of_prefix(outer).or_else(|| {
+            // The fields of a bare line are about its subject.
+            self.wrapped.first()?;
+            Some(Source {
+                name: self.label(&SOURCES)?,
+                unit: self.label(&UNITS),
+                pid: self.field("_PID").and_then(|it| it.parse().ok()),
+            })
+        })
+    }
+
+    fn label(&self, names: &[&str]) -> Option<Cow<'a, str>> {
+        names.iter().find_map(|name| {
             let fields = self.entries.0.iter();
             fields
                 .filter(|it| is_named(it.0.trim_end_matches(".name"), &[name]))

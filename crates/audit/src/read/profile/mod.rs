@@ -3,10 +3,15 @@
 mod builtin;
 mod calendar;
 mod file;
-mod holders;
+mod grants;
+mod holds;
 mod import;
 mod line;
+mod log;
+mod processes;
+mod source;
 mod stamp;
+mod threads;
 
 use std::borrow::Cow;
 use std::io::{BufReader, Read};
@@ -38,6 +43,7 @@ struct Definition {
     skew: Option<Nanos>,
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
+    kind: Option<Kind>,
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,
@@ -52,6 +58,15 @@ struct Rule {
     error: Option<String>,
     /// Each with an index into `NAMES`. A field's first template that has all its values counts.
     templates: Vec<(usize, Template)>,
+}
+
+/// What a profile promises about the holds in its logs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Kind {
+    /// Only a leader logs an end, and a restarted process soon logs its role.
+    Election,
+    /// Each hold logs one start and, unless its process is killed, one end.
+    Task,
 }
 
 /// What a line says about its client.

@@ -11,15 +11,38 @@ use crate::time::{Nanos, SECOND, Unit};
 /// The year of dates that have none, until it is inferred.
 const LEAP_YEAR: i32 = 1972;
 
+/// Names of zones, and their hours east of UTC. Ambiguous ones, such as `CST` and `IST`, are left out.
+const ZONES: [(&str, i64); 15] = [
+    ("PST", -8),
+    ("PDT|MST", -7),
+    ("MDT", -6),
+    ("EST", -5),
+    ("EDT", -4),
+    ("UTC|GMT|WET", 0),
+    ("CET|WEST|BST", 1),
+    ("CEST|EET|SAST", 2),
+    ("EEST|MSK", 3),
+    ("HKT|SGT|AWST", 8),
+    ("JST|KST", 9),
+    ("AEST", 10),
+    ("AEDT", 11),
+    ("NZST", 12),
+    ("NZDT", 13),
+];
+
 /// It also matches dates that are then refused, so that their times are not taken for times without a date.
 static STAMP: LazyLock<Regex> = LazyLock::new(|| {
     let month = "(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)";
     let date = format!(
         r"[IWEF]\d{{4}}|\d{{8}}|\d{{1,4}}[-/.]\d\d?(?:[-/.]\d{{1,4}})?|\d\d[-/ ]{month}[-/ ]\d{{4}}|{month} +\d\d?(?:,? \d{{4}})?"
     );
-    let time = r"\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3})?(?: [AP]M\b)?(?:Z| UTC| GMT)?(?: ?[+-]\d\d:?\d\d\b|[+-]\d\d\b)?";
-    Regex::new(&format!(r"(?-u)\b(?:(?:{date})(?:[T_]|,?\s+| @ ))?{time}"))
-        .expect("a valid pattern")
+    let time = r"\d\d?:\d\d:\d\d(?:[.,]\d+|:\d{3})?(?: [AP]M\b)?";
+    let names = ZONES.map(|(names, _)| names).join("|");
+    let zone = format!(r"(?:Z| (?:{names})\b)?(?: ?[+-]\d\d:?\d\d\b|[+-]\d\d\b)?");
+    Regex::new(&format!(
+        r"(?-u)\b(?:(?:{date})(?:[T_]|,?\s+| @ ))?{time}{zone}"
+    ))
+    .expect("a valid pattern")
 });
 
 #[derive(Clone, Copy, Debug)]
@@ -42,9 +65,24 @@ impl Stamps {
         let texts = STAMP.find_iter(text).take(8).map(|it| it.as_str());
         found.extend(texts.map(|it| self.parse(it).ok_or_else(|| it.to_owned())));
         found[before..].reverse();
-        if found.len() == before {
+        // journald's `short-unix` puts seconds with a fraction before the line.
+        if found.len() == before || text.as_bytes().get(10) == Some(&b'.') {
             found.extend(since_1970(text).map(Ok));
         }
+    }
+
+    /// The timestamp at the start of a line, or after a collector's prefix. A later one is part of the message.
+    pub(super) fn leading(&mut self, text: &str) -> Option<Stamp> {
+        const PREFIX_WORDS: usize = 3;
+        let found = STAMP.find(text).filter(|it| {
+            text[..it.start()]
+                .split_whitespace()
+                .nth(PREFIX_WORDS)
+                .is_none()
+        });
+        found
+            .and_then(|it| self.parse(it.as_str()))
+            .or_else(|| since_1970(text))
     }
 
     fn parse(&mut self, text: &str) -> Option<Stamp> {
@@ -75,7 +113,7 @@ impl Stamps {
         let zone = match zone.trim() {
             "" => None,
             "Z" => Some(Zone::UTC),
-            zone => Some(zone.parse().ok()?),
+            zone => Some(zone_of(zone)?),
         };
         let local = date
             .and_time(time)
@@ -88,6 +126,17 @@ impl Stamps {
             missing,
         })
     }
+}
+
+/// An offset overrides the name before it.
+fn zone_of(text: &str) -> Option<Zone> {
+    if let Some(sign) = text.find(['+', '-']) {
+        return text[sign..].parse().ok();
+    }
+    let (_, hours) = ZONES
+        .iter()
+        .find(|(names, _)| names.split('|').any(|it| it == text))?;
+    Zone::east(hours * 3600 * SECOND)
 }
 
 fn date(text: &str) -> Option<(NaiveDate, Missing)> {

@@ -1,0 +1,71 @@
+//! What the import keeps about each log and its lines until all files are read.
+
+use super::Meaning;
+use super::source::Source;
+use super::stamp::Stamp;
+use crate::date::Zone;
+use crate::history::Name;
+use crate::time::{Nanos, SECOND};
+
+/// What is known about a line beside its record.
+#[derive(Debug)]
+pub(super) struct Mark {
+    pub(super) record: usize,
+    pub(super) log: usize,
+    pub(super) meaning: Meaning,
+    pub(super) has_client: bool,
+    /// Its start, unless that is a plain number.
+    pub(super) stamp: Option<Stamp>,
+    /// The zone that follows from the collector's time of this line, or else of an earlier one.
+    pub(super) zone: Option<Zone>,
+    pub(super) pid: Option<u32>,
+    pub(super) ttl: StoredTtl,
+}
+
+/// What a request does to the duration that the server stores with a lock.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum StoredTtl {
+    Unchanged,
+    Replaced(Option<Nanos>),
+}
+
+/// A line of any kind, which shows that its process was running.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Activity<Time = Nanos> {
+    pub(super) time: Time,
+    pub(super) pid: Option<u32>,
+    pub(super) line: u32,
+}
+
+/// The lines of one process in one file.
+#[derive(Debug, Default)]
+pub(super) struct Log {
+    pub(super) file: String,
+    pub(super) source: Option<Source<Name>>,
+    /// Whether a rule fits any of its lines.
+    pub(super) has_matches: bool,
+    /// The latest zone that follows from the collector's times, and the latest of those times.
+    pub(super) zone: Option<Zone>,
+    pub(super) last_collected: Option<Nanos>,
+    /// The lines without a mark: the last of each second.
+    pub(super) other_lines: Vec<Activity<Stamp>>,
+    /// Those and the marks, once their times are complete.
+    pub(super) activity: Vec<Activity>,
+}
+
+impl Log {
+    /// Returns whether it needs more memory.
+    pub(super) fn add_other_line(&mut self, new: Activity<Stamp>) -> bool {
+        let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid);
+        let same = self.other_lines.pop_if(|it| key(it) == key(&new));
+        let later = same.filter(|it| it.time.local > new.time.local);
+        self.other_lines.push(later.unwrap_or(new));
+        same.is_none()
+    }
+
+    /// The times of its first and last line.
+    pub(super) fn period(&self) -> Option<(Nanos, Nanos)> {
+        let times = || self.activity.iter().map(|it| it.time);
+        times().min().zip(times().max())
+    }
+}

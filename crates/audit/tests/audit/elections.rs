@@ -1,0 +1,231 @@
+//! The certain and possible extents of holds, and whose lines count for them.
+
+use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
+use fencepost_audit::{Dialect, Profile, Property, Reader};
+
+use crate::profiles::{
+    ACQUIRED, ATTEMPT, FAILED, Log, files, finding, klog, python, spring, two_logs, verdict,
+};
+use crate::{read, read_with, report};
+
+fn at_minute(minute: u8, pid: u32, message: &str) -> String {
+    format!("I0304 10:{minute:02}:00.000000 {pid} main.go:9] {message}\n")
+}
+
+#[test]
+fn sample_logs_get_their_verdicts() {
+    for (name, expected) in [
+        ("lease-handover.jsonl", NotSeen),
+        ("lease-release.jsonl", NotSeen),
+        ("lease-stolen.jsonl", Violated),
+        ("merged.log", Violated),
+        ("patroni-not-promoting.log", NotSeen),
+        ("patroni-promoted.log", Violated),
+        ("patroni-retake.log", Violated),
+        ("patroni-slow-demotion.log", Possible),
+        ("scheduler-resumed.log", Violated),
+        ("summer-time.log", NotSeen),
+        ("two-acquire.log", Possible),
+    ] {
+        let report = report(&read(std::fs::read(format!("tests/logs/{name}")).unwrap()).unwrap());
+        assert_eq!(
+            report.properties.iter().map(|it| it.verdict).min(),
+            Some(expected),
+            "{name}"
+        );
+    }
+}
+
+#[test]
+fn other_lines_extend_a_hold_unless_they_are_from_a_restart() {
+    let json = r#"{"ts":"2026-03-04T10:20:00Z","msg":"work","pod":"x"}"#;
+    for (rest, expected) in [
+        (at_minute(5, 7, "work"), NotSeen),
+        (at_minute(5, 7, "next run at 2026-03-04 11:00:00"), NotSeen),
+        (at_minute(20, 7, "work"), Possible),
+        (json.to_owned(), Possible),
+        (json.replace("10:20", "10:05"), NotSeen),
+        (at_minute(20, 8, "starting"), NotSeen),
+        (
+            at_minute(20, 7, "starting") + &at_minute(21, 7, ATTEMPT),
+            NotSeen,
+        ),
+        (
+            at_minute(20, 7, "work") + &at_minute(21, 8, ATTEMPT),
+            Possible,
+        ),
+        (
+            at_minute(20, 7, "work") + &at_minute(30, 7, ATTEMPT),
+            Possible,
+        ),
+        (at_minute(5, 7, FAILED) + &at_minute(20, 7, "work"), NotSeen),
+        (
+            at_minute(1, 7, &ATTEMPT.replace("job", "other"))
+                + &at_minute(2, 7, ACQUIRED)
+                + &at_minute(20, 7, "lock is held by c and has not yet expired"),
+            Possible,
+        ),
+    ] {
+        let log = at_minute(0, 7, ACQUIRED) + &rest;
+        assert_eq!(
+            verdict(&files(&[("a", &log), ("b", &at_minute(10, 1, ACQUIRED))])),
+            expected,
+            "{rest}"
+        );
+    }
+    for (container, expected) in [("main", Possible), ("sidecar", NotSeen)] {
+        let log = format!(
+            "[pod/a/main] {}\n[pod/b/main] {}\n[pod/a/{container}] {}",
+            klog(0, ACQUIRED),
+            klog(20, ACQUIRED),
+            klog(30, "work")
+        );
+        assert_eq!(verdict(&read(log).unwrap()), expected);
+    }
+}
+
+#[test]
+fn a_rotated_file_without_events_shows_that_its_process_runs() {
+    let mut reader = Reader::new(None);
+    for (name, line) in [
+        ("a.log", klog(30, "work")),
+        ("a.log.1", klog(0, ACQUIRED)),
+        ("b.log", klog(20, ACQUIRED)),
+    ] {
+        reader.read_part(name, line.as_bytes()).unwrap();
+    }
+    reader.require_events().unwrap();
+    let history = reader.finish();
+    assert!(finding(&history).ends_with("still running at a.log:1"));
+    assert!(
+        report(&history).warnings[0].starts_with("files without a lock event: 1, first a.log.")
+    );
+    assert!(read(klog(30, "work")).is_err());
+}
+
+#[test]
+fn an_unlogged_promotion_may_be_at_any_time_since_the_last_role() {
+    let (leads, follows) = (
+        "no action.  i am the leader with the lock",
+        "no action.  i am a secondary",
+    );
+    for (line, counts) in [
+        ((15, "Demoting self (immediate-nolock)"), (1, 0)),
+        ((30, "Demoting self (immediate-nolock)"), (0, 1)),
+        ((30, "acquired session lock as a leader"), (0, 1)),
+        (
+            (30, "promoted self to leader by acquiring session lock"),
+            (0, 0),
+        ),
+        ((15, "failed to update leader lock"), (0, 0)),
+    ] {
+        let report = report(&two_logs(
+            python,
+            &[(5, leads), (20, leads)],
+            &[(0, follows), line],
+        ));
+        let result = report.property(Property::BeliefOverlap);
+        assert_eq!((result.violations, result.possible), counts, "{line:?}");
+    }
+}
+
+#[test]
+fn a_profile_without_a_kind_only_warns_of_a_contradiction() {
+    let rules = String::from_iter(
+        ["hold", "idle", "lost"]
+            .map(|it| format!("[[rule]]\nmatch = '(?<client>.) {it}'\nop = '{it}'\n")),
+    );
+    let log = [(0, "a hold"), (1, "b idle"), (2, "b lost"), (3, "a hold")]
+        .map(|(at, it)| python(at, it))
+        .join("\n");
+    for (kind, expected) in [("", NotSeen), ("kind = 'election'", Violated)] {
+        let mut dialect = Dialect::default();
+        dialect.profile = Some(Profile::parse("own", &format!("{kind}\n{rules}")).unwrap());
+        let history = read_with(&log, dialect).unwrap();
+        assert_eq!(verdict(&history), expected);
+        assert!(report(&history).warnings[0].contains("start is not logged: 1, first at log:3"));
+    }
+}
+
+#[test]
+fn two_tasks_of_one_process_can_overlap() {
+    let (start, end) = ("Locked job.", "Unlocked job.");
+    let cases: [(Log<'_>, _); 4] = [
+        (&[(0, start), (10, start), (15, end), (20, end)], Violated),
+        (&[(0, start), (10, start), (10, end), (20, end)], NotSeen),
+        (
+            &[(0, start), (10, start), (15, end), (20, start), (25, end)],
+            NotSeen,
+        ),
+        (&[(0, start), (0, start), (15, end), (15, end)], NotSeen),
+    ];
+    for (log, expected) in cases {
+        assert_eq!(
+            verdict(&two_logs(spring, log, &[(50, start)])),
+            expected,
+            "{log:?}"
+        );
+    }
+}
+
+#[test]
+fn each_collector_tells_two_processes_apart() {
+    for layout in [
+        "default p-# main LINE",
+        "ns-# p-0 main LINE",
+        r#"{"message":"LINE","podName":"p-#","containerName":"main"}"#,
+        "Mar  4 10:00:SS h# app: LINE",
+        "2026-03-04T10:00:SS+00:00 h# app: LINE",
+        "Wed 2026-03-04 11:00:SS CET h# app[7]: LINE",
+        "17726184SS.000000 h# app[7]: LINE",
+        "Mar  4 10:00:SS host app#[7]: LINE",
+        "Mar  4 10:00:SS host app[#]: LINE",
+        "/var/log/p#.log:LINE",
+    ] {
+        for header in [klog, python] {
+            for (last, expected) in [
+                ((30, FAILED), Violated),
+                ((30, "work"), Possible),
+                ((30, ATTEMPT), NotSeen),
+            ] {
+                let lines = [("1", (10, ACQUIRED)), ("2", (20, ACQUIRED)), ("1", last)].map(
+                    |(process, (at, message))| {
+                        layout
+                            .replace('#', process)
+                            .replace("SS", &at.to_string())
+                            .replace("LINE", &header(at, message))
+                    },
+                );
+                assert_eq!(
+                    verdict(&read(lines.join("\n")).unwrap()),
+                    expected,
+                    "{lines:?}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn the_parts_of_a_merged_log_keep_their_pods() {
+    let lines = [("a", 0, ACQUIRED), ("b", 20, ACQUIRED), ("a", 30, FAILED)]
+        .map(|(pod, at, it)| format!("[pod/{pod}/main] {}", klog(at, it)));
+    for names in [["mon", "tue", "wed"], ["all.log.2", "all.log.1", "all.log"]] {
+        let history = files(&[0, 1, 2].map(|it| (names[it], &*lines[it])));
+        assert!(finding(&history).starts_with("a and b both"), "{names:?}");
+    }
+}
+
+#[test]
+fn numbered_files_that_run_side_by_side_are_two_processes() {
+    let paused = format!("{}\n{}", klog(0, ACQUIRED), klog(30, FAILED));
+    for other in ["node.log", "node.2.log"] {
+        assert_eq!(
+            verdict(&files(&[
+                ("node.1.log", &paused),
+                (other, &klog(20, ACQUIRED))
+            ])),
+            Violated
+        );
+    }
+}
