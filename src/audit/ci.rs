@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use fencepost_audit::{Error, Place, PropertyResult};
 
-use super::{Audit, conclusion, text};
+use super::{Audit, answer, findings};
 use crate::check::Conclusion;
-use crate::report::formats::annotation::{Annotation, Severity};
-use crate::report::formats::test_suite::{Case, Outcome, Problem, Suite};
+use crate::report::block::Block;
+use crate::report::formats::test_suite::{Case, Outcome, Suite};
 
 /// One case for each property that was asked.
 #[must_use]
@@ -17,8 +17,10 @@ pub fn suite(audit: &Audit, time: Duration) -> Suite {
         .asked()
         .map(|it| (it.property.name(), outcome(audit, it)));
     let empty = audit.empty_check().map(|message| {
-        let problem = problem("empty", message.to_owned(), None);
-        ("history", Outcome::Failure(problem))
+        (
+            "history",
+            Block::new(Conclusion::Fails, message).outcome("empty", ""),
+        )
     });
     suite_of(audit.name(), time, cases.chain(empty))
 }
@@ -26,7 +28,7 @@ pub fn suite(audit: &Audit, time: Duration) -> Suite {
 /// The single case of a history that cannot be read.
 #[must_use]
 pub fn error_suite(file: &str, error: &Error) -> Suite {
-    let outcome = Outcome::Error(problem("invalid", error.to_string(), None));
+    let outcome = Block::new(Conclusion::Mistaken, error.to_string()).outcome("invalid", "");
     suite_of(file.to_owned(), Duration::ZERO, [("load", outcome)])
 }
 
@@ -46,21 +48,9 @@ fn suite_of<'a>(
 }
 
 fn outcome(audit: &Audit, result: &PropertyResult) -> Outcome {
-    let (verdict, details) = (result.verdict.name(), text::findings(audit, result));
-    let message = format!("{} is {verdict}: {}", result.property, text::counts(result));
-    match conclusion(result) {
-        Conclusion::Holds => Outcome::Passed(format!("{verdict}\n{details}")),
-        Conclusion::Unknown => Outcome::Error(problem(verdict, message, Some(details))),
-        _ => Outcome::Failure(problem(verdict, message, Some(details))),
-    }
-}
-
-fn problem(kind: &str, message: String, details: Option<String>) -> Problem {
-    Problem {
-        kind: kind.to_owned(),
-        message,
-        details,
-    }
+    let first = result.findings.first();
+    answer::of_property(audit, result, first)
+        .outcome(result.verdict.name(), &findings::all(audit, result, first))
 }
 
 /// An error at each violation that is shown, and a warning at each possible one. Notes get none.
@@ -68,17 +58,21 @@ fn problem(kind: &str, message: String, details: Option<String>) -> Problem {
 pub fn annotations(audit: &Audit, base: &Path) -> String {
     let mut output = String::new();
     let file = audit.files.first().map_or("", String::as_str);
-    for result in audit.asked() {
-        let severity = match conclusion(result) {
-            Conclusion::Holds => continue,
-            Conclusion::Unknown => Severity::Warning,
-            _ => Severity::Error,
-        };
+    for result in audit
+        .asked()
+        .filter(|it| audit.conclusion_of(it) != Conclusion::Holds)
+    {
         let title = format!("{} is {}", result.property, result.verdict.name());
         for finding in &result.findings {
             let place = audit.history.place(finding.culprit);
-            let message = text::finding(audit, finding);
-            output += &annotation(severity, Some(&place), file, &title, message).render(base);
+            let block = answer::of_property(audit, result, Some(finding));
+            output += &block
+                .annotation(
+                    title.clone(),
+                    position(Some(&place), file),
+                    &findings::lines(audit, finding),
+                )
+                .render(base);
         }
     }
     if let Some(message) = audit.empty_check() {
@@ -90,23 +84,13 @@ pub fn annotations(audit: &Audit, base: &Path) -> String {
 /// The annotation of an error, at its line or else at the start of `file`.
 #[must_use]
 pub fn error_annotation(file: &str, error: &Error, base: &Path) -> String {
-    let (place, title) = (error.place.as_ref(), "The history cannot be audited");
-    annotation(Severity::Error, place, file, title, error.message.clone()).render(base)
+    let title = "The history cannot be audited".to_owned();
+    Block::new(Conclusion::Mistaken, &error.message)
+        .annotation(title, position(error.place.as_ref(), file), "")
+        .render(base)
 }
 
-fn annotation<'a>(
-    severity: Severity,
-    place: Option<&'a Place>,
-    fallback: &'a str,
-    title: &str,
-    message: String,
-) -> Annotation<'a> {
+fn position<'a>(place: Option<&'a Place>, fallback: &'a str) -> (&'a str, usize, usize) {
     let file = place.and_then(|it| it.file.as_deref()).unwrap_or(fallback);
-    Annotation {
-        severity,
-        place: (file, place.map_or(1, |it| it.line as usize), 1),
-        title: title.to_owned(),
-        message,
-        command: None,
-    }
+    (file, place.map_or(1, |it| it.line as usize), 1)
 }

@@ -4,7 +4,7 @@ use fencepost_audit::{Op, Outcome, Property};
 use fencepost_trace::escape::printable;
 use fencepost_trace::svg::recorded::{Kind, Step};
 
-use super::{Audit, text};
+use super::{Audit, findings, text};
 use crate::report::html::findings::{page, section};
 
 /// A page with a sequence diagram for each finding that the text report shows.
@@ -22,11 +22,11 @@ pub fn report(audit: &Audit) -> String {
             } else {
                 Kind::Violation
             };
-            steps.push(Step::new(kind, text::summary(finding)));
-            sections += &section(&text::title(result), &steps);
+            steps.push(Step::new(kind, findings::summary(finding)));
+            sections += &section(&findings::title(result), &steps);
         }
     }
-    page(&text::report(audit, false), &sections)
+    page(&text::render(audit, false, true), &sections)
 }
 
 /// The steps with a bar for each client, from its first event until it gives up the lock.
@@ -61,11 +61,11 @@ fn step(audit: &Audit, index: usize) -> Step {
     };
     let description = format!(
         "{} ({})",
-        text::call(audit, index),
-        text::place(audit, index)
+        findings::call(audit, index),
+        findings::place(audit, index)
     );
     let mut step = Step::new(kind, description);
-    step.time = text::interval(audit, index);
+    step.time = findings::interval(audit, index);
     step.client = Some(printable(&event.client));
     step.server = event.op.is_call().then(|| server.to_owned());
     step

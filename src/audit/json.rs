@@ -1,6 +1,6 @@
 //! The JSON report of an audit.
 
-use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Verdict};
+use fencepost_audit::{Finding, NearMiss, NearMissKind, PropertyResult, Term, Verdict};
 use serde_json::{Value, json};
 
 use super::Audit;
@@ -27,6 +27,7 @@ pub fn report(audit: &Audit) -> String {
         "typical_lease_ns": audit.summary.typical_lease,
         "empty_check": audit.empty_check(),
         "properties": properties.collect::<Value>(),
+        "terms": audit.terms.iter().map(|it| term(audit, it)).collect::<Value>(),
         "legal_order": report.has_legal_order,
         "near_misses": near_misses.collect::<Value>(),
         "refused_writes": report.refused_writes,
@@ -41,6 +42,7 @@ fn property(audit: &Audit, result: &PropertyResult) -> Value {
         "name": result.property.name(),
         "verdict": result.verdict.name(),
         "note": result.property.is_note(),
+        "accepted": audit.accepted.contains(&result.property),
         "needs": (result.verdict == Verdict::NotAsked).then(|| result.property.needs()),
         "violations": result.violations,
         "possible": result.possible,
@@ -54,6 +56,17 @@ fn finding(audit: &Audit, finding: &Finding) -> Value {
         "skew_ns": finding.skew,
         "at": line(audit, finding.culprit),
         "lines": finding.events.iter().map(|it| line(audit, *it)).collect::<Value>(),
+    })
+}
+
+fn term(audit: &Audit, term: &Term) -> Value {
+    let event = audit.history.event(term.event);
+    json!({
+        "lock": event.lock,
+        "client": event.client,
+        "certain_ns": [term.from, term.until],
+        "possible_ns": [term.possibly_from, term.possibly_until],
+        "ended": term.has_end,
     })
 }
 

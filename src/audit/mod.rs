@@ -1,15 +1,18 @@
 //! `fencepost audit`: what the verdicts on a recorded history mean for the exit code, and its reports.
 
+mod answer;
 pub mod ci;
+mod findings;
 pub mod html;
 pub mod json;
+mod terms;
 pub mod text;
 
 use std::path::{Path, PathBuf};
 
 use fencepost_audit::{
     Dialect, Error, History, Nanos, Options, Property, PropertyResult, Reader, Report, Summary,
-    Unit, Verdict,
+    Term, Unit, Verdict,
 };
 
 use crate::check::Conclusion;
@@ -43,6 +46,9 @@ pub struct Audit {
     history: History,
     report: Report,
     summary: Summary,
+    terms: Vec<Term>,
+    /// The properties whose findings do not decide the exit code.
+    pub(crate) accepted: Vec<Property>,
     /// The time that is shown as zero. A history without times has none.
     origin: Option<Nanos>,
 }
@@ -65,13 +71,14 @@ impl Request {
         let mut reader = Reader::with_dialect(self.unit, dialect);
         for (path, name) in self.files.iter().zip(&files) {
             if path == Path::new(STANDARD_INPUT) {
-                reader.read(name, std::io::stdin().lock())?;
+                reader.read_part(name, std::io::stdin().lock())?;
             } else {
                 let file = std::fs::File::open(path);
                 let file = file.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
-                reader.read(name, std::io::BufReader::new(file))?;
+                reader.read_part(name, std::io::BufReader::new(file))?;
             }
         }
+        reader.require_events()?;
         let history = reader.finish();
         let duration = |option: &str, text: &Option<String>, unit: Unit| {
             let parsed = text.as_ref().map(|text| {
@@ -86,7 +93,7 @@ impl Request {
             examples: self.examples,
             ..Options::default()
         };
-        let mut report = fencepost_audit::check(&history, &options)?;
+        let (mut report, terms) = fencepost_audit::check_with_terms(&history, &options)?;
         let summary = Summary::of(&history, self.ttl.as_deref())?;
         report.warnings.extend(summary.warning.clone());
         let is_not_asked = |it: &&Property| report.property(**it).verdict == Verdict::NotAsked;
@@ -105,6 +112,8 @@ impl Request {
             history,
             report,
             summary,
+            terms,
+            accepted: Vec::new(),
             origin,
         })
     }
@@ -121,8 +130,32 @@ impl Audit {
     /// A violation fails the audit, and so does an empty one. A possible violation leaves it undecided.
     #[must_use]
     pub fn conclusion(&self) -> Conclusion {
-        let conclusions = self.asked().map(conclusion);
+        let conclusions = self.asked().map(|it| self.conclusion_of(it));
         conclusions.max().unwrap_or(Conclusion::Fails)
+    }
+
+    fn conclusion_of(&self, result: &PropertyResult) -> Conclusion {
+        match result.verdict {
+            _ if result.property.is_note() || self.accepted.contains(&result.property) => {
+                Conclusion::Holds
+            }
+            Verdict::Violated => Conclusion::Fails,
+            Verdict::Possible => Conclusion::Unknown,
+            Verdict::NotSeen | Verdict::NotAsked => Conclusion::Holds,
+        }
+    }
+
+    /// The properties that fail the audit, or else those that leave it undecided.
+    fn deciding(&self) -> impl Iterator<Item = &PropertyResult> {
+        let overall = self.conclusion();
+        self.asked()
+            .filter(move |it| overall != Conclusion::Holds && self.conclusion_of(it) == overall)
+    }
+
+    /// The accepted properties that have findings.
+    fn excused(&self) -> impl Iterator<Item = &PropertyResult> {
+        self.asked()
+            .filter(|it| self.accepted.contains(&it.property) && !it.findings.is_empty())
     }
 
     fn asked(&self) -> impl Iterator<Item = &PropertyResult> {
@@ -146,14 +179,5 @@ impl Audit {
             [first, _, _, _, ..] => format!("{first} and {} more files", self.files.len() - 1),
             files => files.join(", "),
         }
-    }
-}
-
-fn conclusion(result: &PropertyResult) -> Conclusion {
-    match result.verdict {
-        _ if result.property.is_note() => Conclusion::Holds,
-        Verdict::Violated => Conclusion::Fails,
-        Verdict::Possible => Conclusion::Unknown,
-        Verdict::NotSeen | Verdict::NotAsked => Conclusion::Holds,
     }
 }

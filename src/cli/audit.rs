@@ -2,18 +2,21 @@
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
-use std::time::Instant;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::{Duration, Instant};
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use fencepost_audit::{Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Unit, Zone};
 use fencepost_trace::escape::printable;
 
-use super::output::wants_color;
-use super::outputs::{Format, Outputs, base, error_page};
+use super::output::{emit_stderr, wants_color};
+use super::outputs::{Format, Outputs, base, junit_xml};
+use super::search_args::time_limit;
 use super::{CliError, CliResult};
 use crate::audit::{Request, ci, html, json, text};
-use crate::report::formats::test_suite::{self, Suite};
+use crate::check::Conclusion;
+use crate::report::block::Block;
 use crate::report::sanitise::Sanitised;
 
 /// Check the logs of a real lock, or a Jepsen history
@@ -38,7 +41,7 @@ Examples:
   fencepost audit app.log.gz --map op=event,client=pod,acquire=locked
   fencepost audit store/latest/history.edn
 
-Exit codes: 0 no violation seen; 1 a property is violated, or nothing was checked; 2 invalid arguments or a bad line; 3 a violation is possible."#)]
+Exit codes: 0 no violation seen; 1 a property is violated, or nothing was checked; 2 invalid arguments or a bad line; 3 a violation is possible, or the time ran out."#)]
 pub(super) struct Audit {
     /// The files of the history, or - for standard input
     #[arg(value_name = "FILE", required = true)]
@@ -71,8 +74,17 @@ pub(super) struct Audit {
     #[arg(long, value_name = "MIB")]
     max_memory: Option<NonZeroUsize>,
     /// Report only this property (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = property())]
+    #[arg(long, value_name = "NAME", value_parser = property(), value_delimiter = ',')]
     property: Vec<Property>,
+    /// Report a violation of this property without failing (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = property(), value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
+    accept: Vec<Property>,
+    /// Time limit, in seconds or with a unit (90, 5m)
+    #[arg(long, value_name = "DURATION", value_parser = time_limit)]
+    timeout: Option<Duration>,
+    /// Show every holder, verdict and assumption
+    #[arg(long, short)]
+    verbose: bool,
     /// The number of findings to show for each property
     #[arg(long, value_name = "N", default_value = "3")]
     examples: NonZeroUsize,
@@ -119,20 +131,24 @@ impl Audit {
         dialect.profile =
             profile.map_err(|error| self.reported(&error.clone().into(), format!("{error}\n")))?;
         let began = Instant::now();
-        let audit = request.run_with(dialect).map_err(|error| {
+        let Some(audit) = within(self.timeout, move || request.run_with(dialect)) else {
+            return self.report_timeout();
+        };
+        let mut audit = audit.map_err(|error| {
             self.reported(
                 &error,
                 format!("error: {}\n", printable(&error.to_string())),
             )
         })?;
+        audit.accepted.clone_from(&self.accept);
         self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
                 Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
-                    text::report(&audit, color)
+                    text::render(&audit, color, self.verbose)
                 }),
                 Format::Html => Sanitised::plain(&html::report(&audit)),
                 Format::Json => Sanitised::json(&json::report(&audit)),
-                Format::Junit => junit(ci::suite(&audit, began.elapsed()))?,
+                Format::Junit => junit_xml(&ci::suite(&audit, began.elapsed()))?,
                 Format::Github => Sanitised::annotations(&ci::annotations(&audit, &base())),
             }))
         })?;
@@ -142,24 +158,43 @@ impl Audit {
     /// Writes an error to the reports that have a form for it, and returns it. `message` is its form for people.
     fn reported(&self, error: &Error, message: String) -> CliError {
         let file = self.files[0].display().to_string();
-        let written = self.outputs.write_each(|format, to_file| {
-            Ok(match format {
-                Format::Human => to_file.then(|| Sanitised::plain(&message)),
-                Format::Json => None,
-                Format::Html => to_file.then(|| error_page(&message)),
-                Format::Junit => Some(junit(ci::error_suite(&file, error))?),
-                Format::Github => Some(Sanitised::annotations(&ci::error_annotation(
-                    &file,
-                    error,
-                    &base(),
-                ))),
-            })
-        });
-        written.err().unwrap_or(CliError::InvalidInput(message))
+        self.outputs.input_error(
+            message,
+            &ci::error_suite(&file, error),
+            &ci::error_annotation(&file, error, &base()),
+        )
+    }
+
+    /// A part of a history can show false findings, so there are no verdicts.
+    fn report_timeout(&self) -> CliResult {
+        let reason =
+            "The time ran out before any verdict; raise --timeout, or audit a shorter period";
+        let block = Block::new(Conclusion::Unknown, reason);
+        match self.reported(&Error::new(reason), block.text(false, false)) {
+            CliError::InvalidInput(message) => emit_stderr(Sanitised::plain(&message)),
+            error => return Err(error),
+        }
+        Ok(block.conclusion.exit_code())
     }
 }
 
-fn junit(suite: Suite) -> Result<Sanitised, CliError> {
-    let xml = test_suite::xml(&[suite]).map_err(|it| CliError::Internal(format!("error: {it}")))?;
-    Ok(Sanitised::plain(&xml))
+/// Nothing, if the work takes longer. It may be blocked on a pipe, so it is left to end with the process.
+fn within<T: Send + 'static>(
+    limit: Option<Duration>,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Option<T> {
+    let Some(limit) = limit else {
+        return Some(work());
+    };
+    let (running, ended) = mpsc::channel::<()>();
+    let thread = std::thread::spawn(move || {
+        let _running = running;
+        work()
+    });
+    let has_ended = ended.recv_timeout(limit) != Err(RecvTimeoutError::Timeout);
+    has_ended.then(|| {
+        thread
+            .join()
+            .unwrap_or_else(|it| std::panic::resume_unwind(it))
+    })
 }

@@ -1,7 +1,7 @@
 //! `fencepost audit`: its reports and exit codes. The rules are tested in `crates/audit`.
 
 use std::fs::File;
-use std::process::Output;
+use std::process::{Output, Stdio};
 
 use serde_json::{Value, json};
 
@@ -47,6 +47,10 @@ fn the_exit_code_follows_the_strongest_verdict() {
         ("--property stale-overwrite --skew 375", 3),
         ("--property lost-update --skew 1h", 1),
         ("--property foreign-release", 2),
+        ("--property grant-overlap,token-order --timeout 1h", 0),
+        ("--accept belief-overlap", 1),
+        ("--accept belief-overlap,stale-overwrite,lost-update", 0),
+        ("--timeout 0", 2),
         ("--skew soon", 2),
         ("--skew=-1", 2),
         ("--precision 0 --max-memory 1", 1),
@@ -248,4 +252,40 @@ fn endless_input_is_refused_under_a_memory_limit() {
         assert_eq!(output.status.code(), Some(2), "{}", stderr(&output));
         assert!(stderr(&output).contains("more memory than the system allows"));
     }
+}
+
+#[test]
+fn an_election_lists_its_leaders_and_the_gaps() {
+    let log = "[pod/a/c] I0304 10:00:00 1 l.go:1] successfully acquired lease n/l
+[pod/a/c] I0304 10:00:05 1 l.go:1] successfully renewed lease n/l
+[pod/a/c] I0304 10:00:07 1 l.go:1] work
+[pod/b/c] I0304 10:00:20 1 l.go:1] successfully acquired lease n/l
+[pod/b/c] I0304 10:00:30 1 l.go:1] failed to renew lease n/l: timeout";
+    let expected = "
+  Mar 4 10:00:00 to Mar 4 10:00:05   5 s  a (no end logged)
+  Mar 4 10:00:05 to Mar 4 10:00:07   2 s  possibly a
+  Mar 4 10:00:07 to Mar 4 10:00:20  13 s  gap: no known holder
+  Mar 4 10:00:20 to Mar 4 10:00:30  10 s  b
+
+PASSED ";
+    let text = stdout(&audit(log, &[]));
+    assert!(
+        text.contains(expected) && !text.contains("not asked"),
+        "{text}"
+    );
+    assert_eq!(stdout(&audit(log, &["-v"])).matches("not asked").count(), 8);
+}
+
+#[test]
+fn input_that_never_ends_is_unknown_after_the_timeout() {
+    let mut command = command(&["audit", "-", "--timeout=1ms"]);
+    let mut child = command
+        .stdin(Stdio::piped())
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let _open = child.stdin.take();
+    let output = child.wait_with_output().unwrap();
+    assert_eq!(output.status.code(), Some(3));
+    assert!(stderr(&output).starts_with("UNKNOWN The time ran out"));
 }
