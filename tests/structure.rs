@@ -60,8 +60,10 @@ fn containing(parts: &[&str]) -> impl Fn(&Path, &str) -> bool {
 }
 
 /// The users of `report::formats::test_suite`.
-const JUNIT_WRITERS: [&str; 4] = [
+const JUNIT_WRITERS: [&str; 6] = [
     "src/audit",
+    "src/report/block.rs",
+    "src/report/real_code.rs",
     "src/cli/test.rs",
     "src/report/formats/junit.rs",
     "src/report/formats/test_suite.rs",

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use fencepost_language::document::Override;
-use fencepost_loader::{Expected, ExpectedVerdict, Model, Settings, SpecError};
+use fencepost_loader::{Expected, ExpectedVerdict, Model, ModelFile, Settings, SpecError};
 use fencepost_search::Hints;
 use fencepost_semantics::property::PropertyId;
 
@@ -47,6 +47,8 @@ pub struct CheckPlan {
     pub(crate) expected_unknown: BTreeSet<PropertyId>,
     /// Present if the proofs are to hold for any number of clients.
     pub(crate) any_clients: Option<Arc<ClientFamily>>,
+    /// The file, if reports are to look for a fix among its variants.
+    pub(crate) file: Option<Arc<ModelFile>>,
     /// How the built-in properties are decided.
     pub(super) method: Method,
 }
@@ -95,6 +97,13 @@ impl CheckPlan {
 
     pub(crate) fn checks_expectations(&self) -> bool {
         matches!(self.criterion, Criterion::Expectations(_))
+    }
+
+    /// Tolerates violations of these properties, unless expectations are checked.
+    pub(crate) fn accept(&mut self, accepted: &[PropertyId]) {
+        if let Criterion::Deciding(deciding) = &mut self.criterion {
+            deciding.retain(|id| !accepted.contains(id));
+        }
     }
 
     /// Whether the check fails if the property is violated.

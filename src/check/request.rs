@@ -1,6 +1,7 @@
 //! Expands a model file and command-line options into one [`CheckPlan`] per configuration.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use fencepost_language::document::{Override, SpecError};
 use fencepost_loader::{Model, ModelFile, Settings, Variant};
@@ -41,8 +42,10 @@ impl<'a> Request<'a> {
     /// # Errors
     /// If an override is invalid, the variant does not exist, or a named property is unknown or applies nowhere.
     pub fn plans(&self, variant: Option<&str>) -> Result<Vec<CheckPlan>, RequestError> {
+        let file = Some(Arc::new(self.file.clone()));
         if variant.is_some() || !self.overrides.is_empty() || self.file.variants.is_empty() {
-            return Ok(vec![self.with_any_clients(self.plan(variant)?)]);
+            let plan = self.with_any_clients(self.plan(variant)?);
+            return Ok(vec![CheckPlan { file, ..plan }]);
         }
         let variants = self.file.variants.iter();
         let models: Vec<_> = variants
@@ -62,6 +65,7 @@ impl<'a> Request<'a> {
             let expectations = variant.expectations.iter();
             let expectations = expectations.filter_map(|(id, it)| Some((*id, it.expected?)));
             plans.push(self.with_any_clients(CheckPlan {
+                file: file.clone(),
                 settings: self.file.settings(Some(&variant.name), &[])?,
                 criterion: Criterion::Expectations(expectations.collect()),
                 ..self.plan_for(Some(variant), model.clone())
@@ -182,6 +186,7 @@ impl<'a> Request<'a> {
             expected: expecting(true),
             expected_unknown: expecting(false),
             any_clients: None,
+            file: None,
             method: Method::Ordinary,
             model,
             properties,

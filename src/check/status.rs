@@ -60,7 +60,7 @@ impl Status {
         self.conclusion() == Conclusion::Holds
     }
 
-    pub(super) fn conclusion(self) -> Conclusion {
+    pub(crate) fn conclusion(self) -> Conclusion {
         match self {
             Status::Good | Status::Finding | Status::Note => Conclusion::Holds,
             Status::Unknown => Conclusion::Unknown,

@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use clap::Args;
-use fencepost_loader::ModelFile;
+use fencepost_loader::{ModelFile, SpecError};
 use fencepost_semantics::property::PropertyId;
 
-use super::errors::plan_failure;
+use super::errors::{plan_failure, spec_error};
 use super::invocation::invocation;
 use super::model_args::ModelArgs;
 use super::output::{emit, emit_stderr, painted, wants_color};
@@ -29,6 +29,7 @@ use crate::report::formats::text;
 /// --property or the model's `require` selects the required properties. Without either, every violation fails
 /// except those that the report calls a note or tolerated.
 #[derive(Args)]
+#[command(mut_arg("hosts", |it| it.hide(false)), mut_arg("process", |it| it.hide(false)))]
 #[command(after_help = "Examples:
   fencepost check --fencing off          the study-guide model without fencing
   fencepost check --fencing on           the same with fencing tokens
@@ -51,10 +52,14 @@ pub(super) struct Check {
     model_args: ModelArgs,
 
     /// Check only this property, predefined or declared by the model, and require it (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
-    /// Show every counterexample, the model's settings, why properties are not asked, and the code that never runs
+    /// Report a violation of this property without failing, in a check of one configuration (repeatable)
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',', hide_possible_values = true, conflicts_with = "property")]
+    accept: Vec<PropertyId>,
+
+    /// Show every verdict, counterexample and assumption, the legend, why properties are not asked, and the code that never runs
     #[arg(long, short)]
     verbose: bool,
 
@@ -163,8 +168,25 @@ impl Check {
                 let failure = plan_failure(file, error);
                 self.outputs.load_errors(&[failure], &loaded)
             });
-            plans.extend(planned?.into_iter().map(Arc::new));
+            for plan in planned? {
+                plans.push(Arc::new(self.accepting(plan)?));
+            }
         }
         Ok((files, plans))
+    }
+
+    fn accepting(&self, mut plan: CheckPlan) -> Result<CheckPlan, CliError> {
+        let error = |title: String| SpecError::new(title).in_file(&plan.origin);
+        for id in &self.accept {
+            if plan.checks_expectations() {
+                let error = error("--accept does not apply to a check of all variants".to_owned());
+                return Err(spec_error(
+                    error.help(["choose one with --variant, or change its `expect`"]),
+                ));
+            }
+            plan.model.check_name(*id, error).map_err(spec_error)?;
+        }
+        plan.accept(&self.accept);
+        Ok(plan)
     }
 }

@@ -44,7 +44,7 @@ pub(super) struct Explore {
     model_args: ModelArgs,
 
     /// Check only this property, predefined or declared by the model (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
     /// Listen address, as NAME:PORT; port 0 picks a free port

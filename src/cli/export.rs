@@ -37,7 +37,7 @@ pub(super) struct Export {
     /// Export only this property, predefined or declared by the model (repeatable) [default: all built-in safety properties]
     ///
     /// Liveness properties cannot be exported. Each property that the model states needs its own export.
-    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
     /// Store counters as bounded numbers instead of ranks, for models that reset them

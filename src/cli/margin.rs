@@ -3,20 +3,19 @@
 use clap::Args;
 use fencepost_semantics::property::PropertyId;
 
+use super::CliResult;
 use super::errors::{plan_error, spec_error};
 use super::invocation::invocation;
 use super::model_args::{ModelArgs, one_model};
-use super::output::{emit, painted, wants_color};
+use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::SearchArgs;
-use super::{CliError, CliResult};
 use crate::margin::{self, Plan};
 use crate::report::ReportOptions;
-use crate::report::sanitise::Sanitised;
 
 /// Find the value of one key at which the verdict changes
 ///
-/// Searches outwards from the configured value, bisects, and shows the counterexample at the edge. For
+/// Searches outwards from the configured value, bisects, and explains the violation at the edge. For
 /// a pause, a delay, a partition or a clock offset, a safe value covers all smaller ones. For a parameter, the
 /// result covers only the checked values.
 ///
@@ -39,7 +38,7 @@ pub(super) struct Margin {
     #[command(flatten)]
     model_args: ModelArgs,
     /// Require this property (repeatable) [default: those that the model requires]
-    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
     /// Precision of the result [default: 1ms for a duration; 1 for a whole number; 0.01% for a fraction, or 1% in ticks]
     #[arg(long, value_name = "VALUE")]
@@ -53,17 +52,13 @@ pub(super) struct Margin {
     /// Suggest and prove settings with which this value of the key is safe
     #[arg(long, value_name = "VALUE")]
     tolerate: Option<String>,
-    /// Output format
-    #[arg(long, value_name = "FORMAT", value_enum, default_value_t = Format::Human)]
-    format: Format,
+    /// Also show the counterexample at the edge, and all assumptions
+    #[arg(long, short)]
+    verbose: bool,
+    #[command(flatten)]
+    output: SingleOutput,
     #[command(flatten)]
     search: SearchArgs,
-}
-
-#[derive(Clone, Copy, clap::ValueEnum)]
-enum Format {
-    Human,
-    Json,
 }
 
 impl Margin {
@@ -84,6 +79,7 @@ impl Margin {
             .map_err(spec_error)?;
         plan.validate(range).map_err(plan_error)?;
         let target = plan.target(self.tolerate.as_deref()).map_err(plan_error)?;
+        self.output.outputs().check_files([&file.origin])?;
         let mut session = self.search.local_session("margin")?;
         let mut check = |plan| {
             self.search.check_plan(&plan)?;
@@ -94,19 +90,14 @@ impl Margin {
             found.tolerate(target, check)?;
         }
         found.explain(&mut |plan, zones| session.check_within(plan, zones))?;
-        let options = ReportOptions {
-            color: wants_color(),
+        let options = |color| ReportOptions {
+            color,
             invocation: invocation(),
         };
-        emit(match self.format {
-            Format::Human => painted(&options, |options| margin::text(&found, options)),
-            Format::Json => {
-                let json = margin::json(&found, &options.invocation);
-                Sanitised::json(
-                    &json.map_err(|error| CliError::Internal(format!("error: {error}")))?,
-                )
-            }
-        })?;
+        self.output.write(
+            |color| margin::text_in_detail(&found, &options(color), self.verbose),
+            || margin::json(&found, &invocation()),
+        )?;
         Ok(found.conclusion().exit_code())
     }
 }

@@ -45,14 +45,17 @@ use result::{CliError, CliResult};
     name = "fencepost",
     bin_name = "fencepost",
     version,
-    about = "A model checker for distributed locks",
-    long_about = "Explores every schedule of a distributed lock, its clients and the resource they \
-                  protect. Reports which properties hold, with the cheapest counterexample to each \
-                  violated one.",
+    about = "A model checker and tester for distributed locks",
+    long_about = "Finds out whether a distributed lock protects its data. `check` explores every schedule of \
+                  a model, `test` runs real code against real servers under faults, and `audit` reads the \
+                  logs of a real system.",
     after_help = "Examples:
   fencepost check --fencing off    find a counterexample in the study-guide model
   fencepost models                 list the built-in models
   fencepost check my-lock.toml     check your own model
+  fencepost test billing.toml      test an application
+  fencepost test -- python3 w.py   test a lock library through a worker
+  fencepost audit a.log b.log      look for two holders in logs
 
 Exit codes: 0 every required property holds, or every expectation is met; 1 a property is \
                   violated or an expectation is not met; 2 invalid arguments or a model error; 3 a property is unknown, \

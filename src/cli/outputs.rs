@@ -6,7 +6,7 @@ use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, ValueEnum, value_parser};
 
 use super::errors::spec_errors;
-use super::output::{emit, emit_stderr, painted};
+use super::output::{emit, emit_stderr, painted, wants_color};
 use super::{CliError, write};
 use crate::LoadError;
 use crate::check::{CheckResult, Conclusion, rendered};
@@ -203,9 +203,11 @@ impl Outputs {
                 Format::Human if to_file => {
                     let plain = ReportOptions::plain(invocation.clone());
                     let models = text::models(checks, &plain, verbose);
-                    Sanitised::plain(&(models + &text::summary(checks, &plain)))
+                    Sanitised::plain(&(models + &text::summary_in_detail(checks, &plain, verbose)))
                 }
-                Format::Human => painted(options, |options| text::summary(checks, options)),
+                Format::Human => painted(options, |options| {
+                    text::summary_in_detail(checks, options, verbose)
+                }),
                 Format::Json => Sanitised::json(
                     &json::report(checks, conclusion, invocation).map_err(internal_error)?,
                 ),
@@ -286,6 +288,54 @@ impl Outputs {
         write::replace(&files)?;
         let mut on_stdout = self.0.iter().filter(|output| output.file.is_none());
         on_stdout.try_for_each(|output| report(output.format, false)?.map_or(Ok(()), emit))
+    }
+}
+
+/// `--format` and `--out` of a command that writes one report, as text or as JSON.
+#[derive(Args)]
+pub(super) struct SingleOutput {
+    /// Output format
+    #[arg(long, value_name = "FORMAT", value_parser = ["human", "json"], default_value = "human")]
+    format: String,
+    /// Write the report to this file instead of standard output
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+}
+
+impl SingleOutput {
+    pub(super) fn outputs(&self) -> Outputs {
+        let format = if self.format == "json" {
+            Format::Json
+        } else {
+            Format::Human
+        };
+        Outputs(vec![Output {
+            format,
+            file: self.out.clone(),
+        }])
+    }
+
+    /// Whether it asks for more than the text report on standard output.
+    pub(super) fn is_given(&self) -> bool {
+        !self.outputs().streams_text()
+    }
+
+    pub(super) fn has_file(&self) -> bool {
+        self.out.is_some()
+    }
+
+    /// `text` gets whether to use colour.
+    pub(super) fn write<E: std::fmt::Display>(
+        &self,
+        text: impl Fn(bool) -> String,
+        json: impl Fn() -> Result<String, E>,
+    ) -> Result<(), CliError> {
+        self.outputs().write_each(|format, to_file| {
+            Ok(Some(match format {
+                Format::Json => Sanitised::json(&json().map_err(internal_error)?),
+                _ => Sanitised::painted(!to_file && wants_color(), &text),
+            }))
+        })
     }
 }
 

@@ -7,7 +7,7 @@ use super::CliResult;
 use super::errors::{spec_error, spec_errors};
 use super::invocation::invocation;
 use super::model_args::{OverrideArgs, warn_about_limits};
-use super::output::{emit, painted, wants_color};
+use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use crate::PropertyId;
 use crate::check::Conclusion;
@@ -36,12 +36,15 @@ pub(super) struct Run {
     changes: OverrideArgs,
 
     /// Require only this property, predefined or declared by the model (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, hide_possible_values = true, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
     /// Also show the source lines, calls and changed variables of every step
     #[arg(long, short)]
     verbose: bool,
+
+    #[command(flatten)]
+    output: SingleOutput,
 }
 
 impl Run {
@@ -62,27 +65,33 @@ impl Run {
         if !self.property.is_empty() {
             execution.model = execution.model.requiring(&self.property);
         }
-        let options = ReportOptions {
-            color: wants_color(),
-            invocation: invocation(),
-        };
-        let search = report::search(&file, &overrides, &execution, &options.invocation)
-            .map_err(spec_error)?;
-        emit(painted(&options, |options| {
+        self.output
+            .outputs()
+            .check_files([&self.schedule, &file.model.origin])?;
+        let search =
+            report::search(&file, &overrides, &execution, &invocation()).map_err(spec_error)?;
+        let text = |color| {
+            let options = ReportOptions {
+                color,
+                invocation: invocation(),
+            };
             report::run_in_detail(
                 &self.schedule,
                 &file,
                 &search,
                 &execution,
-                options,
+                &options,
                 self.verbose,
             )
-        }))?;
+        };
         let conclusion = if execution.passed() {
             Conclusion::Holds
         } else {
             Conclusion::Fails
         };
+        self.output.write(text, || {
+            report::json(&file, &execution, conclusion.exit_code())
+        })?;
         Ok(conclusion.exit_code())
     }
 }

@@ -50,12 +50,12 @@ pub(super) struct SearchArgs {
     #[arg(long, value_name = "DURATION", value_parser = time_limit)]
     timeout: Option<Duration>,
 
-    /// Search on a cluster (`check` only): a file with one host:port per line (see docs/guides/cluster.md)
-    #[arg(long, value_name = "FILE", requires = "process")]
+    /// Search on a cluster: a file with one host:port per line (see docs/guides/cluster.md)
+    #[arg(long, value_name = "FILE", requires = "process", hide = true)]
     hosts: Option<PathBuf>,
 
     /// Index of this process in --hosts, from 0; process 0 writes the report
-    #[arg(long, value_name = "I", requires = "hosts")]
+    #[arg(long, value_name = "I", requires = "hosts", hide = true)]
     process: Option<usize>,
 }
 

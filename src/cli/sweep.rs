@@ -9,7 +9,8 @@ use fencepost_semantics::property::PropertyId;
 
 use super::errors::{plan_error, spec_error};
 use super::model_args::{ModelArgs, one_model};
-use super::output::{emit, emit_picture, wants_color};
+use super::output::{emit, emit_picture};
+use super::outputs::SingleOutput;
 use super::property_arg::PropertyName;
 use super::search_args::{SearchArgs, SweepSearch};
 use super::sweep_progress::{Progress, stopped_by_ctrl_c};
@@ -50,7 +51,7 @@ pub(super) struct Sweep {
     model_args: ModelArgs,
 
     /// Check only this property, predefined or declared by the model (repeatable)
-    #[arg(long, value_name = "NAME", value_parser = PropertyName)]
+    #[arg(long, value_name = "NAME", value_parser = PropertyName, value_delimiter = ',')]
     property: Vec<PropertyId>,
 
     /// List the cells that contradict a formula, such as 'pause > max(12, ttl)'
@@ -76,6 +77,9 @@ pub(super) struct Sweep {
     /// Write the full result as JSON; `-` prints it instead of the grid
     #[arg(long, value_name = "FILE")]
     json: Option<String>,
+
+    #[command(flatten)]
+    output: SingleOutput,
 
     #[command(flatten)]
     search: SearchArgs,
@@ -131,10 +135,11 @@ impl Sweep {
                 Target::File(_) => target.write(content.bytes()).map_err(unwritable)?,
             }
         }
-        if !is_shown {
-            emit(Sanitised::painted(wants_color(), |color| {
-                sweep::report(&result, color)
-            }))?;
+        if !is_shown || self.output.has_file() {
+            self.output.write(
+                |color| sweep::report(&result, color),
+                || sweep::json(&result),
+            )?;
         }
         Ok(result.conclusion().exit_code())
     }
@@ -152,6 +157,10 @@ impl Sweep {
                 )));
             }
         };
+        let others = [&self.svg, &self.png, &self.csv, &self.json];
+        self.output
+            .outputs()
+            .check_files(others.into_iter().flatten().chain([&file.origin]))?;
         let axes = axes.into_iter().map(|axis| Axis::of_model(axis, &file));
         let axes = axes.collect::<Result<_, _>>().map_err(spec_error)?;
         let overrides = self.model_args.overrides()?;
@@ -199,7 +208,10 @@ impl Sweep {
             .into_iter()
             .filter_map(|(word, render)| Some((Target::named(word.as_ref()?), render)));
         let targets: Vec<_> = asked.collect();
-        Target::all_apart(targets.iter().map(|(target, _)| target)).map_err(unwritable)?;
+        let report =
+            (self.output.is_given() && !self.output.has_file()).then_some(&Target::Standard);
+        Target::all_apart(targets.iter().map(|(target, _)| target).chain(report))
+            .map_err(unwritable)?;
         Ok(targets)
     }
 

@@ -5,16 +5,15 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use clap::Args;
-use fencepost_harness::{Case, Options, Report, Status};
+use fencepost_harness::{Options, Report};
 
-use super::output::emit_stderr;
-use super::outputs::{Format, Outputs, base, error_page};
+use super::output::{emit_stderr, wants_color};
+use super::outputs::{Format, Outputs, base, junit_xml};
 use super::test_progress::Progress;
 use super::{CliError, CliResult, ctrl_c, write};
-use crate::report::formats::annotation::{Annotation, Severity};
 use crate::report::formats::files::place;
-use crate::report::formats::test_suite::{self, Outcome, Problem, Suite};
 use crate::report::html::findings;
+use crate::report::real_code::{self, Case};
 use crate::report::sanitise::Sanitised;
 
 const STOPPING: &str = "note: stopping; the findings so far will be reported";
@@ -68,6 +67,9 @@ pub(super) struct Test {
     /// Write the run of --schedule to this file, for `fencepost audit`
     #[arg(long, value_name = "FILE", requires = "schedule")]
     history: Option<PathBuf>,
+    /// Also show the measurements, all bounds, and the details of accepted defects
+    #[arg(long, short)]
+    verbose: bool,
     #[command(flatten)]
     outputs: Outputs,
 }
@@ -97,13 +99,19 @@ impl Test {
         drop(progress);
         let report = result.map_err(|error| self.reported(&error.to_string(), began.elapsed()))?;
         self.write_files(&report)?;
-        self.outputs.write_each(|format, _| {
+        self.outputs.write_each(|format, to_file| {
             Ok(Some(match format {
-                Format::Human => Sanitised::plain(&report.text()),
+                Format::Human => Sanitised::painted(!to_file && wants_color(), |color| {
+                    real_code::text(&report, color, self.verbose)
+                }),
                 Format::Html => Sanitised::plain(&findings::of_test(&report)),
                 Format::Json => Sanitised::json(&report.json()),
-                Format::Junit => self.junit(&report.cases(), began.elapsed())?,
-                Format::Github => self.annotations(&report.cases()),
+                Format::Junit => junit_xml(&real_code::suite(
+                    self.subject(),
+                    &Case::all(&report),
+                    began.elapsed(),
+                ))?,
+                Format::Github => Sanitised::annotations(&self.annotations(&Case::all(&report))),
             }))
         })?;
         Ok(report.status().exit_code())
@@ -163,61 +171,17 @@ impl Test {
 
     /// Writes an error to the reports that have a form for it, and returns it.
     fn reported(&self, error: &str, time: Duration) -> CliError {
-        let message = format!("error: {error}\n");
-        let cases = [Case {
-            name: "setup",
-            status: Status::Unknown,
-            verdict: "error",
-            summary: error.lines().next().unwrap_or_default().to_owned(),
-            details: error.to_owned(),
-            command: None,
-            line: None,
-        }];
-        let written = self.outputs.write_each(|format, to_file| {
-            Ok(match format {
-                Format::Human => to_file.then(|| Sanitised::plain(&message)),
-                Format::Json => None,
-                Format::Html => to_file.then(|| error_page(&message)),
-                Format::Junit => Some(self.junit(&cases, time)?),
-                Format::Github => Some(self.annotations(&cases)),
-            })
-        });
-        written.err().unwrap_or(CliError::InvalidInput(message))
-    }
-
-    fn junit(&self, cases: &[Case], time: Duration) -> Result<Sanitised, CliError> {
-        let name = self.subject();
-        let case = |case: &Case| {
-            let command = case
-                .command
-                .as_ref()
-                .map(|it| format!("\nRepeat it:  {it}\n"));
-            let details = case.details.clone() + &command.unwrap_or_default();
-            let problem = Problem {
-                kind: case.verdict.to_owned(),
-                message: case.summary.clone(),
-                details: Some(details.clone()).filter(|it| !it.is_empty()),
-            };
-            test_suite::Case {
-                class: name.replace('.', "_"),
-                name: case.name.to_owned(),
-                time: None,
-                outcome: match case.status {
-                    Status::Passed => Outcome::Passed(format!("{}\n{details}", case.summary)),
-                    Status::Failed => Outcome::Failure(problem),
-                    Status::Unknown => Outcome::Error(problem),
-                },
-            }
-        };
-        let cases = cases.iter().map(case).collect();
-        match test_suite::xml(&[Suite { name, time, cases }]) {
-            Ok(xml) => Ok(Sanitised::plain(&xml)),
-            Err(error) => Err(CliError::Internal(format!("error: {error}"))),
-        }
+        let cases = [Case::of_error(error)];
+        let suite = real_code::suite(self.subject(), &cases, time);
+        self.outputs.input_error(
+            format!("error: {error}\n"),
+            &suite,
+            &self.annotations(&cases),
+        )
     }
 
     /// Each goes to the property's line of the expectations, or else to the worker's script.
-    fn annotations(&self, cases: &[Case]) -> Sanitised {
+    fn annotations(&self, cases: &[Case]) -> String {
         let script = self
             .worker_files()
             .next_back()
@@ -225,16 +189,11 @@ impl Test {
         let annotation = |case: &Case| {
             let expectation = self.options.expect.as_deref().zip(case.line);
             let (file, line) = expectation.unwrap_or((script, case.line.unwrap_or(1)));
-            let annotation = Annotation {
-                severity: Severity::Error,
-                place: (&file.to_string_lossy(), line, 1),
-                title: format!("{}: {}", case.name, case.verdict),
-                message: format!("{}\n\n{}", case.summary, case.details),
-                command: case.command.clone(),
-            };
-            annotation.render(&base())
+            Some(
+                case.annotation(&file.to_string_lossy(), line)?
+                    .render(&base()),
+            )
         };
-        let failed = cases.iter().filter(|it| it.status != Status::Passed);
-        Sanitised::annotations(&failed.map(annotation).collect::<String>())
+        cases.iter().filter_map(annotation).collect()
     }
 }

@@ -1,6 +1,7 @@
-//! The paragraphs of the text report that say why a configuration fails and what to change.
+//! The sentences of the text report that say why a configuration fails and what to change.
 
 use fencepost_language::document::duration;
+use fencepost_language::document::wording::listed;
 use fencepost_semantics::property::{Property, PropertyId};
 use indexmap::IndexSet;
 
@@ -9,52 +10,115 @@ use super::faults::Fault;
 use super::inequality::{PAUSE_KEY, Reason};
 use super::remedy::{Attempt, Remedies};
 use super::tolerate::Tolerance;
-use super::{Margin, Verdict, first_failure};
+use super::verdict::{Probe, Verdict};
+use super::{Margin, first_failure};
 use crate::check::{CheckResult, PropertyResult};
 
-pub(super) enum Line {
-    Prose(String),
-    Answer(String),
+#[derive(Default)]
+pub(super) struct Advice {
+    /// What the result adds to the margin itself.
+    pub(super) answers: Vec<String>,
+    pub(super) cause: Vec<String>,
+    /// Only what is proved.
+    pub(super) fix: Vec<String>,
+    /// The rest, which goes above the closing block.
+    pub(super) remarks: Vec<String>,
 }
 
-pub(super) fn paragraphs(margin: &Margin) -> Vec<Vec<Line>> {
-    let mut all = vec![explanation(margin)];
-    all.extend(margin.data.as_deref().map(data));
-    all.extend(margin.tolerance.iter().map(|it| tolerance(margin, it)));
-    all.retain(|it| !it.is_empty());
-    all
-}
+impl Advice {
+    pub(super) fn of(margin: &Margin) -> Advice {
+        let mut advice = Advice::default();
+        advice
+            .cause
+            .extend(margin.cause.iter().map(|it| faults(margin, it)));
+        advice
+            .cause
+            .extend(margin.reason.iter().flat_map(|it| reason(margin, it)));
+        if let Some(cause) = &margin.cause
+            && let Some(remedies) = &cause.remedies
+        {
+            advice.add_fixes(margin, remedies, "To prevent that");
+            if advice.fix.is_empty() {
+                advice.remarks = no_remedy(margin, cause, remedies);
+            }
+        }
+        if let Some(data) = &margin.data {
+            advice.add_data(data);
+        }
+        if let Some(tolerance) = &margin.tolerance {
+            advice.add_tolerance(margin, tolerance);
+        }
+        advice
+    }
 
-fn explanation(margin: &Margin) -> Vec<Line> {
-    let mut lines = Vec::from_iter(margin.cause.iter().map(|it| faults(margin, it)));
-    lines.extend(margin.reason.iter().flat_map(|it| reason(margin, it)));
-    if let Some(cause) = &margin.cause {
-        lines.extend(
-            cause
-                .remedies
-                .iter()
-                .flat_map(|it| cures(margin, cause, it)),
+    fn add_data(&mut self, data: &Margin) {
+        let names = Vec::from_iter(data.plan.by_name.iter().map(|it| it.name()));
+        if data.cut_off().is_some() {
+            self.remarks.push(format!(
+                "The data alone may have a larger margin. That search was cut short; to complete it, use --property {}.", names.join(",")
+            ));
+            return;
+        }
+        self.answers.push(format!(
+            "For the data alone ({}): {}.",
+            names.join(", "),
+            data.summary()
+        ));
+        let own = Advice::of(data);
+        let lines = [own.cause, own.fix, own.remarks].concat();
+        self.remarks.extend(
+            (!lines.is_empty()).then(|| format!("For the data alone:\n{}", lines.join("\n"))),
         );
     }
-    lines
-}
 
-fn data(margin: &Margin) -> Vec<Line> {
-    let names = Vec::from_iter(margin.plan.by_name.iter().map(|it| it.name())).join(", ");
-    if margin.cut_off().is_some() {
-        return vec![Line::Prose(format!(
-            "The data alone may have a larger margin. That search was cut short; to complete it, use --property for each of: {names}."
-        ))];
+    fn add_fixes(&mut self, margin: &Margin, remedies: &Remedies, purpose: &str) {
+        let (settings, others): (Vec<_>, Vec<_>) = remedies
+            .proved()
+            .partition(|it| margin.plan.not_configurable(it).is_empty());
+        if !settings.is_empty() {
+            let choices = Vec::from_iter(settings.iter().copied().map(describe)).join(", ");
+            let verb = if settings.len() == 1 {
+                "use"
+            } else {
+                "use one of:"
+            };
+            self.fix.push(format!("{purpose}, {verb} {choices}."));
+        }
+        for attempt in others {
+            let keys = listed(margin.plan.not_configurable(attempt), "or");
+            self.fix.push(format!(
+                "{} takes a change of code: the real system has no setting {keys}.",
+                describe(attempt)
+            ));
+        }
     }
-    let mut lines = vec![
-        Line::Prose(format!("For the data alone ({names}):")),
-        Line::Answer(margin.summary()),
-    ];
-    lines.extend(explanation(margin));
-    lines
+
+    fn add_tolerance(&mut self, margin: &Margin, tolerance: &Tolerance) {
+        let (key, remedies) = (&margin.plan.tunable, &tolerance.remedies);
+        let target = match key.key == PAUSE_KEY {
+            true => format!("a pause of {}", key.describe(tolerance.value)),
+            false => format!("{} = {}", key.key, key.describe(tolerance.value)),
+        };
+        let unchanged = outcome(&tolerance.unchanged);
+        self.answers.push(match Verdict::of(&tolerance.unchanged) {
+            Verdict::Safe => format!("The configuration already tolerates {target} ({unchanged})."),
+            _ if remedies.proved().next().is_some() => format!("Tolerating {target} needs a change."),
+            _ if !remedies.forbidden.is_empty() => format!(
+                "No setting within the system's limits was found that tolerates {target} ({unchanged})."
+            ),
+            _ if remedies.attempts.is_empty() => format!(
+                "No setting was tried for {target} ({unchanged}), because no inequality gives a value for a parameter."
+            ),
+            _ => format!(
+                "No setting or pair of settings was found that tolerates {target} ({unchanged})."
+            ),
+        });
+        self.add_fixes(margin, remedies, &format!("To tolerate {target}"));
+        self.remarks.extend(tolerance_remarks(margin, tolerance));
+    }
 }
 
-fn harm(property: PropertyId) -> String {
+pub(super) fn harm(property: PropertyId) -> String {
     match property.built_in() {
         Some(Property::LostUpdate) => "an update is lost".to_owned(),
         _ => format!("{property} fails"),
@@ -69,7 +133,7 @@ fn enumeration(parts: &[String]) -> String {
     }
 }
 
-fn faults(margin: &Margin, cause: &Cause) -> Line {
+fn faults(margin: &Margin, cause: &Cause) -> String {
     let key = &margin.plan.tunable;
     let place = match key.key == PAUSE_KEY && cause.value == 0 {
         true => "Even without a pause".to_owned(),
@@ -79,20 +143,20 @@ fn faults(margin: &Margin, cause: &Cause) -> Line {
         harm(cause.property),
         Vec::from_iter(cause.faults.iter().map(Fault::describe)),
     );
-    Line::Prose(match faults.is_empty() {
+    match faults.is_empty() {
         true => format!("{place}, {harm}, and it takes no fault at all."),
         false => format!("{place}, {harm} through {}.", enumeration(&faults)),
-    })
+    }
 }
 
-fn reason(margin: &Margin, reason: &Reason) -> Vec<Line> {
+fn reason(margin: &Margin, reason: &Reason) -> Vec<String> {
     let inequality = match reason {
         Reason::Timing(inequality) => inequality,
         Reason::Order(property) => {
             let harm = harm((*property).into());
-            return vec![Line::Prose(format!(
+            return vec![format!(
                 "No duration matters: {harm} by the order of events."
-            ))];
+            )];
         }
     };
     let simplified = inequality.simplified(&margin.plan);
@@ -108,94 +172,69 @@ fn reason(margin: &Margin, reason: &Reason) -> Vec<Line> {
         values += &format!(". The {name} covers {}", enumeration(parts));
     }
     vec![
-        Line::Prose(format!(
+        format!(
             "Near these settings, {} when",
             harm(inequality.property.into())
-        )),
-        Line::Answer(simplified.in_names),
-        Line::Prose(values + "."),
+        ),
+        simplified.in_names,
+        values + ".",
     ]
 }
 
-fn cures(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<Line> {
-    let mut lines = Vec::from_iter(remedies.proved().map(describe).map(Line::Answer));
-    if !lines.is_empty() {
-        lines.insert(0, Line::Prose("To prevent that, set one of:".to_owned()));
-        return lines;
-    }
+fn no_remedy(margin: &Margin, cause: &Cause, remedies: &Remedies) -> Vec<String> {
+    let mut lines = Vec::new();
     let value = margin.plan.tunable.describe(cause.value).replace(' ', "");
-    lines.push(Line::Prose(match remedies.is_incomplete {
+    lines.push(match remedies.is_incomplete {
         true => format!("A short search proved no remedy; --tolerate {value} searches further."),
         false => "No setting or pair of settings was found that prevents it.".to_owned(),
-    }));
+    });
     let undecided = remedies
         .attempts
         .iter()
-        .find(|it| Verdict::of(&it.check) == Verdict::Unknown && it.check.error.is_none());
-    let candidate =
-        undecided.map(|it| Line::Prose(format!("Neither refuted nor proved: {}.", change(it))));
+        .find(|it| Probe::of(&it.check) == Probe::Unknown && it.check.error.is_none());
+    let candidate = undecided.map(|it| format!("Neither refuted nor proved: {}.", change(it)));
     lines.extend(candidate.or_else(|| any_pause(margin)));
     lines
 }
 
-fn tolerance(margin: &Margin, tolerance: &Tolerance) -> Vec<Line> {
-    let (key, remedies) = (&margin.plan.tunable, &tolerance.remedies);
-    let target = match key.key == PAUSE_KEY {
-        true => format!("a pause of {}", key.describe(tolerance.value)),
-        false => format!("{} = {}", key.key, key.describe(tolerance.value)),
-    };
-    let unchanged = outcome(&tolerance.unchanged);
+fn tolerance_remarks(margin: &Margin, tolerance: &Tolerance) -> Vec<String> {
+    let remedies = &tolerance.remedies;
     let has_proof = remedies.proved().next().is_some();
-    let mut lines = vec![Line::Prose(match Verdict::reported(&tolerance.unchanged) {
-        Verdict::Safe => format!("The configuration already tolerates {target} ({unchanged})."),
-        _ if has_proof => format!("To tolerate {target}, set one of:"),
-        _ if !remedies.forbidden.is_empty() => format!(
-            "No setting within the system's limits was found that tolerates {target} ({unchanged})."
-        ),
-        _ if remedies.attempts.is_empty() => format!(
-            "No setting was tried for {target} ({unchanged}), because no inequality gives a value for a parameter."
-        ),
-        _ => format!(
-            "No setting or pair of settings was found that tolerates {target} ({unchanged})."
-        ),
-    })];
-    lines.extend(remedies.proved().map(describe).map(Line::Answer));
+    let mut lines = Vec::new();
     if let Some(check) = tolerance
         .checks()
-        .find(|it| Verdict::reported(it) == Verdict::Safe)
+        .find(|it| Verdict::of(it) == Verdict::Safe)
+        && !check
+            .rows()
+            .map(PropertyResult::name)
+            .eq(margin.properties())
     {
         let names = Vec::from_iter(check.rows().map(PropertyResult::name)).join(", ");
-        lines.push(Line::Prose(format!(
-            "Proved within the model's bounds, for: {names}."
-        )));
+        lines.push(format!("The proofs for --tolerate cover: {names}."));
     }
     let forbidden = remedies.forbidden.iter();
-    lines.extend(
-        forbidden.map(|(setting, limit)| Line::Prose(format!("{setting} would break {limit}."))),
-    );
+    lines.extend(forbidden.map(|(setting, limit)| format!("{setting} would break {limit}.")));
     let singles = remedies.attempts.iter().filter(|it| it.settings.len() < 2);
     let singles = Vec::from_iter(singles.map(describe)).join(", ");
     if !has_proof && !singles.is_empty() {
-        lines.push(Line::Prose(format!("Tried without success: {singles}.")));
+        lines.push(format!("Tried without success: {singles}."));
     }
     if !has_proof && remedies.is_incomplete {
-        lines.push(Line::Prose(
-            "The search ended with settings left to try.".to_owned(),
-        ));
+        lines.push("The search ended with settings left to try.".to_owned());
     }
     lines.extend(any_pause(margin));
     lines
 }
 
-fn any_pause(margin: &Margin) -> Option<Line> {
+fn any_pause(margin: &Margin) -> Option<String> {
     let (variant, property) = margin.plan.variant_for_any_pause()?;
     let summary = variant.summary.as_ref().map(|it| format!(": {it}"));
-    Some(Line::Prose(format!(
+    Some(format!(
         "For pauses of any length, see --variant {}, which expects a proof of {}{}.",
         variant.name,
         property.name(),
         summary.unwrap_or_default()
-    )))
+    ))
 }
 
 fn change(attempt: &Attempt) -> String {
@@ -210,7 +249,7 @@ fn describe(attempt: &Attempt) -> String {
 }
 
 fn outcome(check: &CheckResult) -> String {
-    match (Verdict::reported(check), first_failure(check)) {
+    match (Verdict::of(check), first_failure(check)) {
         _ if check.error.is_some() => "a model error; `check --set` shows it".to_owned(),
         (_, Some(row)) => format!("{} fails", row.name()),
         (Verdict::Safe, _) => {

@@ -2,24 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use super::verdict::Probe;
+
 /// How many neighbours to try on each side of a value that the model rejects, as `ttl / 3` does with two in three.
 const NEIGHBOURS: i64 = 12;
 
 /// After this many counterexamples in a row that fall short of the edge, checks go further beyond each new one. That
 /// risks a proof, which costs much more than a counterexample.
 const EXACT_GUESSES: u32 = 12;
-
-/// The result at one value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
-    Safe,
-    /// Nothing was checked. Only reports tell this from `Safe`; the search looks for violations.
-    Vacuous,
-    Violated,
-    Unknown,
-    /// The model does not load with this value.
-    Invalid,
-}
 
 /// The values that a search may check.
 #[derive(Clone, Copy, Debug)]
@@ -53,7 +43,7 @@ impl Range {
 pub(super) trait Checker {
     type Error;
 
-    fn check(&mut self, value: i64) -> Result<Verdict, Self::Error>;
+    fn check(&mut self, value: i64) -> Result<Probe, Self::Error>;
 
     /// Whether the latest counterexample seems to carry over to a value. This is much cheaper than a check.
     fn seems_violated(&self, value: i64) -> bool;
@@ -71,7 +61,7 @@ pub(super) struct Bisection<'a, E> {
     /// Whether a violation persists at all larger values.
     pub is_monotone: bool,
     pub checker: &'a mut dyn Checker<Error = E>,
-    pub points: BTreeMap<i64, Verdict>,
+    pub points: BTreeMap<i64, Probe>,
 }
 
 impl<E> Bisection<'_, E> {
@@ -82,7 +72,7 @@ impl<E> Bisection<'_, E> {
         };
         let mut at = start;
         for divisor in [2, 2, 4, 16, i64::MAX] {
-            if self.has_ended(start, at, Verdict::Safe) {
+            if self.has_ended(start, at, Probe::Passed) {
                 break;
             }
             let target = match range.tries_ends {
@@ -99,7 +89,7 @@ impl<E> Bisection<'_, E> {
             at = next;
         }
         at = start;
-        while !self.has_ended(start, at, Verdict::Violated) {
+        while !self.has_ended(start, at, Probe::Violated) {
             let target = match self.checker.likely_edge() {
                 Some((_, next)) if at < next => next,
                 _ if range.tries_ends => range.to,
@@ -115,7 +105,7 @@ impl<E> Bisection<'_, E> {
     }
 
     /// Whether to stop in one direction, in which monotonicity would preserve `lasting`.
-    fn has_ended(&self, start: i64, at: i64, lasting: Verdict) -> bool {
+    fn has_ended(&self, start: i64, at: i64, lasting: Probe) -> bool {
         let has = |verdict| {
             self.points
                 .range(start.min(at)..=start.max(at))
@@ -123,7 +113,7 @@ impl<E> Bisection<'_, E> {
         };
         match self.is_monotone {
             true => has(lasting),
-            false => has(Verdict::Safe) && has(Verdict::Violated),
+            false => has(Probe::Passed) && has(Probe::Violated),
         }
     }
 
@@ -131,7 +121,7 @@ impl<E> Bisection<'_, E> {
     /// working, so checks begin there.
     fn find_edges(&mut self, mut low: i64, mut high: i64) -> Result<(), E> {
         let (ends, range) = (low..=high, self.range);
-        if self.checker.extends_proofs() && self.points[&low] == Verdict::Safe {
+        if self.checker.extends_proofs() && self.points[&low] == Probe::Passed {
             if low == 0 && self.checker.likely_edge().is_none() {
                 self.narrow(range.resolution, &mut low, &mut high)?;
             }
@@ -154,7 +144,7 @@ impl<E> Bisection<'_, E> {
             let steps = steps.max(((violated - safe).abs() > range.resolution).into());
             let target = violated + (safe - violated).signum() * steps * range.resolution;
             match self.narrow(target, &mut low, &mut high)? {
-                Some(Verdict::Safe) => guesses = 0,
+                Some(Probe::Passed) => guesses = 0,
                 Some(_) => {}
                 None => break,
             }
@@ -170,7 +160,7 @@ impl<E> Bisection<'_, E> {
     }
 
     /// Checks a value inside an interval whose ends differ, and makes it one of the ends.
-    fn narrow(&mut self, value: i64, low: &mut i64, high: &mut i64) -> Result<Option<Verdict>, E> {
+    fn narrow(&mut self, value: i64, low: &mut i64, high: &mut i64) -> Result<Option<Probe>, E> {
         let is_open = *low < value && value < *high && self.points[low] != self.points[high];
         let probed = is_open
             .then(|| self.probe(value, *low, *high))
@@ -189,8 +179,8 @@ impl<E> Bisection<'_, E> {
     /// The last value of an interval that seems violated, and the interval's safe end.
     fn guess(&self, low: i64, high: i64) -> Option<(i64, i64)> {
         let (mut violated, safe) = match (self.points[&low], self.points[&high]) {
-            (Verdict::Violated, Verdict::Safe) => (low, high),
-            (Verdict::Safe, Verdict::Violated) => (high, low),
+            (Probe::Violated, Probe::Passed) => (low, high),
+            (Probe::Passed, Probe::Violated) => (high, low),
             _ => return None,
         };
         let is_open = high - low > self.range.resolution;
@@ -224,7 +214,7 @@ impl<E> Bisection<'_, E> {
     fn probe(&mut self, value: i64, low: i64, high: i64) -> Result<Option<i64>, E> {
         for candidate in self.range.around(value, low, high) {
             let verdict = self.checker.check(candidate)?;
-            if verdict != Verdict::Invalid {
+            if verdict != Probe::Invalid {
                 self.points.insert(candidate, verdict);
                 self.infer_unknown();
                 return Ok(Some(candidate));
@@ -234,28 +224,28 @@ impl<E> Bisection<'_, E> {
             return Ok(None);
         }
         let nearest = self.range.around(value, low, high).next();
-        self.points.extend(nearest.map(|it| (it, Verdict::Invalid)));
+        self.points.extend(nearest.map(|it| (it, Probe::Invalid)));
         Ok(nearest)
     }
 
     /// For a monotone key, a violation decides all larger values, and a proof all smaller ones.
     fn infer_unknown(&mut self) {
-        fn extend<'v>(verdicts: impl Iterator<Item = &'v mut Verdict>, lasting: Verdict) {
+        fn extend<'v>(verdicts: impl Iterator<Item = &'v mut Probe>, lasting: Probe) {
             let covered = verdicts.skip_while(|it| **it != lasting);
-            for verdict in covered.filter(|it| **it == Verdict::Unknown) {
+            for verdict in covered.filter(|it| **it == Probe::Unknown) {
                 *verdict = lasting;
             }
         }
         if self.is_monotone {
-            extend(self.points.values_mut(), Verdict::Violated);
-            extend(self.points.values_mut().rev(), Verdict::Safe);
+            extend(self.points.values_mut(), Probe::Violated);
+            extend(self.points.values_mut().rev(), Probe::Passed);
         }
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::Verdict::{Invalid, Safe, Unknown, Violated};
+    use super::Probe::{Invalid, Passed, Unknown, Violated};
     use super::*;
 
     struct Example<F> {
@@ -263,10 +253,10 @@ mod tests {
         verdict: F,
     }
 
-    impl<F: Fn(i64) -> Verdict> Checker for Example<F> {
+    impl<F: Fn(i64) -> Probe> Checker for Example<F> {
         type Error = ();
 
-        fn check(&mut self, value: i64) -> Result<Verdict, ()> {
+        fn check(&mut self, value: i64) -> Result<Probe, ()> {
             Ok((self.verdict)(value))
         }
 
@@ -285,7 +275,7 @@ mod tests {
     }
 
     /// The adjacent points with different verdicts.
-    fn changes(start: i64, is_monotone: bool, verdict: impl Fn(i64) -> Verdict) -> Vec<(i64, i64)> {
+    fn changes(start: i64, is_monotone: bool, verdict: impl Fn(i64) -> Probe) -> Vec<(i64, i64)> {
         let mut search = Bisection {
             range: Range {
                 from: 0,
@@ -314,11 +304,11 @@ mod tests {
             for start in [0, 50, 7_770, 10_000] {
                 let expected = [(edge - 10, edge)];
                 assert_eq!(
-                    changes(start, true, |it| if it < edge { Safe } else { Violated }),
+                    changes(start, true, |it| if it < edge { Passed } else { Violated }),
                     expected
                 );
                 assert_eq!(
-                    changes(start, false, |it| if it < edge { Violated } else { Safe }),
+                    changes(start, false, |it| if it < edge { Violated } else { Passed }),
                     expected
                 );
             }
@@ -329,7 +319,7 @@ mod tests {
     fn finds_both_ends_of_a_window() {
         let verdict = |it| {
             if (300..=900).contains(&it) {
-                Safe
+                Passed
             } else {
                 Violated
             }
@@ -340,7 +330,7 @@ mod tests {
     #[test]
     fn unknown_values_are_a_range_of_their_own() {
         let verdict = |it| match it {
-            ..500 => Safe,
+            ..500 => Passed,
             500..700 => Unknown,
             _ => Violated,
         };
@@ -353,7 +343,7 @@ mod tests {
     fn monotonicity_decides_unknown_values() {
         let verdict = |it| match it {
             100..300 | 700..2_000 => Unknown,
-            ..500 => Safe,
+            ..500 => Passed,
             _ => Violated,
         };
         for start in [50, 200, 1_000, 9_000] {
@@ -367,7 +357,7 @@ mod tests {
         let verdict = |it| match it {
             _ if it % 30 != 0 || it > 5_000 => Invalid,
             ..1_000 => Violated,
-            _ => Safe,
+            _ => Passed,
         };
         let found = changes(3_000, false, verdict);
         assert_eq!(

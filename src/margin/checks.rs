@@ -5,9 +5,10 @@ use std::sync::Arc;
 
 use fencepost_search::{Hints, PauseRange, Sketch};
 
-use super::bisect::{Checker, Range, Verdict};
+use super::bisect::{Checker, Range};
 use super::extension::{Extension, extensible, is_pause_length};
 use super::plan::Plan;
+use super::verdict::{Probe, Verdict};
 use crate::check::{CheckPlan, CheckResult};
 
 /// Checks one configuration.
@@ -71,7 +72,7 @@ impl<'a, E> Checks<'a, E> {
     /// The pauses to which the next proof should be extended, unless one has been.
     fn longer_pauses(&self) -> Option<PauseRange> {
         let mut results = self.results.iter();
-        let violated = results.find(|it| Verdict::of(it.1) == Verdict::Violated);
+        let violated = results.find(|it| Probe::of(it.1) == Probe::Violated);
         (self.extends_proofs && self.extension.is_none()).then(|| PauseRange {
             longest: violated.map_or(self.range.to, |it| *it.0),
             resolution: self.range.resolution,
@@ -83,34 +84,34 @@ impl<E> Checker for Checks<'_, E> {
     /// `None` if an earlier check has stopped the search.
     type Error = Option<E>;
 
-    fn check(&mut self, value: i64) -> Result<Verdict, Option<E>> {
+    fn check(&mut self, value: i64) -> Result<Probe, Option<E>> {
         if self.is_stopped {
             return Err(None);
         }
         let Ok(plan) = self.plan.check_at(value) else {
-            return Ok(Verdict::Invalid);
+            return Ok(Probe::Invalid);
         };
         let Some(mut plan) = plan else {
-            return Ok(Verdict::Safe);
+            return Ok(Probe::Passed);
         };
         // A report that has no edge shows the check at the end of the range.
         let extension = self.extension.as_ref().filter(|_| value < self.range.to);
         let is_extended = extension.is_some_and(|it| it.remove_proved(&mut plan, value));
         if plan.properties.is_empty() {
             self.extended.insert(value);
-            return Ok(Verdict::Safe);
+            return Ok(Probe::Passed);
         }
         let pauses = self.longer_pauses();
         let Some(check) = self.search(plan, pauses).map_err(Some)? else {
-            return Ok(Verdict::Safe);
+            return Ok(Probe::Passed);
         };
-        let is_safe = Verdict::of(&check) == Verdict::Safe;
-        if is_extended && is_safe && Verdict::reported(&check) != Verdict::Unknown {
+        let has_passed = Probe::of(&check) == Probe::Passed;
+        if is_extended && has_passed && Verdict::of(&check) != Verdict::Unknown {
             self.extended.insert(value);
         }
         // A proof without pauses cannot be extended, but that of the shortest one can.
         if value == 0
-            && is_safe
+            && has_passed
             && pauses.is_some_and(|it| it.longest > self.range.resolution)
             && let Ok(Some(plan)) = self.plan.check_at(self.range.resolution)
             && let Some(plan) = extensible(plan)
@@ -118,7 +119,7 @@ impl<E> Checker for Checks<'_, E> {
             self.search(plan, pauses).map_err(Some)?;
         }
         self.is_stopped = check.cut_off().is_some() || check.error.is_some();
-        Ok(Verdict::of(self.results.entry(value).or_insert(check)))
+        Ok(Probe::of(self.results.entry(value).or_insert(check)))
     }
 
     fn seems_violated(&self, value: i64) -> bool {

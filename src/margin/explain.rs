@@ -3,43 +3,15 @@
 use fencepost_loader::{Model, Tunable};
 use fencepost_semantics::property::{Property, PropertyId};
 
+use super::effort;
 use super::faults::Fault;
 use super::inequality::{Inequality, Reason, Threshold};
 use super::remedy::{Goal, Remedies};
 use super::schedule::Schedule;
-use super::trials::{Effort, Searcher, Trials};
-use super::{Margin, Plan, Verdict, first_failure};
+use super::trials::{Searcher, Trials};
+use super::verdict::{Probe, Verdict};
+use super::{Margin, Plan, first_failure};
 use crate::check::{CheckResult, is_progress};
-
-/// For each kind of remedy.
-const EFFORT: Effort = Effort {
-    checks: 12,
-    zones: 10_000,
-};
-
-/// For each fault. Only a counterexample matters here, and most come early.
-const FAULT_EFFORT: Effort = Effort {
-    checks: 1,
-    zones: 7_000,
-};
-
-/// The margin of the data may take this many zones. It is a bisection like the first, and needs proofs.
-const DATA_ZONES: usize = 300_000;
-
-/// The same if a value is already proved safe for all properties, so that the answer adds less.
-const FURTHER_DATA_ZONES: usize = 30_000;
-
-/// For the inequality of a remedy. Each further counterexample may add only one step to it.
-const INEQUALITY_EFFORT: Effort = Effort {
-    checks: 16,
-    zones: 20_000,
-};
-
-/// For the inequality of the margin's key. These checks are like those of the bisection.
-const EDGE_EFFORT: Effort = Effort {
-    checks: 4,
-    zones: usize::MAX,
-};
 
 /// Why no checked value of the key is safe.
 #[derive(Debug)]
@@ -62,7 +34,7 @@ impl<'a> Margin<'a> {
         };
         let is_next =
             |safe: i64| (0..=self.range.resolution).contains(&((safe - own.last) * own.direction));
-        (self.values(Verdict::Safe).any(is_next) && schedule.reaches(&own))
+        (self.values(Probe::Passed).any(is_next) && schedule.reaches(&own))
             .then_some(Reason::Timing(own.inequality))
     }
 
@@ -70,7 +42,7 @@ impl<'a> Margin<'a> {
     fn own_threshold(&self, schedule: &Schedule) -> Option<Threshold> {
         let (value, _) = self.shown()?;
         let safe = self
-            .values(Verdict::Safe)
+            .values(Probe::Passed)
             .min_by_key(|it| it.abs_diff(value));
         schedule.threshold(
             &self.plan.tunable.key,
@@ -94,12 +66,12 @@ impl<'a> Margin<'a> {
         let data = self.margin_of_data(check, search)?;
         let mut inequality = self.inequality_of_key(check, search)?;
         let mut cause = None;
-        if !self.has_safe_value() && inequality.is_none() {
+        if !self.has_passing_value() && inequality.is_none() {
             cause = self.cause(check, data.is_none() && self.tolerance.is_none(), search)?;
             let crossed = self.threshold_of_remedy(check, cause.as_ref());
             inequality =
                 self.plan
-                    .confirm(check, crossed, &mut Trials::new(search, INEQUALITY_EFFORT))?;
+                    .confirm(check, crossed, &mut Trials::new(search, effort::INEQUALITY))?;
         }
         self.reason = inequality.map(Reason::Timing).or(self.reason.take());
         (self.cause, self.data) = (cause, data.map(Box::new));
@@ -117,8 +89,8 @@ impl<'a> Margin<'a> {
         Schedule::of(&self.plan, check)?.threshold(&other.key, other.direction)
     }
 
-    fn has_safe_value(&self) -> bool {
-        self.values(Verdict::Safe).next().is_some()
+    fn has_passing_value(&self) -> bool {
+        self.values(Probe::Passed).next().is_some()
     }
 
     /// The inequality of the margin's key, if the checked values do not confirm it. At the edge of a key that is no
@@ -141,11 +113,11 @@ impl<'a> Margin<'a> {
             };
             let threshold = self
                 .own_threshold(&schedule)
-                .or_else(|| self.has_safe_value().then(tightest)?);
+                .or_else(|| self.has_passing_value().then(tightest)?);
             threshold.filter(|it| schedule.reaches(it))
         });
         self.plan
-            .confirm(check, threshold, &mut Trials::new(search, EDGE_EFFORT))
+            .confirm(check, threshold, &mut Trials::new(search, effort::EDGE))
     }
 
     fn cause<E>(
@@ -161,8 +133,8 @@ impl<'a> Margin<'a> {
         };
         let faults =
             self.plan
-                .sufficient_faults(check, row.id, &mut Trials::new(search, FAULT_EFFORT))?;
-        let mut trials = Trials::new(search, EFFORT);
+                .sufficient_faults(check, row.id, &mut Trials::new(search, effort::FAULT))?;
+        let mut trials = Trials::new(search, effort::REMEDY);
         let remedies = wants_remedies.then(|| {
             self.plan
                 .remedies(check, Vec::new(), Goal::Explain, &mut trials)
@@ -198,12 +170,12 @@ impl<'a> Margin<'a> {
         let proofs = self
             .checks
             .values()
-            .filter(|it| Verdict::of(it) == Verdict::Safe);
+            .filter(|it| Probe::of(it) == Probe::Passed);
         let mut zones = match proofs.map(|it| it.statistics().states).max() {
-            _ if !self.has_safe_value() => DATA_ZONES,
+            _ if !self.has_passing_value() => effort::DATA_ZONES,
             // A larger margin takes several searches of at least that size, so the effort would be wasted.
-            Some(largest) if largest > FURTHER_DATA_ZONES / 3 => 0,
-            _ => FURTHER_DATA_ZONES,
+            Some(largest) if largest > effort::FURTHER_DATA_ZONES / 3 => 0,
+            _ => effort::FURTHER_DATA_ZONES,
         };
         let mut data = self.plan.of_properties(harms).bisect(self.range, |plan| {
             let check = search(plan, zones)?;
@@ -237,7 +209,7 @@ impl Plan<'_> {
             && let Some((plan, inequality)) = beyond(&crossed)
             && let Some(check) = trials.check(plan, None)?
         {
-            if Verdict::reported(&check) == Verdict::Safe {
+            if Verdict::of(&check) == Verdict::Safe {
                 return Ok((property == [inequality.property.into()]).then_some(inequality));
             }
             threshold = Schedule::of(self, &check)

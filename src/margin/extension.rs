@@ -2,7 +2,7 @@
 
 use fencepost_search::{LongestPause, pause_length};
 
-use super::Verdict;
+use super::verdict::Probe;
 use crate::check::{CheckPlan, CheckResult};
 
 /// What a safe check has found out about longer pauses.
@@ -21,7 +21,7 @@ impl Extension {
     pub(super) fn of(check: &CheckResult) -> Option<Extension> {
         let mut searches = check.searches.iter();
         let longest = searches.clone().find_map(|it| it.found.longest_pause)?;
-        (Verdict::of(check) == Verdict::Safe).then(|| Extension {
+        (Probe::of(check) == Probe::Passed).then(|| Extension {
             longest,
             is_conclusive: check.rows().any(|it| it.vacuity().is_none())
                 && searches.all(|it| it.found.bounds.is_empty() && it.assumed.is_none()),

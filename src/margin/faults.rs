@@ -6,14 +6,14 @@ use fencepost_loader::Override;
 use fencepost_semantics::property::PropertyId;
 use indexmap::IndexSet;
 
-use super::Verdict;
 use super::plan::{Plan, with_setting};
 use super::schedule::sketch_of;
 use super::trials::Trials;
+use super::verdict::Probe;
 use crate::check::CheckResult;
 
-/// The values that turn a fault off. Each key takes one of them.
-const OFF: [&str; 4] = ["none", "0", "false", "{ahead=0,times=0}"];
+/// The values of a fault that is off.
+const OFF: [&str; 3] = ["none", "0", "false"];
 
 /// The built-in faults by the last part of their key, in the order in which they are turned off. A counterexample has the
 /// fewest counted faults, so those go first.
@@ -52,6 +52,24 @@ impl Fault {
             key: parts[..=last].join("."),
             kind: kind(parts[last]),
         }
+    }
+
+    /// The settings that turn it off, the preferred one first.
+    fn turned_off(&self) -> Vec<Override> {
+        let (table, name) = self.key.rsplit_once('.').unwrap_or_default();
+        let (name, values): (_, &[_]) = match name {
+            "reorder" => (name, &["false"]),
+            "jump" => (name, &["{ahead=0,times=0}"]),
+            "offset" => (name, &["0"]),
+            "rate" | "drift" => ("drift", &["0"]),
+            // Other keys of the network can require a delay, which is then as short as possible.
+            "delay" => (name, &["none", "0"]),
+            _ => (name, &["none"]),
+        };
+        values
+            .iter()
+            .flat_map(|it| Override::parse(&format!("{table}.{name}={it}")))
+            .collect()
     }
 
     pub(super) fn is_of_clocks(&self) -> bool {
@@ -95,14 +113,10 @@ impl Plan<'_> {
     ) -> Result<Vec<Fault>, E> {
         let (mut overrides, sketch) = (check.plan.overrides.clone(), sketch_of(check));
         let without = |overrides: &[Override], fault: &Fault| {
-            let key = fault
-                .key
-                .strip_suffix(".rate")
-                .map_or(fault.key.clone(), |it| format!("{it}.drift"));
-            OFF.iter().find_map(|off| {
-                let changed =
-                    with_setting(overrides, Override::parse(&format!("{key}={off}")).ok()?);
-                self.check_for(&changed, &[property]).ok()?
+            let mut settings = fault.turned_off().into_iter();
+            settings.find_map(|it| {
+                self.check_for(&with_setting(overrides, it), &[property])
+                    .ok()?
             })
         };
         // The faults that the reported counterexample does not use need no search.
@@ -122,7 +136,7 @@ impl Plan<'_> {
             trials.begin_question();
             let check = without(&overrides, &fault).map(|it| trials.check(it, None));
             match check.transpose()?.flatten() {
-                Some(it) if Verdict::of(&it) == Verdict::Violated => {
+                Some(it) if Probe::of(&it) == Probe::Violated => {
                     overrides.clone_from(&it.plan.overrides);
                 }
                 Some(it) if it.cut_off().is_some() && is_first && !turns.is_empty() => {

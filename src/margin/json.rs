@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::inequality::{Reason, Term};
 use super::remedy::Remedies;
-use super::{Margin, Plan, Verdict};
+use super::verdict::Verdict;
+use super::{Margin, Plan};
 use crate::check::CheckResult;
 use crate::report::{self, Invocation};
 
@@ -35,7 +36,7 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
         _ => Value::Null,
     };
     let as_configured = match margin.configured_check() {
-        Some(check) => json!({ "verdict": Verdict::reported(check).word(), "check": view(check)? }),
+        Some(check) => json!({ "verdict": Verdict::of(check).word(), "check": view(check)? }),
         None => Value::Null,
     };
     let mut tolerate = Value::Null;
@@ -43,9 +44,9 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
         let any_pause = plan
             .variant_for_any_pause()
             .map(|it| json!({ "variant": it.0.name, "property": it.1.name() }));
-        tolerate = remedies(&it.remedies, invocation)?;
+        tolerate = remedies(&it.remedies, plan, invocation)?;
         tolerate["value"] = json!(it.value);
-        tolerate["verdict"] = json!(Verdict::reported(&it.unchanged).word());
+        tolerate["verdict"] = json!(Verdict::of(&it.unchanged).word());
         tolerate["any_pause"] = json!(any_pause);
     }
     let cause = match &margin.cause {
@@ -53,7 +54,7 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
             "value": it.value,
             "property": it.property.name(),
             "faults": Value::from_iter(it.faults.iter().map(|it| it.key.as_str())),
-            "remedies": it.remedies.as_ref().map(|it| remedies(it, invocation)).transpose()?,
+            "remedies": it.remedies.as_ref().map(|it| remedies(it, plan, invocation)).transpose()?,
         }),
         None => Value::Null,
     };
@@ -95,16 +96,26 @@ fn view(check: &CheckResult, invocation: &Invocation) -> serde_json::Result<Valu
     )?)
 }
 
-fn remedies(remedies: &Remedies, invocation: &Invocation) -> serde_json::Result<Value> {
+fn remedies(
+    remedies: &Remedies,
+    plan: &Plan,
+    invocation: &Invocation,
+) -> serde_json::Result<Value> {
     let (mut suggestions, mut rejected, mut alternatives) = (Vec::new(), Vec::new(), Vec::new());
     for it in &remedies.attempts {
         let check = it
             .is_proved()
             .then(|| view(&it.check, invocation))
             .transpose()?;
-        let verdict = Verdict::reported(&it.check).word();
+        let verdict = Verdict::of(&it.check).word();
         let Some((value, threshold)) = &it.duration else {
-            alternatives.push(json!({ "variant": it.variant, "set": it.settings, "verdict": verdict, "check": check }));
+            alternatives.push(json!({
+                "variant": it.variant,
+                "set": it.settings,
+                "not_configurable": plan.not_configurable(it),
+                "verdict": verdict,
+                "check": check,
+            }));
             continue;
         };
         let list = if it.is_proved() {
@@ -116,6 +127,7 @@ fn remedies(remedies: &Remedies, invocation: &Invocation) -> serde_json::Result<
             "key": threshold.key,
             "value": value,
             "set": it.settings[0],
+            "not_configurable": plan.not_configurable(it),
             "verdict": verdict,
             "check": check,
         }));

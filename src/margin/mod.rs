@@ -6,6 +6,7 @@ mod advice;
 mod bisect;
 mod checks;
 mod cycle;
+mod effort;
 mod explain;
 mod extension;
 mod faults;
@@ -20,6 +21,7 @@ mod switches;
 mod text;
 mod tolerate;
 mod trials;
+mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,26 +30,26 @@ use fencepost_loader::{BrokenLimit, broken_limits};
 use fencepost_search::Limit;
 use indexmap::IndexSet;
 
-use crate::check::{
-    CheckPlan, CheckResult, Conclusion, PropertyResult, Status, Waiver, is_progress,
-};
+use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult};
 use crate::report::warning;
+use bisect::Bisection;
 pub use bisect::Range;
-use bisect::{Bisection, Verdict};
 use checks::Checks;
 use explain::Cause;
 use inequality::Reason;
 pub use json::json;
 pub use plan::{Plan, Target};
 pub use text::text;
+pub(crate) use text::text_in_detail;
 use tolerate::Tolerance;
+use verdict::{Probe, Verdict};
 
 /// The result of a margin search.
 #[derive(Debug)]
 pub struct Margin<'a> {
     plan: Plan<'a>,
     range: Range,
-    points: BTreeMap<i64, Verdict>,
+    points: BTreeMap<i64, Probe>,
     /// The check at each valid point at which some property applies, without those to which another proof extends.
     checks: BTreeMap<i64, CheckResult>,
     /// The points to which the proof of a shorter pause extends. It is not vacuous.
@@ -127,43 +129,6 @@ fn limit_warning(limit: &BrokenLimit) -> String {
     format!("the settings break {limit}")
 }
 
-impl Verdict {
-    fn of(check: &CheckResult) -> Verdict {
-        let mut statuses = check.rows().map(|row| row.status);
-        if statuses.clone().any(Status::is_failure) {
-            Verdict::Violated
-        } else if statuses.all(|it| it != Status::Unknown) && check.error.is_none() {
-            Verdict::Safe
-        } else {
-            Verdict::Unknown
-        }
-    }
-
-    /// [`Verdict::of`], where a check that passes without a proof is not safe.
-    fn reported(check: &CheckResult) -> Verdict {
-        let lacks_proof = |row: &PropertyResult| {
-            row.waiver == Some(Waiver::MissingAnnotation)
-                && matches!(row.verdict, fencepost_search::Verdict::Unknown(_))
-                && !is_progress(row.id)
-        };
-        match Verdict::of(check) {
-            Verdict::Safe if check.rows().any(lacks_proof) => Verdict::Unknown,
-            Verdict::Safe if check.empty_check().is_some() => Verdict::Vacuous,
-            verdict => verdict,
-        }
-    }
-
-    fn word(self) -> &'static str {
-        match self {
-            Verdict::Safe => "safe",
-            Verdict::Vacuous => "vacuous",
-            Verdict::Violated => "violated",
-            Verdict::Unknown => "unknown",
-            Verdict::Invalid => "invalid",
-        }
-    }
-}
-
 impl Margin<'_> {
     /// The overall result. A margin is a measurement, so violations do not fail it, but checking nothing does.
     #[must_use]
@@ -172,9 +137,9 @@ impl Margin<'_> {
         if self.has_model_error() {
             Conclusion::Mistaken
         } else if self.cut_off().is_some()
-            || self.values(Verdict::Unknown).next().is_some()
-            || self.as_configured.as_ref().map(Verdict::of) == Some(Verdict::Unknown)
-            || target.map(Verdict::of) == Some(Verdict::Unknown)
+            || self.values(Probe::Unknown).next().is_some()
+            || self.as_configured.as_ref().map(Probe::of) == Some(Probe::Unknown)
+            || target.map(Probe::of) == Some(Probe::Unknown)
         {
             Conclusion::Unknown
         } else if self
@@ -197,16 +162,17 @@ impl Margin<'_> {
         };
         let has = |verdict| {
             let mut checks = self.checks.range(covering.clone());
-            checks
-                .any(|it| Verdict::of(it.1) == Verdict::Safe && Verdict::reported(it.1) == verdict)
+            checks.any(|it| Probe::of(it.1) == Probe::Passed && Verdict::of(it.1) == verdict)
         };
         let is_proved =
             self.extended.range(covering.clone()).next().is_some() || has(Verdict::Safe);
         match self.points[&value] {
-            Verdict::Safe if is_proved => Verdict::Safe,
-            Verdict::Safe if has(Verdict::Unknown) => Verdict::Unknown,
-            Verdict::Safe => Verdict::Vacuous,
-            verdict => verdict,
+            Probe::Passed if is_proved => Verdict::Safe,
+            Probe::Passed if has(Verdict::Unknown) => Verdict::Unknown,
+            Probe::Passed => Verdict::Vacuous,
+            Probe::Violated => Verdict::Violated,
+            Probe::Unknown => Verdict::Unknown,
+            Probe::Invalid => Verdict::Invalid,
         }
     }
 
@@ -226,8 +192,8 @@ impl Margin<'_> {
         let severity = |it: &CheckResult| {
             (
                 it.error.is_some(),
-                Verdict::of(it) == Verdict::Violated,
-                Verdict::of(it) == Verdict::Unknown,
+                Probe::of(it) == Probe::Violated,
+                Probe::of(it) == Probe::Unknown,
             )
         };
         let is_worst = self
@@ -253,10 +219,10 @@ impl Margin<'_> {
         self.unexplained_check().or_else(|| self.shown()?.1.first())
     }
 
-    fn values(&self, verdict: Verdict) -> impl Iterator<Item = i64> {
+    fn values(&self, probe: Probe) -> impl Iterator<Item = i64> {
         self.points
             .iter()
-            .filter(move |(_, it)| **it == verdict)
+            .filter(move |(_, it)| **it == probe)
             .map(|(value, _)| *value)
     }
 
@@ -283,21 +249,21 @@ impl Margin<'_> {
         // A verdict that follows from monotonicity has no check to show.
         let is_direct = |value: &i64| {
             let check = self.checks.get(value);
-            check.is_none_or(|it| Verdict::of(it) == self.points[value])
+            check.is_none_or(|it| Probe::of(it) == self.points[value])
         };
         let nearest = |verdict, to: i64| {
             let values = self.values(verdict).filter(is_direct);
             values.min_by_key(|it| it.abs_diff(to))
         };
-        let safe = nearest(Verdict::Safe, self.range.start).unwrap_or(self.range.start);
+        let safe = nearest(Probe::Passed, self.range.start).unwrap_or(self.range.start);
         let value = self
             .checks
             .iter()
             .find_map(|(value, check)| check.error.is_some().then_some(*value))
-            .or_else(|| nearest(Verdict::Violated, safe))
-            .or_else(|| nearest(Verdict::Unknown, safe))
+            .or_else(|| nearest(Probe::Violated, safe))
+            .or_else(|| nearest(Probe::Unknown, safe))
             .or_else(|| {
-                self.values(Verdict::Safe)
+                self.values(Probe::Passed)
                     .filter(|it| !self.extended.contains(it))
                     .max()
             })?;
@@ -331,7 +297,7 @@ impl Margin<'_> {
             .get(&value)
             .into_iter()
             .flat_map(CheckResult::rows);
-        self.points[&value] == Verdict::Safe
+        self.points[&value] == Probe::Passed
             && !self.extended.contains(&value)
             && rows.all(|row| row.vacuity().is_some())
     }
@@ -368,7 +334,7 @@ impl Margin<'_> {
         let as_configured = self
             .as_configured
             .iter()
-            .map(|it| format!("{} as configured", Verdict::reported(it).word()));
+            .map(|it| format!("{} as configured", Verdict::of(it).word()));
         let phrases: Vec<_> = self
             .has_model_error()
             .then(|| "stopped by a model error".to_owned())

@@ -11,7 +11,8 @@ use super::inequality::Threshold;
 use super::plan::with_setting;
 use super::schedule::{Schedule, sketch_of};
 use super::trials::Trials;
-use super::{Plan, Verdict, first_failure};
+use super::verdict::Verdict;
+use super::{Plan, first_failure};
 use crate::check::{CheckPlan, CheckResult};
 
 /// The round values in each direction that are tried to meet a limit. They span at least a factor of 10.
@@ -43,7 +44,7 @@ pub(super) struct Attempt {
 
 impl Attempt {
     pub(super) fn is_proved(&self) -> bool {
-        Verdict::reported(&self.check) == Verdict::Safe
+        Verdict::of(&self.check) == Verdict::Safe
     }
 }
 
@@ -88,7 +89,11 @@ impl Plan<'_> {
             moves_limits: false,
         };
         search.durations(violated, likely.clone(), None)?;
-        if goal == Goal::Explain || !search.has_proof() {
+        let has_setting = search
+            .found
+            .proved()
+            .any(|it| self.not_configurable(it).is_empty());
+        if goal == Goal::Explain || !has_setting {
             search.trials.begin_question();
             search.switches(violated)?;
         }
@@ -103,6 +108,13 @@ impl Plan<'_> {
         }
         search.found.is_incomplete = search.trials.is_incomplete;
         Ok(search.found)
+    }
+
+    /// The parameters that an attempt changes, but that the model marks as no settings of the real system.
+    pub(super) fn not_configurable<'k>(&self, attempt: &'k Attempt) -> Vec<&'k str> {
+        let settings = self.file.settings(self.variant, &[]).unwrap_or_default();
+        let keys = attempt.settings.iter().map(|it| key_of(it));
+        keys.filter(|it| !settings.is_configurable(it)).collect()
     }
 
     /// A round value of another duration in a limit, with which both it and `key` are within their limits.
@@ -183,7 +195,9 @@ impl<E> Search<'_, '_, E> {
             } = &adjustment.threshold;
             if attempt.is_proved() {
                 // The inequality that was crossed names the other durations that matter.
-                let wants_more = self.goal == Goal::Tolerate && first.is_none();
+                let wants_more = first.is_none()
+                    && (self.goal == Goal::Tolerate
+                        || !self.plan.not_configurable(&attempt).is_empty());
                 let others = inequality.thresholds();
                 let matters = |setting: &str| {
                     first.is_some() || others.iter().any(|it| it.key == key_of(setting))

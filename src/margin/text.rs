@@ -2,25 +2,29 @@
 
 use fencepost_language::document::wording::counted;
 use fencepost_loader::broken_limits;
+use fencepost_trace::capital;
 use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
-use super::advice::{self, Line};
-use super::tolerate::Tolerance;
-use super::{Margin, Verdict, limit_warning};
-use crate::check::CheckResult;
-use crate::report::formats::text::models;
-use crate::report::{Paint, ReportOptions, brief, ruled, warning, wrapped};
+use super::advice::{Advice, harm};
+use super::verdict::{Probe, Verdict};
+use super::{Margin, first_failure, limit_warning};
+use crate::check::{CheckResult, Conclusion};
+use crate::report::block::{Block, MEASURED};
+use crate::report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
 
 /// Renders the result, how far it can be trusted, and the check at the edge.
 #[must_use]
 pub fn text(margin: &Margin, options: &ReportOptions) -> String {
-    let (plan, paint) = (
-        &margin.plan,
-        Paint {
-            color: options.color,
-        },
-    );
+    text_in_detail(margin, options, true)
+}
+
+/// Without `verbose`, the check at the edge is shown only if the closing block cannot explain it.
+pub(crate) fn text_in_detail(margin: &Margin, options: &ReportOptions, verbose: bool) -> String {
+    let (plan, advice) = (&margin.plan, Advice::of(margin));
+    let paint = Paint {
+        color: options.color,
+    };
     let variant = plan
         .variant
         .map(|name| format!(", variant {name}"))
@@ -34,76 +38,94 @@ pub fn text(margin: &Margin, options: &ReportOptions) -> String {
         wrapped(&printable(&title), "", ""),
         paint.strong(&wrapped(&margin.summary(), "  ", "  "))
     );
-    for lines in advice::paragraphs(margin) {
-        for line in lines {
-            text += &match line {
-                Line::Prose(it) => wrapped(&printable(&it), "", "  "),
-                Line::Answer(it) => paint.strong(&wrapped(&printable(&it), "  ", "    ")),
-            };
-            text.push('\n');
-        }
-        text.push('\n');
+    for note in notes(margin).iter().chain(&advice.remarks) {
+        text += &(wrapped(note, "", "  ") + "\n");
     }
-    text.extend(
-        notes(margin)
-            .iter()
-            .map(|note| wrapped(note, "", "  ") + "\n"),
-    );
-    let shown = match margin.unexplained_check() {
-        Some(check) => Some(("as configured".to_owned(), std::slice::from_ref(check))),
-        None => margin
-            .shown()
-            .map(|(value, checks)| (format!("at {}", plan.tunable.describe(value)), checks)),
-    };
-    // An older file gets the whole report, which explains why its properties are required.
-    let violated = margin.shown_check().filter(|it| {
-        Verdict::of(it) == Verdict::Violated && !it.plan.model.format.predates_require()
-    });
-    // The check that is shown prints its own warnings, or those about limits if it is violated.
-    let in_full = margin.shown_check().filter(|_| violated.is_none());
+    let in_full = margin
+        .shown_check()
+        .filter(|it| needs_verdicts(it, verbose));
+    for message in other_warnings(margin, in_full) {
+        let message = printable(&format!("warning: at some values, {message}"));
+        text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
+    }
+    if let Some(check) = margin.shown_check() {
+        text.extend(verbose.then(|| brief::all_assumptions(check)));
+        if verbose || in_full.is_some() {
+            text += &format!("\n{}\n", ruled(&format!("The check {}", place(margin))));
+        }
+        text += &match in_full {
+            Some(_) => format!("\n{}", brief::verdicts(check, options)),
+            None => {
+                warning::about_code(&[check], options) + &brief::violation(check, options, verbose)
+            }
+        };
+    }
+    text + "\n" + &block(margin, advice, options).text(options.color, verbose)
+}
+
+fn needs_verdicts(check: &CheckResult, verbose: bool) -> bool {
+    match Verdict::of(check) {
+        Verdict::Safe => verbose,
+        // They explain why an older file requires its properties.
+        Verdict::Violated => check.plan.model.format.predates_require(),
+        _ => true,
+    }
+}
+
+/// The shown check prints its own warnings about limits, and with its verdicts those about properties.
+fn other_warnings(margin: &Margin, in_full: Option<&CheckResult>) -> IndexSet<String> {
     let rows = in_full.into_iter().flat_map(CheckResult::rows);
     let limits = margin
         .shown_check()
         .into_iter()
         .flat_map(|it| broken_limits(&it.plan.model));
-    let repeated: Vec<_> = rows
+    let printed: IndexSet<_> = rows
         .filter_map(warning::of_row)
         .chain(limits.map(limit_warning))
         .collect();
-    for message in margin.warnings().iter().filter(|it| !repeated.contains(it)) {
-        let message = printable(&format!("warning: at some values, {message}"));
-        text += &(paint.note(&wrapped(&message, "", "  ")) + "\n");
-    }
-    if let Some((place, checks)) = shown {
-        let heading = ruled(&format!("The check {place}"));
-        text += &format!("\n{heading}\n");
-        if let Some(check) = violated {
-            text.extend(has_proof(margin).then(|| brief::conditions(check)));
-            text += &brief::violation(check, options);
-        } else {
-            text += &format!("\n{}", models(checks, options, false));
-        }
-    }
-    text
+    &margin.warnings() - &printed
 }
 
-/// Whether the report calls any value or setting safe.
-fn has_proof(margin: &Margin) -> bool {
-    let remedies = margin
-        .cause
-        .iter()
-        .flat_map(|it| &it.remedies)
-        .flat_map(|it| &it.attempts);
-    let further = margin
-        .tolerance
-        .iter()
-        .flat_map(Tolerance::checks)
-        .chain(remedies.map(|it| &it.check));
-    margin
-        .all_checks()
-        .chain(further)
-        .any(|it| Verdict::of(it) == Verdict::Safe)
-        || margin.data.as_deref().is_some_and(has_proof)
+/// The value of the shown check: "at 3 s".
+fn place(margin: &Margin) -> String {
+    match (margin.unexplained_check(), margin.shown()) {
+        (None, Some((value, _))) => format!("at {}", margin.plan.tunable.describe(value)),
+        _ => "as configured".to_owned(),
+    }
+}
+
+fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
+    let result = format!("{}: {}.", margin.plan.tunable.key, margin.summary());
+    let mut block = Block {
+        cause: advice.cause,
+        fix: advice.fix,
+        ..Block::new(
+            margin.conclusion(),
+            [vec![result], advice.answers].concat().join(" "),
+        )
+    };
+    if block.conclusion == Conclusion::Holds {
+        block.label = MEASURED;
+    }
+    let Some(check) = margin.shown_check() else {
+        return block;
+    };
+    let place = capital(&place(margin));
+    block
+        .scope
+        .push(format!("{place}: {}", brief::scope(check)));
+    if let Some(row) = first_failure(check) {
+        if block.cause.is_empty() {
+            let cause = explanation::cause(row).unwrap_or_default();
+            block
+                .cause
+                .push(format!("{place}, {}. {cause}", harm(row.id)));
+        }
+        block
+            .next
+            .push(options.invocation.recheck(&row.plan, row.id));
+    }
+    block
 }
 
 fn notes(margin: &Margin) -> Vec<String> {
@@ -118,7 +140,7 @@ fn notes(margin: &Margin) -> Vec<String> {
     let valid = margin
         .points
         .iter()
-        .filter(|(_, it)| **it != Verdict::Invalid);
+        .filter(|(_, it)| **it != Probe::Invalid);
     let checked: Vec<i64> = valid.map(|(value, _)| *value).collect();
     let vacuous: Vec<i64> = checked
         .iter()
@@ -154,11 +176,11 @@ fn notes(margin: &Margin) -> Vec<String> {
     let proofs = margin
         .all_checks()
         .chain(margin.data.iter().flat_map(|it| it.all_checks()))
-        .filter(|it| Verdict::of(it) == Verdict::Safe);
+        .filter(|it| Probe::of(it) == Probe::Passed);
     let searches = proofs.flat_map(|it| &it.searches);
     let bounds: IndexSet<_> = searches.flat_map(|it| it.found.all_bounds(&[])).collect();
     if !bounds.is_empty() {
-        let bounds = printable(&Vec::from_iter(bounds).join(", "));
+        let bounds = printable(&Vec::from_iter(bounds).join("; "));
         notes.push(format!(
             "Some proofs hold only within a bound of the search: {bounds}."
         ));
@@ -166,12 +188,12 @@ fn notes(margin: &Margin) -> Vec<String> {
     if !vacuous.is_empty() {
         notes.push(format!("The proofs are vacuous at {}.", list(vacuous)));
     }
-    if margin.values(Verdict::Invalid).next().is_some() {
+    if margin.values(Probe::Invalid).next().is_some() {
         notes.push("The model rejects the invalid values; `check --set` shows why.".to_string());
     }
     if let Some(limit) = margin.cut_off() {
         notes.push(format!("STOPPED by {limit}: the result is incomplete."));
-    } else if margin.points.values().all(|it| *it == Verdict::Safe)
+    } else if margin.points.values().all(|it| *it == Probe::Passed)
         && margin.points.contains_key(&margin.range.to)
     {
         notes.push(format!(

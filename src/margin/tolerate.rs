@@ -2,16 +2,12 @@
 
 use fencepost_search::Hints;
 
+use super::effort;
 use super::inequality::Reason;
 use super::remedy::{Goal, Remedies};
-use super::trials::{Effort, Trials};
+use super::trials::Trials;
 use super::{Margin, Target};
 use crate::check::{CheckPlan, CheckResult};
-
-const EFFORT: Effort = Effort {
-    checks: 24,
-    zones: usize::MAX,
-};
 
 /// The answer to a [`Target`].
 #[derive(Debug)]
@@ -51,7 +47,7 @@ impl Margin<'_> {
             &unchanged,
             likely,
             Goal::Tolerate,
-            &mut Trials::new(&mut search, EFFORT),
+            &mut Trials::new(&mut search, effort::TOLERATE),
         )?;
         self.tolerance = Some(Tolerance {
             value,

@@ -4,18 +4,11 @@ use std::sync::Arc;
 
 use fencepost_search::{Hints, Limit, Sketch};
 
+use super::effort::Effort;
 use crate::check::{CheckPlan, CheckResult};
 
 /// Checks one configuration, and gives up beyond a number of zones.
 pub(super) type Searcher<'a, E> = dyn FnMut(CheckPlan, usize) -> Result<CheckResult, E> + 'a;
-
-/// What one question may cost.
-#[derive(Clone, Copy)]
-pub(super) struct Effort {
-    pub(super) checks: usize,
-    /// In all of these checks together.
-    pub(super) zones: usize,
-}
 
 pub(super) struct Trials<'a, E> {
     searcher: &'a mut Searcher<'a, E>,

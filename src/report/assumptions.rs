@@ -4,13 +4,12 @@ use std::fmt;
 
 use fencepost_language::document::duration;
 use fencepost_language::document::wording::counted;
-use fencepost_language::program::clocks::{Clock, ClockOwner, Rate};
-use fencepost_language::program::{Delay, Instruction, LossKind, Machine, Program, ServiceId};
+use fencepost_language::program::{Delay, Instruction, LossKind, Program, ServiceId};
 use fencepost_loader::Model;
 use fencepost_semantics::property::PropertyId;
 use serde::Serialize;
 
-use super::semantic_rules;
+use super::{faults, semantic_rules};
 use crate::check::{CheckResult, PropertyResult};
 
 /// What a verdict assumes. `docs/reference/json.md` describes the fields.
@@ -74,7 +73,7 @@ impl Assumptions {
             message_delays: grouped(delays),
             rules: semantic_rules::rules(model),
             atomic_steps: semantic_rules::atomic_steps(model),
-            faults_off: faults_off(program),
+            faults_off: faults::off(program),
             fairness: match program.checks_starvation() && program.sharing.fair_polling {
                 true => {
                     "time advances and every runnable thread eventually steps; for starvation, a poller eventually wins a lock that is free infinitely often"
@@ -83,6 +82,30 @@ impl Assumptions {
             },
         }
     }
+}
+
+/// The assumptions that most often decide a verdict: "2 clients; no message delay; faults: pauses".
+pub(super) fn in_brief(check: &CheckResult) -> String {
+    let (model, program) = (&check.plan.model, &*check.plan.model.program);
+    let mut clients = counted(program.clients.len(), "client");
+    if check.any_clients.is_some() {
+        clients += " unless a verdict says otherwise";
+    }
+    let services = (0..).zip(&program.services);
+    let delays =
+        services.map(|(id, it)| (it.name.as_str(), delay(program, program.network.delay(id))));
+    let mut phrases = vec![clients, grouped(delays), faults::allowed(program)];
+    let steps = semantic_rules::atomic_steps(model).join(", ");
+    if !steps.is_empty() {
+        phrases.push(format!(
+            "a test of the time and the action after it are atomic in {steps}"
+        ));
+    }
+    if program.sharing.fair_polling && check.properties.contains_key(&PropertyId::Starvation) {
+        phrases.push("a poller eventually wins a lock that is free infinitely often".to_owned());
+    }
+    phrases.retain(|it| !it.is_empty());
+    phrases.join("; ")
 }
 
 impl fmt::Display for Assumptions {
@@ -218,143 +241,6 @@ fn instant_rules(program: &Program, service: ServiceId) -> String {
         .into_iter()
         .filter_map(|(applies, rule)| applies.then_some(rule))
         .collect()
-}
-
-/// A part of the system, and whether a given fault can affect it.
-type Target = (String, bool);
-
-fn faults_off(program: &Program) -> Vec<String> {
-    let adversary = &program.adversary;
-    let can_be_cut_off = |machine| {
-        let rule = adversary.partition.as_ref();
-        rule.is_some_and(|rule| rule.count != Some(0) && rule.of.contains(&machine))
-    };
-    let reordering = (0..).zip(&program.services).map(|(id, service)| {
-        (
-            service.name.clone(),
-            program
-                .network
-                .delay(id)
-                .is_some_and(|delay| delay.reorders),
-        )
-    });
-    let faults = [
-        ("pauses", pauses(program)),
-        (
-            "crashes",
-            machines(program, |machine| adversary.can_be_down(machine)),
-        ),
-        (
-            "restarts",
-            machines(program, |machine| adversary.can_restart(machine)),
-        ),
-        ("lost requests", operations(program, LossKind::Request)),
-        ("lost answers", operations(program, LossKind::Answer)),
-        ("duplicates", operations(program, LossKind::Nothing)),
-        ("reordering", reordering.collect()),
-        ("partitions", machines(program, can_be_cut_off)),
-    ];
-    let faults = faults.into_iter().chain(clock_faults(program));
-    let built_in = faults.filter_map(|(fault, targets)| describe_off(fault, &targets));
-    let declared = program.services.iter().flat_map(|service| {
-        let off = service
-            .faults
-            .iter()
-            .filter(|fault| fault.budget == Some(0));
-        off.map(|fault| format!("{}.{}", service.name, fault.name))
-    });
-    built_in.chain(declared).collect()
-}
-
-/// Names a fault that is off, with the unaffected parts if it is on elsewhere.
-fn describe_off(fault: &str, targets: &[Target]) -> Option<String> {
-    let spared = targets.iter().filter(|(_, is_on)| !is_on);
-    let spared: Vec<&str> = spared.map(|(name, _)| name.as_str()).collect();
-    match spared.len() {
-        count if count == targets.len() => Some(fault.to_string()),
-        0 => None,
-        _ => Some(format!("{fault} ({})", spared.join(", "))),
-    }
-}
-
-fn pauses(program: &Program) -> Vec<Target> {
-    let threads = program
-        .clients
-        .iter()
-        .flat_map(|client| client.threads.clone());
-    let target = |thread| {
-        let is_on = program.allows_pause(&program.pauses_of_thread(thread));
-        (program.thread_name(thread), is_on)
-    };
-    let with_handlers = (0..)
-        .zip(&program.clients)
-        .filter(|(_, it)| !program.kinds[usize::from(it.kind)].handlers.is_empty());
-    let handlers = with_handlers.map(|(id, client)| {
-        let is_on = program.allows_pause(&program.pauses_of_client(id));
-        (format!("handlers of {}", client.name), is_on)
-    });
-    threads.map(target).chain(handlers).collect()
-}
-
-/// Services and client nodes. A fault rule always covers all servers of a service.
-fn machines(program: &Program, is_on: impl Fn(Machine) -> bool) -> Vec<Target> {
-    let services = (0..)
-        .zip(&program.services)
-        .map(|(id, service)| (service.name.clone(), is_on(Machine::Server(id, 0))));
-    let nodes = (0..)
-        .zip(&program.nodes)
-        .map(|(id, node)| (node.name.clone(), is_on(Machine::Node(id))));
-    services.chain(nodes).collect()
-}
-
-/// The operations of each service that has this message fault, and the other services as a whole.
-fn operations(program: &Program, fault: LossKind) -> Vec<Target> {
-    let mut targets = Vec::new();
-    for (id, service) in (0..).zip(&program.services) {
-        let rules = program.adversary.losses.iter();
-        let rules: Vec<_> = rules
-            .filter(|rule| rule.service == id && rule.what == fault && rule.budget != Some(0))
-            .collect();
-        if rules.is_empty() {
-            targets.push((service.name.clone(), false));
-            continue;
-        }
-        for (index, operation) in service.operations.iter().enumerate() {
-            let is_on = rules
-                .iter()
-                .any(|rule| rule.operation.is_none_or(|only| usize::from(only) == index));
-            targets.push((format!("{}.{}", service.name, operation.name), is_on));
-        }
-    }
-    targets
-}
-
-fn clock_faults(program: &Program) -> [(&'static str, Vec<Target>); 3] {
-    let clocks = &program.adversary.clocks;
-    let targets = |is_on: &dyn Fn(u8, &Clock) -> bool| {
-        machines(program, |machine| {
-            let is_own = |clock: &Clock| match machine {
-                Machine::Node(node) => clock.of == ClockOwner::Node(node),
-                Machine::Server(service, _) => clock.of.is_of(service),
-            };
-            (0..=u8::MAX)
-                .zip(&clocks.all)
-                .any(|(id, clock)| is_own(clock) && is_on(id, clock))
-        })
-    };
-    let has_offset = |_, clock: &Clock| clock.ahead.iter().any(|ticks| *ticks != 0);
-    let drifts = |_, clock: &Clock| clock.beats.iter().any(|phase| phase.rate != Rate::TRUE);
-    let jumps = |id, _: &Clock| {
-        clocks
-            .jumps
-            .iter()
-            .any(|rule| rule.times != Some(0) && rule.of.contains(&id))
-    };
-    [
-        ("clock offsets", targets(&has_offset)),
-        ("clock drift", targets(&drifts)),
-        ("clock jumps", targets(&jumps)),
-    ]
 }
 
 #[cfg(test)]

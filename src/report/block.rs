@@ -8,6 +8,9 @@ use super::formats::test_suite::{Outcome, Problem};
 use super::options::{WIDTH, wrapped};
 use crate::check::Conclusion;
 
+/// The label of a result that neither passes nor fails.
+pub(crate) const MEASURED: &str = "MARGIN";
+
 const MAX_ROWS: usize = 14;
 const INDENT: &str = "        ";
 const OMISSION: &str = "… (--verbose shows the rest)";
@@ -69,7 +72,7 @@ impl Block {
             if rows.is_empty() {
                 continue;
             }
-            text += &match label == self.label {
+            text += &match label == self.label && label != MEASURED {
                 true => paint.by_result(self.conclusion, label),
                 false => paint.strong(label),
             };

@@ -1,25 +1,36 @@
-//! A failed check inside another report: its counterexample, without the table of verdicts and the statistics.
+//! A check inside the report of `margin`, which has its own closing block.
 
-use fencepost_trace::escape::printable;
-
-use super::assumptions::Assumptions;
-use super::finding::findings;
+use super::assumptions::{self, Assumptions};
+use super::finding::{self, Detail};
+use super::formats::text;
 use super::options::{ReportOptions, wrapped};
-use super::warning;
 use crate::check::CheckResult;
 
-/// The bounds and assumptions of a check, for a report that has proofs of similar configurations.
-pub(crate) fn conditions(check: &CheckResult) -> String {
-    let bounds = check.bounds().join("; ");
-    let bounds = (!bounds.is_empty()).then(|| format!("Bounds: {bounds}."));
-    let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
-    let paragraphs = bounds.into_iter().chain([assumptions]);
-    paragraphs
-        .map(|it| wrapped(&printable(&it), "", "  ") + "\n")
-        .collect()
+/// The main assumptions and all bounds.
+pub(crate) fn scope(check: &CheckResult) -> String {
+    [vec![assumptions::in_brief(check)], check.bounds()]
+        .concat()
+        .join("; ")
 }
 
-/// The warnings about the model, and the counterexample.
-pub(crate) fn violation(check: &CheckResult, options: &ReportOptions) -> String {
-    warning::about_code(&[check], options) + &findings(check, |_| true, options, false)
+/// All assumptions, as a paragraph.
+pub(crate) fn all_assumptions(check: &CheckResult) -> String {
+    wrapped(
+        &format!("Assumptions: {}.", Assumptions::of_configuration(check)),
+        "",
+        "  ",
+    ) + "\n"
+}
+
+/// The counterexample, or without `verbose` only the link to it.
+pub(crate) fn violation(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
+    match verbose {
+        true => finding::findings(check, |_| true, options, Detail::Standalone),
+        false => finding::explorer_link(check, options),
+    }
+}
+
+/// The verdicts, the warnings and the counterexample, or the model error.
+pub(crate) fn verdicts(check: &CheckResult, options: &ReportOptions) -> String {
+    text::body(check, options, Detail::Standalone)
 }

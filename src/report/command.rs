@@ -67,6 +67,15 @@ impl Invocation {
     }
 }
 
+/// "--fencing reads", or "--set ttl=4".
+pub(super) fn option(set: &Override) -> String {
+    let [flag, value] = override_arguments(set);
+    let is_plain = value
+        .chars()
+        .all(|c| c.is_ascii_alphanumeric() || "=.-".contains(c));
+    format!("{flag} {}", if is_plain { value } else { quoted(&value) })
+}
+
 /// Each argument is followed by a space.
 fn arguments(model: &str, variant: Option<&str>, overrides: &[Override]) -> String {
     let nothing_else = variant.is_none() && overrides.is_empty();

@@ -35,14 +35,27 @@ pub(crate) fn explain_row(row: &PropertyResult, trace: &Trace) -> String {
     explain(row.model(), &row.plan.origin, trace, row.check())
 }
 
+/// Why the property is violated, if it has a counterexample.
+pub(crate) fn cause(row: &PropertyResult) -> Option<String> {
+    Some(of(row.model(), &row.plan.origin, &row.trace()?, row.check()).cause)
+}
+
+/// What the cause leaves out, as a paragraph after a blank line, or nothing.
+pub(super) fn notes(row: &PropertyResult, trace: &Trace) -> String {
+    match &of(row.model(), &row.plan.origin, trace, row.check()).notes[..] {
+        [] => String::new(),
+        notes => format!("\n{}\n", wrapped(&notes.join(" "), "", "")),
+    }
+}
+
 /// The cause above a timeline, and the notes below it.
 pub(crate) fn around(timeline: &str, row: &PropertyResult, trace: &Trace) -> String {
     let explanation = of(row.model(), &row.plan.origin, trace, row.check());
-    let text = format!("{}\n\n{timeline}", wrapped(&explanation.cause, "", ""));
-    match &explanation.notes[..] {
-        [] => text,
-        notes => format!("{text}\n{}\n", wrapped(&notes.join(" "), "", "")),
-    }
+    format!(
+        "{}\n\n{timeline}{}",
+        wrapped(&explanation.cause, "", ""),
+        notes(row, trace)
+    )
 }
 
 /// The file, line and column of the condition.

@@ -10,29 +10,42 @@ use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::explore;
-use crate::report::explanation::{around, explain_row};
+use crate::report::explanation::{around, notes};
 
-/// The cause and the timeline, without commands.
-pub(super) fn narrative(row: &PropertyResult) -> Option<String> {
+/// The timeline and its notes, for a CI report.
+pub(super) fn evidence(row: &PropertyResult) -> Option<String> {
     let trace = row.trace()?;
     let drawing = view(row, false).draw(&trace, row.check(), timeline::Style::default());
-    Some(around(&drawing, row, &trace))
+    Some(drawing + &notes(row, &trace))
 }
 
-pub(super) fn explanation(row: &PropertyResult) -> Option<String> {
-    Some(explain_row(row, &row.trace()?))
+/// The counterexample that the closing block explains.
+pub(super) fn first_drawn(check: &CheckResult) -> Option<&PropertyResult> {
+    check
+        .rows_by_weight()
+        .find(|row| is_drawn(row) && row.verdict.counterexample().is_some())
+}
+
+/// How much a report says about its counterexamples.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Detail {
+    /// A closing block has the first cause, and the command for another counterexample.
+    BeforeBlock,
+    Standalone,
+    Verbose,
 }
 
 /// The counterexamples and examples of the selected rows, the weightiest first.
 ///
-/// One is shown in full, or all that were selected by name, and each other one is a command. With `verbose`, only
+/// One is shown in full, or all that were selected by name, and each other one is a command. With `--verbose`, only
 /// notes and goals go without a timeline.
 pub(super) fn findings(
     check: &CheckResult,
     is_selected: impl Fn(&PropertyResult) -> bool,
     options: &ReportOptions,
-    verbose: bool,
+    detail: Detail,
 ) -> String {
+    let verbose = detail == Detail::Verbose;
     let rows = check.rows_by_weight();
     let rows = rows.filter(|row| is_selected(row) && row.verdict.counterexample().is_some());
     let (mut drawn, mut others): (Vec<_>, Vec<_>) = rows.partition(|row| is_drawn(row));
@@ -44,7 +57,7 @@ pub(super) fn findings(
     let mut commands = Vec::new();
     for (index, case) in drawn.into_iter().filter_map(replayed).enumerate() {
         text += &aligned(&commands);
-        text += &counterexample(&case, options, index == 0, verbose);
+        text += &counterexample(&case, options, index == 0, detail);
         commands = ways_to_see(&case, options, verbose);
     }
     if verbose {
@@ -53,11 +66,18 @@ pub(super) fn findings(
             + &aligned(&commands)
             + &notes.map(|it| note(&it, options)).collect::<String>();
     }
+    others.retain(|_| detail == Detail::Standalone);
     commands.extend(others.into_iter().map(|row| {
         let command = options.invocation.recheck(&row.plan, row.id);
         (format!("Show {}:", row.name()), command)
     }));
     text + &aligned(&commands)
+}
+
+/// The Explorer's command and link for the first counterexample, or nothing.
+pub(super) fn explorer_link(check: &CheckResult, options: &ReportOptions) -> String {
+    let case = first_drawn(check).and_then(|row| Replayed::of(check, row));
+    case.map_or_else(String::new, |it| aligned(&ways_to_see(&it, options, false)))
 }
 
 /// Labelled commands and links.
@@ -110,16 +130,24 @@ fn note(case: &Replayed, options: &ReportOptions) -> String {
     )
 }
 
-fn counterexample(case: &Replayed, options: &ReportOptions, legend: bool, verbose: bool) -> String {
-    let row = case.row;
+fn counterexample(
+    case: &Replayed,
+    options: &ReportOptions,
+    is_first: bool,
+    detail: Detail,
+) -> String {
+    let (row, verbose) = (case.row, detail == Detail::Verbose);
     let style = timeline::Style {
         width: WIDTH,
         color: options.color,
-        legend,
+        legend: is_first && verbose,
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
-    let narrative = around(&drawing, row, &case.trace);
+    let narrative = match is_first && detail == Detail::BeforeBlock {
+        true => drawing + &notes(row, &case.trace),
+        false => around(&drawing, row, &case.trace),
+    };
     format!("\n{heading}\n{narrative}{}", advice_on(row))
 }
 

@@ -72,7 +72,15 @@ pub(super) fn render(check: &CheckResult, paint: Paint, verbose: bool) -> String
         ),
         None => lines,
     });
-    groups.collect::<String>() + &not_asked(check, columns, verbose)
+    let mut text = groups.collect::<String>() + &not_asked(check, columns, verbose);
+    // Most built-in properties are named after the failure that they exclude.
+    if check
+        .rows()
+        .any(|it| it.verdict.is_proof() && it.id.built_in().is_some())
+    {
+        text += "  (\"proved\" means that the failure cannot happen)\n";
+    }
+    text
 }
 
 /// One row of a table whose other rows are not known.

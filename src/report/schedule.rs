@@ -1,4 +1,4 @@
-//! The text report of `fencepost run`: timeline, verdicts and explanations for one schedule.
+//! The reports of `fencepost run`: timeline, verdicts and explanations for one schedule.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -80,6 +80,44 @@ pub fn run_in_detail(
             .collect::<String>(),
         wrapped(CAVEAT, "", ""),
     )
+}
+
+/// The verdicts as JSON, specified in `docs/reference/schedules.md`.
+pub(crate) fn json(
+    file: &ScheduleFile,
+    execution: &Execution,
+    exit_code: u8,
+) -> serde_json::Result<String> {
+    let others = execution.user_properties().unwrap_or_default();
+    let mut properties = Vec::new();
+    for run in [execution].into_iter().chain(&others) {
+        for property in run.asked.iter() {
+            let (info, is_found) = (run.info(property), run.violations().contains(property));
+            let negation = if is_found { "" } else { "not " };
+            let explanation = is_found.then(|| {
+                explain(
+                    &run.model,
+                    &file.model.origin,
+                    &run.trace,
+                    run.check(property),
+                )
+            });
+            properties.push(serde_json::json!({
+                "name": info.name(),
+                "verdict": format!("{negation}{}", info.word("violated")),
+                "fails": run.deciding_violations().contains(property),
+                "explanation": explanation,
+            }));
+        }
+    }
+    let report = serde_json::json!({
+        "format": 1,
+        "fencepost": env!("CARGO_PKG_VERSION"),
+        "exit_code": exit_code,
+        "model": file.model.name,
+        "properties": properties,
+    });
+    Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
 
 const CAVEAT: &str = "This is one schedule. Its violations are real, but their absence proves \

@@ -61,10 +61,16 @@ pub(super) fn rules(model: &Model) -> Vec<String> {
     let rules = rules.chain(of_writes(program).into_iter().map(str::to_string));
     let rules = start_of_tick(program).into_iter().chain(rules);
     rules
-        .chain(marks(model))
-        .chain(super::threads::assumption(model))
+        .chain(annotated(model))
         .chain(unassigned_locals(model))
         .collect()
+}
+
+/// What the model's annotations excuse.
+pub(super) fn annotated(model: &Model) -> impl Iterator<Item = String> {
+    marks(model)
+        .into_iter()
+        .chain(super::threads::assumption(model))
 }
 
 /// The lines with `indefinitely`, and the locks that they name.

@@ -1,4 +1,4 @@
-//! The variant-by-property table of the text report, followed by the bounds and assumptions of its verdicts.
+//! The variant-by-property table of `--verbose`, followed by the bounds and assumptions of its verdicts.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -48,7 +48,7 @@ fn names(variants: &[&CheckResult]) -> Vec<String> {
     variants.iter().map(|it| name(it)).collect()
 }
 
-fn name(variant: &CheckResult) -> String {
+pub(super) fn name(variant: &CheckResult) -> String {
     printable(variant.plan.variant.as_deref().unwrap_or("as written"))
 }
 
@@ -142,6 +142,8 @@ fn joined<'a>(items: impl Iterator<Item = &'a Qualification>) -> String {
         lists.entry(heading).or_default().push(item);
     }
     let lists = lists.iter().map(|(heading, items)| match heading {
+        // A bound can contain commas.
+        Some("bounds") => format!("bounds: {}", items.join("; ")),
         Some(heading) => format!("{heading}: {}", items.join(", ")),
         None => items.join("; "),
     });

@@ -55,7 +55,7 @@ fn located(origin: &str, line: usize, message: &str, options: &ReportOptions) ->
 }
 
 /// The distinct warnings about the code of these checks, for the text report.
-pub(super) fn about_code(checks: &[&CheckResult], options: &ReportOptions) -> String {
+pub(crate) fn about_code(checks: &[&CheckResult], options: &ReportOptions) -> String {
     let all = checks.iter().flat_map(|it| it.plan.model.warnings());
     let distinct: IndexSet<_> = all
         .map(|it| located(&it.origin, it.line, &printable(&it.message), options))

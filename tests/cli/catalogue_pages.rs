@@ -57,7 +57,7 @@ fn a_table_of_expectations_matches_the_table_of_check() {
     let page = report::markdown(&[catalogue::get("no-expiry").unwrap()]);
     let (_, rest) = page.split_once("```text\n").unwrap();
     let (table, _) = rest.split_once("\n\n").unwrap();
-    let printed = stdout(&fencepost(&["check", "no-expiry"]));
+    let printed = stdout(&fencepost(&["check", "no-expiry", "--verbose"]));
     assert!(
         table.contains(" X ") && printed.contains(table),
         "{table}\n{printed}"

@@ -412,14 +412,14 @@ fn json_matches_the_released_schemas() {
 #[test]
 fn released_flags_still_exist() {
     let model = "fencing clients set variant";
-    let search = "engine threads no-reductions max-states max-memory timeout hosts process";
+    let search = "engine threads no-reductions max-states max-memory timeout";
     let commands: [(&str, &[&str]); 16] = [
         (
             "check",
             &[
                 model,
                 search,
-                "property format out trace-format trace-out report itf-dialect verbose watch",
+                "property format out trace-format trace-out report itf-dialect verbose watch hosts process",
             ],
         ),
         ("explore", &[model, search, "property addr open"]),

@@ -18,7 +18,7 @@ fn parts(report: &str, errors: &str) -> (String, String) {
         .unwrap_or_else(|| panic!("{report}{errors}"));
     let table = text
         .split("\n\n")
-        .nth(1)
+        .find(|it| it.contains("\n----"))
         .unwrap()
         .split("\nFolded")
         .next()
@@ -30,14 +30,9 @@ fn on_one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The paragraph between a counterexample's heading and its table.
+/// The cause in the closing block.
 fn cause(text: &str) -> String {
-    let paragraph = text.split("\n\n").next().unwrap();
-    let heading = paragraph
-        .lines()
-        .position(|it| it.contains(" step"))
-        .unwrap();
-    on_one_line(&Vec::from_iter(paragraph.lines().skip(heading + 1)).join(" "))
+    crate::process::field(text, "Cause").expect(text)
 }
 
 /// The text of each column of a table, read downwards.
@@ -291,14 +286,14 @@ fn the_cause_quotes_the_statement_that_is_the_bug() {
 }
 
 #[test]
-fn the_faults_that_are_off_are_listed_only_for_proofs_and_verbose() {
+fn the_faults_that_are_off_are_listed_only_with_verbose() {
     let lists = |options: &[&str]| {
         let output = fencepost(&[&["check", "--fencing", "off"], options].concat());
         on_one_line(&stdout(&output)).contains("faults off")
     };
     assert!(!lists(&["--property", "lost-update"]));
     assert!(lists(&["--property", "lost-update", "--verbose"]));
-    assert!(lists(&[]));
+    assert!(!lists(&[]));
 }
 
 #[test]

@@ -221,15 +221,17 @@ fn a_proof_without_accepted_writes_is_marked_vacuous() {
 #[test]
 fn an_expected_proof_without_accepted_writes_is_marked_vacuous() {
     let model = with_expectations();
-    assert!(check(&model, &[]).contains(&format!("proved, but {VACUOUS}")));
+    assert!(check(&model, &[]).contains("shut     not checked"));
     let text = check(&model, &["--verbose"]);
     assert!(text.contains("shut: as expected"), "{text}");
     assert!(
-        text.contains("    proved: grant-overlap, double-grant, belief-without-end, stuck-lock,\n      leaked-lock\n"),
+        text.contains(
+            "    proved: grant-overlap, double-grant, belief-without-end, stuck-lock, leaked-lock\n"
+        ),
         "{text}"
     );
     let vacuous =
-        format!("    proved, but {VACUOUS}: stale-overwrite,\n      lost-update, unlocked-write\n");
+        format!("    proved, but {VACUOUS}: stale-overwrite, lost-update,\n      unlocked-write\n");
     assert!(text.contains(&vacuous), "{text}");
     let xml = check(&model, &["--format", "junit"]);
     for property in WRITE_PROPERTIES {

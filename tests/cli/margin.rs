@@ -352,7 +352,9 @@ fn no_setting_is_tried_if_the_inequality_has_no_parameter() {
         "margin MODEL pause --property belief-overlap --tolerate 8s",
     );
     assert!(
-        text.contains("No setting was tried for a pause of 8 s"),
+        crate::process::words(&text)
+            .join(" ")
+            .contains("No setting was tried for a pause of 8 s"),
         "{text}"
     );
 }

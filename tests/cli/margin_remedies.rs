@@ -95,10 +95,14 @@ fn a_flag_or_a_variant_can_be_the_remedy() {
     let model = MODEL
         .replace("  wait work", "  if slow\n    wait any\n  wait work")
         .replace("{ ttl", "{ slow = true, ttl");
-    assert_says(&model, OVERLAP, "set one of: slow=false (proved)");
+    assert_says(&model, OVERLAP, "To prevent that, use slow=false (proved)");
     let model = MODEL.replace("wait work", "wait any\n  wait work")
         + "[[variant]]\nname = 'no-expiry'\nset = { 'lock.expiry' = 'never' }";
-    assert_says(&model, OVERLAP, "set one of: --variant no-expiry (proved)");
+    assert_says(
+        &model,
+        OVERLAP,
+        "To prevent that, use --variant no-expiry (proved)",
+    );
 }
 
 /// A pause of 2.5 s needs `work + 2.52 s < ttl`.
@@ -184,4 +188,24 @@ fn watchdogs_and_lease_times_follow_their_sources() {
             "{arguments}"
         );
     }
+}
+
+#[test]
+fn a_remedy_that_is_no_real_setting_says_so() {
+    let arguments = format!("{OVERLAP} --set work=5s");
+    let found = report(MODEL, &arguments);
+    let remedy = &found["cause"]["remedies"]["suggestions"][0];
+    assert_eq!(remedy["not_configurable"], json!([]));
+
+    let key = remedy["key"].as_str().unwrap();
+    let (before, rest) = MODEL.split_once(&format!("{key} = ")).unwrap();
+    let (value, after) = rest.split_at(rest.find([',', '}']).unwrap());
+    let model = format!("{before}{key} = {{ value = {value}, configurable = false }}{after}");
+    assert_says(
+        &model,
+        &arguments,
+        &format!("takes a change of code: the real system has no setting `{key}`"),
+    );
+    // The search goes on to the other duration.
+    assert_says(&model, &arguments, "To prevent that, use ");
 }

@@ -10,6 +10,7 @@ mod catalogue_pages;
 mod catalogue_timing;
 mod check;
 mod ci_output;
+mod closing_block;
 mod compatibility;
 mod counterexamples;
 mod coverage;

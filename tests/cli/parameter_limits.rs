@@ -124,6 +124,7 @@ fn the_catalogue_meets_its_limits_and_warns_beyond_them() {
             "renew-deadline=2.5s",
             "renew-deadline=2.4s",
         ),
+        ("hazelcast-fenced-lock", "ttl=4h", "ttl=19000s"),
         ("patroni", "retry-timeout=3s", "retry-timeout=2s"),
         ("shedlock", "at-most=20s", "at-most=20s keep-alive=true"),
         ("zookeeper", "session=46s tick-time=3s", "session=46s"),

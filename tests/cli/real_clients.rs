@@ -116,6 +116,14 @@ mod with_servers {
         assert_eq!(failed, ["stuck-lock"]);
         let json: serde_json::Value = serde_json::from_str(&read("r.json")).unwrap();
         assert_eq!(json["exit_code"], 1);
+        let text = stdout(&run("--format human"));
+        let repair = crate::process::field(&text, "Fix").expect(&text);
+        assert!(
+            !text.contains("Repair:") && !text.contains("Bounds:"),
+            "{text}"
+        );
+        assert!(stdout(&output).contains(&format!("Fix: {repair}")));
+        assert!(stdout(&run("--verbose")).contains("Bounds:"));
         assert_eq!(run("--expect e.toml").status.code(), Some(0));
     }
 

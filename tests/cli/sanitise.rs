@@ -189,7 +189,7 @@ proptest! {
 #[test]
 fn line_wrapping_cannot_start_a_ci_command() {
     let home = tempfile::tempdir().unwrap();
-    let text = &format!("{} ::stop-commands::zz", ["word"; 14].join(" "));
+    let text = &format!("{} ::stop-commands::zz", ["word"; 18].join(" "));
     write(home.path(), text);
     let arguments = [
         "check",

@@ -33,7 +33,7 @@ fn reasons_for_skipping_a_property_need_verbose() {
         short.contains("\n  not asked: foreign-release, stale-read, duplicate-effect\n"),
         "{short}"
     );
-    assert!(short.contains("\nAssumptions: 2 clients;"));
+    assert!(short.contains(" 2 clients;") && verbose.contains("\nAssumptions: 2 clients;"));
     assert!(!short.contains("`serve`") && verbose.contains("`serve`"));
 }
 
@@ -60,11 +60,10 @@ fn the_first_command_fits_sixty_lines() {
     assert!(printed.lines().count() <= 60, "{printed}");
     assert_eq!(printed.matches("── the cheapest").count(), 1);
     for part in [
-        "\nAssumptions: ",
+        "\nScope   2 clients",
         "counterexample to stale-overwrite",
         "/stateright/#/steps/",
         " fencepost check --fencing off --property lost-update\n",
-        " fencepost check --fencing off --property belief-overlap\n",
     ] {
         assert!(printed.contains(part), "no {part:?} in {printed}");
     }
@@ -116,7 +115,7 @@ fn lost_data_comes_before_overlapping_beliefs() {
 fn each_variant_says_what_it_means() {
     let printed = stdout(&check_text(
         &template::text("t"),
-        &["--property", "double-grant"],
+        &["--property", "double-grant", "--verbose"],
     ));
     let line = "\n  unfenced  A pause that outlasts the lease corrupts the value\n";
     assert!(printed.contains(line), "{printed}");

@@ -32,9 +32,7 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
         &[
             "Zone engine:",
             " zones,",
-            "a ready thread steps within 0 to 10 ms",
             "message delay of 1 ms to 50 ms",
-            "lease expiry first",
             "with the fewest faults",
             "[1 ms, 30.001 s)",
             "expires at 30.001 s,",
@@ -46,6 +44,15 @@ fn the_report_has_units_and_a_long_wait_is_one_row() {
         "{text}"
     );
     assert_no_ticks(&text);
+    let verbose = run("check tests/timed/single.toml --set work=30s --property belief-overlap -v");
+    shows(
+        &verbose,
+        1,
+        &[
+            "a ready thread steps within 0 to 10 ms",
+            "lease expiry first",
+        ],
+    );
 }
 
 #[test]

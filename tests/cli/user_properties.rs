@@ -124,7 +124,7 @@ fn starvation_is_checked_only_if_requested_or_expected() {
     assert_output(
         &check_text(&model, &named),
         1,
-        &["v X!", "counterexample to starvation"],
+        &["NOT AS EXPECTED", "counterexample to starvation"],
     );
     assert_output(&check_text(&expecting, &named), 0, &["as expected"]);
 }
@@ -161,7 +161,7 @@ fn exit_codes_follow_the_selected_property() {
 /// The file is of format 2, which must not turn a missing expectation into a warning.
 #[test]
 fn expectations_are_enforced() {
-    let check = |from, to| check_text(&(POOL.to_owned() + &VARIANTS.replace(from, to)), &[]);
+    let check = |from, to| check_text(&(POOL.to_owned() + &VARIANTS.replace(from, to)), &["-v"]);
     assert_output(
         &check("", ""),
         0,

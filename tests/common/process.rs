@@ -131,3 +131,12 @@ pub(crate) fn stdout(output: &Output) -> String {
 pub(crate) fn stderr(output: &Output) -> String {
     String::from_utf8(output.stderr.clone()).expect("messages are UTF-8")
 }
+
+/// A field of a report's closing block, on one line.
+pub(crate) fn field(report: &str, label: &str) -> Option<String> {
+    let block = report.rsplit("\n\n").next()?;
+    let mut lines = block.lines();
+    let first = lines.find_map(|it| it.strip_prefix(label))?;
+    let rest = lines.take_while(|it| it.starts_with(' '));
+    Some(Vec::from_iter([first].into_iter().chain(rest).map(str::trim)).join(" "))
+}

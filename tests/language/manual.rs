@@ -269,7 +269,7 @@ fn errors_are_quoted_exactly() {
         let (code, printed) = run(&text, &format!("check {name}.toml"));
         assert_eq!(code, 2, "{printed}");
         assert_eq!(
-            printed.trim_end(),
+            printed.split("\nERROR ").next().unwrap().trim_end(),
             blocks(&format!("text {name}"))[0].trim_end()
         );
     }

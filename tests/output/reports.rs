@@ -247,7 +247,7 @@ fn file_names_are_escaped_in_junit() {
     let failures = nodes.filter(|node| node.has_tag_name("failure"));
     let texts: Vec<_> = failures.map(|node| node.text().unwrap()).collect();
     assert_eq!(texts.len(), 2, "{xml}");
-    let shown = "]]><failure>&amp;\"\u{fffd}[2J.toml:34: ";
+    let shown = "]]><failure>&amp;\"\u{fffd}[2J.toml:34\n";
     assert!(texts[0].starts_with(shown), "{}", texts[0]);
 }
 

@@ -35,6 +35,7 @@ pub use application::APPLICATION_TEMPLATE;
 pub use error::{Error, Result};
 pub use findings::Action;
 pub use options::Options;
+pub use report::closing::Diagnosis;
 pub use report::rows::Row;
 pub use report::{Case, Report, Status};
 pub use runtime::Runtime;

@@ -10,7 +10,8 @@ pub(crate) type Millis = u64;
 
 /// As in `2m 30s`.
 pub(crate) fn shown_duration(duration: Millis) -> String {
-    humantime::format_duration(std::time::Duration::from_millis(duration)).to_string()
+    let nanos = i64::try_from(duration.saturating_mul(1_000_000));
+    fencepost_document::duration::format(nanos.unwrap_or(i64::MAX))
 }
 
 pub(crate) const MOST_WORKERS: usize = 6;

@@ -103,7 +103,7 @@ pub(super) const VARIANT: &[Key] = &[
     common::EXPECT.takes(|| common::expectations(true)),
 ];
 
-/// Keys of a parameter that is a choice.
+/// Keys of a parameter that is written as a table.
 pub(super) const CHOICE: &[Key] = &[
     key("value", r#""off""#)
         .about("The value, one of the words if there are any.")
@@ -111,6 +111,9 @@ pub(super) const CHOICE: &[Key] = &[
     key("one-of", r#"["off", "on"]"#)
         .about("The allowed words.")
         .takes(|| json!({ "type": "array", "items": words(), "minItems": 1 })),
+    key("configurable", "false")
+        .about("`false` if it is no setting of the real system. `margin` says so beside a remedy.")
+        .takes(boolean),
 ];
 
 /// Keys of `[service.NAME]` that are not about its code.

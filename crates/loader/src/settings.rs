@@ -92,6 +92,13 @@ impl Settings {
         self.0.iter().map(|(key, value)| (&**key, &**value))
     }
 
+    /// Whether the real system has this setting, as it does unless the parameter says `configurable = false`.
+    #[must_use]
+    pub fn is_configurable(&self, key: &str) -> bool {
+        let stated = self.0.get(&format!("{key}.configurable"));
+        stated.is_none_or(|it| it != "false")
+    }
+
     /// The fault settings.
     pub fn faults(&self) -> impl Iterator<Item = (&str, &str)> {
         self.iter().filter(|(key, _)| is_fault(key))

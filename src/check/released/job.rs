@@ -130,6 +130,7 @@ impl Job {
         let ids = |set: PropertySet| set.iter().map(|it| self.id(it)).collect();
         CheckPlan {
             any_clients: None,
+            file: None,
             method: Method::Ordinary,
             name: self.name.clone(),
             summary: self.summary.clone(),

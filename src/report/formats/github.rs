@@ -3,9 +3,8 @@
 use std::path::Path;
 
 use super::annotation::{Annotation, Severity, is_option};
-use crate::check::{CheckPlan, CheckResult, PropertyResult, Status};
-use crate::report::verdict::sentence;
-use crate::report::{Invocation, explanation, finding};
+use crate::check::{CheckPlan, CheckResult, Conclusion, PropertyResult, Status};
+use crate::report::{Invocation, closing, explanation};
 use crate::resolve::LoadError;
 
 /// Emits an error for each failure, and a warning for each property that is unknown or newer than the file format,
@@ -16,8 +15,11 @@ use crate::resolve::LoadError;
 pub fn report(checks: &[CheckResult], base: &Path, invocation: &Invocation) -> String {
     let errors = checks.iter().filter_map(|it| runtime_error(it, invocation));
     let empty = checks.iter().filter_map(empty_check);
-    let rows = checks.iter().flat_map(CheckResult::rows);
-    let rows = rows.filter_map(|row| annotation(row, invocation));
+    let rows = checks.iter().flat_map(|check| {
+        check
+            .rows()
+            .filter_map(move |row| annotation(check, row, invocation))
+    });
     let all = errors.chain(empty).chain(rows);
     let all = all.chain(checks.iter().flat_map(code_warnings));
     all.map(|it| it.render(base)).collect()
@@ -67,21 +69,21 @@ fn runtime_error<'a>(check: &'a CheckResult, invocation: &Invocation) -> Option<
     })
 }
 
-fn annotation<'a>(row: &'a PropertyResult, invocation: &Invocation) -> Option<Annotation<'a>> {
-    let severity = match row.status {
-        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => Severity::Error,
-        Status::Unknown => Severity::Warning,
-        Status::Note if row.is_warning() => Severity::Warning,
-        Status::Good | Status::Finding | Status::Note => return None,
-    };
-    let explanation = finding::explanation(row).map(|text| format!("\n\n{text}"));
-    Some(Annotation {
-        severity,
-        place: place(row),
-        title: title(&row.plan, &format!("{} is {}", row.name(), row.word())),
-        message: format!("{}.{}", sentence(row), explanation.unwrap_or_default()),
-        command: Some(invocation.recheck(&row.plan, row.id)),
-    })
+fn annotation<'a>(
+    check: &CheckResult,
+    row: &'a PropertyResult,
+    invocation: &Invocation,
+) -> Option<Annotation<'a>> {
+    if row.status.conclusion() == Conclusion::Holds && !row.is_warning() {
+        return None;
+    }
+    let title = title(&row.plan, &format!("{} is {}", row.name(), row.word()));
+    let notes = row
+        .trace()
+        .map(|it| explanation::notes(row, &it))
+        .unwrap_or_default();
+    let block = closing::of_property(check, row, invocation);
+    Some(block.annotation(title, place(row), notes.trim_start_matches('\n')))
 }
 
 /// The unmet expectation, or else the violated condition, or else the variant.

@@ -9,8 +9,7 @@ use quick_junit::SerializeError;
 
 use super::test_suite::{Case, Outcome, Problem, Suite, xml};
 use crate::check::{CheckPlan, CheckResult, PropertyResult, Status, rendered};
-use crate::report::verdict::sentence;
-use crate::report::{Invocation, finding, wrapped};
+use crate::report::{Invocation, closing, finding, wrapped};
 use crate::resolve::LoadError;
 
 /// Renders the report, with a trailing newline.
@@ -74,7 +73,7 @@ fn suite(name: String, checks: &[CheckResult], invocation: &Invocation) -> Suite
     };
     let mut cases = Vec::new();
     for check in checks {
-        cases.extend(check.rows().map(|row| case(&name, row, invocation)));
+        cases.extend(check.rows().map(|row| case(&name, check, row, invocation)));
         cases.extend(model_error(check).map(|it| of_model(check, it)));
     }
     for check in checks {
@@ -105,13 +104,13 @@ fn model_error(check: &CheckResult) -> Option<Outcome> {
 }
 
 /// The time of a search is split evenly among its properties.
-fn case(suite: &str, row: &PropertyResult, invocation: &Invocation) -> Case {
+fn case(suite: &str, check: &CheckResult, row: &PropertyResult, invocation: &Invocation) -> Case {
     let share = u32::try_from(row.search.properties().count()).unwrap_or(u32::MAX);
     Case {
         class: class(suite, &row.plan),
         name: row.name().to_string(),
         time: Some(row.search.found.statistics.time / share.max(1)),
-        outcome: outcome(row, invocation),
+        outcome: closing::of_property(check, row, invocation).outcome(row.word(), &evidence(row)),
     }
 }
 
@@ -126,34 +125,18 @@ fn class(suite: &str, plan: &CheckPlan) -> String {
     format!("{suite}{}{set}", variant.unwrap_or_default())
 }
 
-fn outcome(row: &PropertyResult, invocation: &Invocation) -> Outcome {
-    let problem = || Problem {
-        kind: row.word().to_string(),
-        message: sentence(row),
-        details: Some(details(row, invocation)),
-    };
-    match row.status {
-        Status::Good | Status::Finding | Status::Note => Outcome::Passed(sentence(row) + "\n"),
-        Status::Violated | Status::Unexpected(_) | Status::NoExpectation => {
-            Outcome::Failure(problem())
-        }
-        Status::Unknown => Outcome::Error(problem()),
-    }
-}
-
-fn details(row: &PropertyResult, invocation: &Invocation) -> String {
+/// The place, the model and the timeline, unless the property passes.
+fn evidence(row: &PropertyResult) -> String {
     let line = match row.status {
+        Status::Good | Status::Finding | Status::Note => return String::new(),
         Status::Unexpected(expected) => format!(":{}", expected.line),
         Status::NoExpectation => format!(":{}", row.plan.line),
-        _ => String::new(),
+        Status::Violated | Status::Unknown => String::new(),
     };
-    let narrative = finding::narrative(row).map(|narrative| format!("\n{narrative}"));
     format!(
-        "{}{line}: {}\n{}\n{}\nShow it again:  {}\n",
+        "{}{line}\n{}\n\n{}",
         printable(&row.plan.origin),
-        sentence(row),
         wrapped(&row.plan.model.line(), "", ""),
-        narrative.unwrap_or_default(),
-        invocation.recheck(&row.plan, row.id)
+        finding::evidence(row).unwrap_or_default()
     )
 }

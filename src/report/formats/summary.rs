@@ -1,113 +1,176 @@
-//! The closing lines of the text report, about all checks together.
+//! The closing block about several checks: the variants of a model, or several models.
 
-use fencepost_language::document::wording::{counted, listed};
+use fencepost_language::document::wording::counted;
 use fencepost_search::Verdict;
+use indexmap::IndexMap;
 
-use crate::check::{CheckResult, PropertyResult, Status, harm_first};
-use crate::report::options::{ReportOptions, wrapped};
-use crate::report::remedies;
+use crate::check::{CheckResult, Conclusion, PropertyResult, Status, harm_first};
+use crate::report::block::Block;
+use crate::report::fix::FixingVariant;
+use crate::report::options::ReportOptions;
+use crate::report::{harm, remedies, variant_table};
 
-/// The closing summary of a check.
+/// The closing summary of a check. It is empty for a single configuration, whose report has its own.
 #[must_use]
 pub fn summary(checks: &[CheckResult], options: &ReportOptions) -> String {
-    let paint = options.paint();
-    let variants: Vec<_> = checks
-        .iter()
-        .filter(|it| it.plan.checks_expectations())
-        .collect();
-    if variants.is_empty() {
-        return failure_summary(checks);
-    }
-    let (model_error, variants): (Vec<_>, Vec<_>) =
-        variants.into_iter().partition(|it| it.error.is_some());
-    if !model_error.is_empty() {
-        let subject = match model_error.len() {
-            1 => "One variant ends".to_string(),
-            count => format!("{count} variants end"),
-        };
-        let model_error = paint.bad(&format!("{subject} with a model error."));
-        return match variants.is_empty() {
-            true => format!("{model_error}\n"),
-            false => format!("{model_error}\n{}", expectation_summary(&variants, options)),
-        };
-    }
-    expectation_summary(&variants, options)
+    summary_in_detail(checks, options, false)
 }
 
-/// Empty for a single check, whose first line says the same.
-fn failure_summary(checks: &[CheckResult]) -> String {
-    let rows = checks.iter().flat_map(CheckResult::rows_by_weight);
-    let violated = rows.filter(|row| row.status == Status::Violated);
-    let names: Vec<&str> = violated.map(PropertyResult::name).collect();
-    if names.is_empty() || checks.len() == 1 {
+pub(crate) fn summary_in_detail(
+    checks: &[CheckResult],
+    options: &ReportOptions,
+    verbose: bool,
+) -> String {
+    let (variants, others): (Vec<_>, Vec<_>) =
+        checks.iter().partition(|it| it.plan.checks_expectations());
+    if variants.is_empty() && others.len() < 2 {
         return String::new();
     }
-    let sentence = format!("The exit code is 1 because of {}.", listed(names, "and"));
-    format!("\n{}\n", wrapped(&sentence, "", ""))
+    let conclusion = checks
+        .iter()
+        .map(CheckResult::conclusion)
+        .fold(Conclusion::Holds, Ord::max);
+    let is_one_model = checks
+        .iter()
+        .all(|it| it.plan.origin == checks[0].plan.origin);
+    let sentences = of_configurations(&others)
+        .into_iter()
+        .chain(of_expectations(&variants))
+        .chain(of_data(&variants, is_one_model));
+    let mut block = Block::new(conclusion, Vec::from_iter(sentences).join(" "));
+    block.cause = checks.iter().filter_map(problem).collect();
+    let mut text = String::new();
+    if conclusion == Conclusion::Holds && is_one_model {
+        block.fix = fixes(&variants);
+        text.extend(verbose.then(|| remedies::section(&variants)));
+    }
+    if !verbose && !variants.is_empty() {
+        block.scope.push("Each variant has its own faults. --verbose describes them, with all verdicts and bounds.".to_owned());
+    }
+    block
+        .next
+        .extend(worst_row(checks).map(|row| options.invocation.recheck(&row.plan, row.id)));
+    if !text.is_empty()
+        || checks
+            .last()
+            .is_some_and(|it| !it.plan.checks_expectations())
+    {
+        text.push('\n');
+    }
+    text + &block.text(options.color, verbose)
 }
 
-fn expectation_summary(variants: &[&CheckResult], options: &ReportOptions) -> String {
-    let paint = options.paint();
+fn of_configurations(checks: &[&CheckResult]) -> Option<String> {
+    let passed = checks
+        .iter()
+        .filter(|it| it.conclusion() == Conclusion::Holds);
+    (!checks.is_empty()).then(|| {
+        format!(
+            "{} of {} passed.",
+            passed.count(),
+            counted(checks.len(), "configuration")
+        )
+    })
+}
+
+fn of_expectations(variants: &[&CheckResult]) -> Vec<String> {
+    let (errors, variants): (Vec<&CheckResult>, Vec<_>) =
+        variants.iter().partition(|it| it.error.is_some());
+    let mut sentences = match errors.len() {
+        0 => Vec::new(),
+        1 => vec!["One variant ends with a model error.".to_owned()],
+        count => vec![format!("{count} variants end with a model error.")],
+    };
+    if variants.is_empty() {
+        return sentences;
+    }
     let rows = || variants.iter().flat_map(|it| it.rows());
     let warnings = rows().filter(|row| row.is_warning()).count();
     let verdicts = rows().count() - warnings;
     let unexpected = rows().filter(|row| row.status.is_failure()).count();
     let unknown = rows().filter(|row| row.status == Status::Unknown).count();
-    let of = format!(
+    let empty = variants.iter().filter_map(|it| it.empty_check()).count();
+    let all = format!(
         "{} in {}",
         counted(verdicts, "verdict"),
         counted(variants.len(), "variant")
     );
-    let empty = variants
-        .iter()
-        .filter(|it| it.empty_check().is_some())
-        .count();
-    match (unexpected, unknown) {
-        (0, _) if empty > 0 => {
-            paint.bad(&format!(
-                "Nothing was checked in {}.",
-                counted(empty, "variant")
-            )) + "\n"
+    let are = |number| if number == 1 { "is" } else { "are" };
+    sentences.push(match (unexpected, unknown) {
+        (0, _) if empty > 0 => format!("Nothing was checked in {}.", counted(empty, "variant")),
+        (0, 0) if verdicts == 1 => "The only verdict is as expected.".to_owned(),
+        (0, 0) => format!("All {all} are as expected."),
+        (0, _) => format!("{unknown} of {all} {} unknown.", are(unknown)),
+        _ => format!("{unexpected} of {all} {} not as expected.", are(unexpected)),
+    });
+    sentences
+        .extend((warnings > 0).then(|| format!("See {} above.", counted(warnings, "warning"))));
+    sentences
+}
+
+/// "Lost updates can happen in 2 variants: unfenced, fenced." Each variant counts for its worst harm.
+fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
+    let mut by_harm = IndexMap::<&str, Vec<String>>::new();
+    for variant in variants {
+        if let Some((_, words)) = harm::found(variant).next() {
+            by_harm
+                .entry(words)
+                .or_default()
+                .push(variant_table::name(variant));
         }
-        (0, 0) => {
-            let all = match verdicts {
-                1 => "The only verdict is as expected.".to_string(),
-                _ => format!("All {of} are as expected."),
-            };
-            let mut all = paint.good(&all);
-            if warnings > 0 {
-                all += &paint.note(&format!(" See {} above.", counted(warnings, "warning")));
-            }
-            let remedies = remedies::section(variants);
-            format!(
-                "{remedies}{all}\n{}",
-                counterexample_hint(variants, options)
-            )
-        }
-        (0, unknown) => format!(
-            "{}\n",
-            paint.note(&format!("{unknown} of {of} {} unknown.", are(unknown)))
-        ),
-        (unexpected, _) => format!(
-            "{}\n",
-            paint.bad(&format!(
-                "{unexpected} of {of} {} not as expected.",
-                are(unexpected)
-            ))
-        ),
     }
+    let sentence = |(words, names): (&str, Vec<String>)| {
+        let count = counted(names.len(), "variant");
+        let start = format!("{} can happen in {count}", fencepost_trace::capital(words));
+        match with_names {
+            true => format!("{start}: {}.", names.join(", ")),
+            false => start + ".",
+        }
+    };
+    by_harm.into_iter().map(sentence).collect()
 }
 
-fn are(number: usize) -> &'static str {
-    if number == 1 { "is" } else { "are" }
+/// Where a check that does not pass is, and which properties decide that.
+fn problem(check: &CheckResult) -> Option<String> {
+    let conclusion = Some(check.conclusion()).filter(|it| *it != Conclusion::Holds)?;
+    let deciding = check
+        .rows_by_weight()
+        .filter(|it| it.status.conclusion() == conclusion);
+    let what = match conclusion {
+        Conclusion::Mistaken => "model error".to_owned(),
+        _ if check.empty_check().is_some() => "empty check".to_owned(),
+        _ => Vec::from_iter(deciding.map(PropertyResult::name)).join(", "),
+    };
+    Some(format!("{}: {what}", check.plan.configuration_name()))
 }
 
-fn counterexample_hint(variants: &[&CheckResult], options: &ReportOptions) -> String {
-    let rows = variants.iter().flat_map(|it| it.rows());
-    let violated = rows.filter(|row| matches!(row.verdict, Verdict::Violated(_)));
-    let worst = violated.min_by_key(|row| (harm_first(row.id), row.plan.model.is_note(row.id)));
-    let shown = worst.map(|row| options.invocation.recheck(&row.plan, row.id));
-    shown.map_or(String::new(), |command| {
-        format!("Show a counterexample:  {command}\n")
+fn fixes(variants: &[&CheckResult]) -> Vec<String> {
+    let mut by_fix = IndexMap::<String, Vec<String>>::new();
+    for variant in variants {
+        let harms = Vec::from_iter(harm::found(variant).map(|(id, _)| id));
+        if let Some(fix) = FixingVariant::of(variant, &harms) {
+            by_fix
+                .entry(fix.options())
+                .or_default()
+                .push(variant_table::name(variant));
+        }
+    }
+    by_fix
+        .iter()
+        .map(|(fix, names)| format!("{}: {fix}", names.join(", ")))
+        .collect()
+}
+
+fn worst_row(checks: &[CheckResult]) -> Option<&PropertyResult> {
+    let rows = checks.iter().flat_map(CheckResult::rows);
+    rows.filter(|it| {
+        it.status.conclusion() != Conclusion::Holds || matches!(it.verdict, Verdict::Violated(_))
+    })
+    .min_by_key(|it| {
+        (
+            std::cmp::Reverse(it.status.conclusion()),
+            harm_first(it.id),
+            it.plan.model.is_note(it.id),
+        )
     })
 }

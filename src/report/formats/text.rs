@@ -3,12 +3,14 @@
 use std::fmt::Write as _;
 
 pub use super::summary::summary;
+pub(crate) use super::summary::summary_in_detail;
 use crate::report::assumptions::Assumptions;
-use crate::report::finding::findings;
+pub(in crate::report) use crate::report::closing::covered;
+use crate::report::finding::{Detail, findings};
 pub(in crate::report) use crate::report::property_table::{meaning, verdict_columns};
 use fencepost_language::document::wording::{counted, grouped};
 use fencepost_loader::Model;
-use fencepost_search::{Cause, Failure, Stop, Verdict};
+use fencepost_search::{Cause, Failure, Verdict};
 use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::property::PropertySet;
 use fencepost_trace::escape::printable;
@@ -19,7 +21,10 @@ use crate::check::{
 };
 use crate::report::options::{ReportOptions, wrapped};
 use crate::report::verdict::{VERDICTS, names_by};
-use crate::report::{clients, coverage, property_table, searches, variant_table, verdict, warning};
+use crate::report::{
+    clients, closing, coverage, property_table, searches, variant_list, variant_table, verdict,
+    warning,
+};
 
 /// One configuration. If it is checked against expectations, only unexpected counterexamples are shown, and the
 /// warnings about its code are left to the caller.
@@ -28,12 +33,32 @@ pub(in crate::report) fn configuration(
     options: &ReportOptions,
     verbose: bool,
 ) -> String {
+    let has_block = !check.plan.checks_expectations();
+    let detail = match (verbose, has_block) {
+        (true, _) => Detail::Verbose,
+        (false, true) => Detail::BeforeBlock,
+        (false, false) => Detail::Standalone,
+    };
+    let mut text = body(check, options, detail);
+    if has_block {
+        let block = closing::of_configuration(check, &options.invocation, verbose);
+        let _ = write!(text, "\n{}", block.text(options.color, verbose));
+    }
+    text
+}
+
+/// [`configuration`] without its closing block.
+pub(in crate::report) fn body(
+    check: &CheckResult,
+    options: &ReportOptions,
+    detail: Detail,
+) -> String {
     if let Some(error) = check.error.as_ref() {
         return model_error(check, error, options);
     }
     let (mut text, indent) = match check.plan.checks_expectations() {
-        true => (variant_report(check, options, verbose), "    "),
-        false => (detailed_report(check, options, verbose), ""),
+        true => (variant_report(check, options, detail), "    "),
+        false => (detailed_report(check, options, detail), ""),
     };
     if let Some(message) = check.empty_check() {
         let message = wrapped(&format!("error: {message}"), indent, indent);
@@ -91,14 +116,21 @@ fn variants(variants: &[&CheckResult], options: &ReportOptions, verbose: bool) -
     let _ = writeln!(
         text,
         "\n{}",
-        variant_table::render(variants, options.paint())
+        match verbose {
+            true => variant_table::render(variants, options.paint()),
+            false => variant_list::render(variants, options.paint()),
+        }
     );
+    let table_end = text.len();
     text += &warning::about_code(variants, options);
     for variant in variants {
         let has_warning = variant.rows().any(PropertyResult::is_warning);
         if verbose || has_warning || variant.conclusion() != Conclusion::Holds {
             text += &configuration(variant, options, verbose);
         }
+    }
+    if text.len() > table_end && !text.ends_with("\n\n") {
+        text.push('\n');
     }
     text
 }
@@ -196,7 +228,7 @@ fn path(failure: &Failure, model: &Model) -> Vec<String> {
         .collect()
 }
 
-fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
+fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
     let (plan, conclusion) = (&check.plan, check.conclusion());
     let variant = options
         .paint()
@@ -206,7 +238,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
         .by_result(conclusion, result_word(plan, conclusion));
     let mut text = format!("  {variant}: {mark} ({})\n", statistics(check));
     let mut lines = Vec::new();
-    if verbose {
+    if detail == Detail::Verbose {
         for (word, _) in VERDICTS {
             lines.extend(names_by(check, |row| {
                 (row.word() == word)
@@ -235,7 +267,7 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -
             .rows()
             .filter_map(|row| unexpected_verdict(row, options)),
     );
-    text += &findings(check, |row| row.status.is_failure(), options, verbose);
+    text += &findings(check, |row| row.status.is_failure(), options, detail);
     text + &warning::section(check, options) + &missing_expectations(check, options)
 }
 
@@ -287,15 +319,19 @@ fn unexpected_verdict(row: &PropertyResult, options: &ReportOptions) -> Option<S
     ))
 }
 
-fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) -> String {
+fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail) -> String {
     let result = wrapped(&format!("{}: {}", title(check), result(check)), "", "  ");
     let mut text = options.paint().by_result(check.conclusion(), &result) + "\n\n";
     // An empty check has nothing else to show, and the details give its cause.
-    let verbose = verbose || check.empty_check().is_some();
+    let verbose = detail == Detail::Verbose || check.empty_check().is_some();
     text += &property_table::render(check, options.paint(), verbose);
     text += &warning::about_code(&[check], options);
     text += &warning::section(check, options);
-    let _ = writeln!(text, "\n{}", wrapped(&search_summary(check), "", ""));
+    let mut summary = search_summary(check);
+    if detail != Detail::BeforeBlock || !closing::has_bounds(check) {
+        summary = format!("{}. {summary}", covered(check));
+    }
+    let _ = writeln!(text, "\n{}", wrapped(&summary, "", ""));
     text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));
     if verbose {
         text.extend(
@@ -305,16 +341,11 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, verbose: bool) 
         );
         let model = format!("Model: {}.", check.plan.model.line());
         let _ = writeln!(text, "{}", wrapped(&model, "", "  "));
+        let assumptions = format!("Assumptions: {}.", Assumptions::of_configuration(check));
+        let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     }
-    let mut assumptions = Assumptions::of_configuration(check);
-    // More faults cannot remove a counterexample.
-    if !verbose && check.rows().all(|it| it.verdict.counterexample().is_some()) {
-        assumptions.faults_off.clear();
-    }
-    let assumptions = format!("Assumptions: {assumptions}.");
-    let _ = writeln!(text, "{}", wrapped(&assumptions, "", "  "));
     text += &never_taken(check, verbose);
-    text + &findings(check, |_| true, options, verbose)
+    text + &findings(check, |_| true, options, detail)
 }
 
 fn never_taken(check: &CheckResult, verbose: bool) -> String {
@@ -344,67 +375,7 @@ fn search_summary(check: &CheckResult) -> String {
     } else {
         ""
     };
-    let statistics = capital(&format!("{reduced}{}", statistics(check)));
-    format!("{}. {statistics}.", covered(check))
-}
-
-/// The scope of the search and hence of its verdicts, without a full stop.
-pub(in crate::report) fn covered(check: &CheckResult) -> String {
-    if let Some(error) = check.error.as_ref() {
-        return format!("Model error: {}", error.error.title());
-    }
-    let bounds = check.bounds();
-    match check.cut_off() {
-        Some(limit)
-            if check
-                .searches
-                .iter()
-                .any(|it| !it.found.finished.is_empty() && it.found.limit().is_some()) =>
-        {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
-            format!(
-                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{}",
-                within.collect::<String>()
-            )
-        }
-        Some(limit) => format!(
-            "CUT OFF by {limit}: some states were not visited, so properties without a \
-             counterexample are unknown"
-        ),
-
-        None if check.rows().next().is_none() => "No property was checked".to_string(),
-
-        None if check
-            .rows()
-            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
-        {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
-            format!(
-                "The search finished, but cannot decide the properties marked unknown{}",
-                within.collect::<String>()
-            )
-        }
-
-        None if check
-            .searches
-            .iter()
-            .all(|it| it.found.stop == Stop::Answered) =>
-        {
-            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
-            format!(
-                "The search stopped when every property had its answer{}",
-                within.collect::<String>()
-            )
-        }
-        None if bounds.is_empty() => {
-            "Every schedule was explored; the verdicts hold for executions of any length"
-                .to_string()
-        }
-        None => format!(
-            "Every schedule within the bounds was explored: {}; the verdicts hold within them",
-            bounds.join(", ")
-        ),
-    }
+    capital(&format!("{reduced}{}.", statistics(check)))
 }
 
 /// Counts are approximate after a cut-off, because they depend on thread timing.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::text::field;
+use super::text::{Omitted, field};
 use super::wording::{count, joined, paragraph};
 use super::{Report, Status, timeline};
 use crate::application::{Application, Check, Symptom};
@@ -42,8 +42,13 @@ pub(super) fn diagnosis(example: &Example) -> String {
 }
 
 impl Report {
-    pub(super) fn application_text(&self, application: &'static Application) -> String {
-        let mut sections = vec![self.application_conclusion(application)];
+    pub(super) fn application_text(
+        &self,
+        application: &'static Application,
+        omitted: &Omitted,
+    ) -> String {
+        let mut sections =
+            vec![self.conclusion(omitted.is_brief) + &self.application_title(application)];
         sections.extend(
             self.findings
                 .single_run
@@ -55,19 +60,19 @@ impl Report {
             application
                 .checks
                 .iter()
-                .filter_map(|it| self.failed_check(it, &mut shown)),
+                .filter_map(|it| self.failed_check(it, &mut shown, omitted)),
         );
         let lines = [
             self.other_verdicts(),
             self.evidence(),
             self.warnings(),
-            vec![self.bounds()],
+            Vec::from_iter((!omitted.is_brief).then(|| self.bounds())),
         ];
         sections.push(lines.concat().iter().map(|it| paragraph(it)).collect());
         sections.join("\n")
     }
 
-    fn application_conclusion(&self, application: &'static Application) -> String {
+    pub(super) fn application_outcome(&self) -> String {
         let mut text = match (self.status(), &self.options.expect) {
             (Status::Passed, None) => format!(
                 "Passed: every check held in {}.",
@@ -84,12 +89,12 @@ impl Report {
                 joined(&self.findings.refused, ", ")
             );
         }
-        text += "\n";
-        if self.options.expect.is_some() {
-            text += &self.differences();
-        }
+        text
+    }
+
+    fn application_title(&self, application: &Application) -> String {
         let servers = Some(&self.findings.server).filter(|it| !it.is_empty());
-        text + &paragraph(&format!(
+        paragraph(&format!(
             "{}: {} copies{}, with a lease of {}, every {}",
             application.path,
             self.options.most_workers(),
@@ -104,6 +109,7 @@ impl Report {
         &'a self,
         check: &'static Check,
         shown: &mut Vec<&'a Example>,
+        omitted: &Omitted,
     ) -> Option<String> {
         let (property, rules) = (Property::Check(check), self.rules());
         let (examples, first) = (self.examples_of(property), rules.best_example(property)?);
@@ -119,9 +125,10 @@ impl Report {
             text += &timeline::render(&first.steps);
             shown.push(first);
         }
-        text += &(field("Expected:", &check.expected())
-            + &field("Seen:", &seen(first))
-            + &diagnosis(first));
+        text += &(field("Expected:", &check.expected()) + &field("Seen:", &seen(first)));
+        if !omitted.names.iter().any(|it| *it == check.name) {
+            text += &diagnosis(first);
+        }
         if is_search {
             let width = examples.iter().map(|it| it.schedule.kinds().len()).max()?;
             for (index, example) in examples.iter().enumerate() {
@@ -134,7 +141,7 @@ impl Report {
                 );
                 text += &field(if index == 0 { "Faults:" } else { "" }, &row);
             }
-            text += &self.repeat_line(first);
+            text += &self.repeat_line(first, omitted);
         }
         Some(text)
     }
@@ -183,10 +190,10 @@ impl Report {
         ))
     }
 
-    pub(super) fn application_bounds(&self, application: &Application) -> String {
-        let (options, baseline) = (&self.options, &self.findings.traits.baseline);
-        let mut text = match &options.schedule {
-            Some(schedule) => format!("Bounds: only {schedule}."),
+    pub(super) fn application_schedules(&self) -> String {
+        let options = &self.options;
+        match &options.schedule {
+            Some(schedule) => format!("only {schedule}"),
             None => {
                 let kinds = Kind::faults().filter(|it| self.findings.applied_kinds.contains(it));
                 let kinds = joined(kinds.map(|it| name_of(&it)), ", ");
@@ -196,12 +203,17 @@ impl Report {
                     format!(" ({kinds})")
                 };
                 format!(
-                    "Bounds: {}{kinds}; orders with up to {}. Most repeated requests get no faults.",
+                    "{}{kinds}; orders with up to {}. Most repeated requests get no faults",
                     self.fault_bound(),
                     count(options.yields(), "yield")
                 )
             }
-        };
+        }
+    }
+
+    pub(super) fn application_bounds(&self, application: &Application) -> String {
+        let baseline = &self.findings.traits.baseline;
+        let mut text = format!("Bounds: {}.", self.application_schedules());
         if self.schedules() > 0 {
             text += &format!(
                 " A pause lasts up to {}. The checks run {} after the last fault, so they miss harm that heals.",

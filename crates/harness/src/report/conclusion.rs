@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::rules::Standing;
-use super::wording::{joined, paragraph, wrapped};
+use super::wording::{FENCE, joined, paragraph, wrapped};
 use super::{Report, Status, Verdict};
 use crate::defect::Defect;
 use crate::findings::Class;
@@ -29,8 +29,11 @@ fn similar_design(class: &Class) -> Option<&'static str> {
 }
 
 impl Report {
-    /// The first line has all names, so it is never wrapped.
-    pub(super) fn conclusion(&self) -> String {
+    /// It starts with the status, and has all names, so it is never wrapped.
+    pub(super) fn first_line(&self) -> String {
+        if self.options.application.is_some() {
+            return self.application_outcome();
+        }
         let rules = self.rules();
         let stopped = if self.findings.was_stopped {
             " The search was stopped early."
@@ -44,16 +47,20 @@ impl Report {
             _ => "",
         };
         format!(
-            "{}{}{}{uncontested}{stopped}\n{}",
+            "{}{}{}{uncontested}{stopped}",
             self.outcome(),
             labelled("Accepted", rules.defects_with(Standing::Accepted)),
             labelled("Notes", rules.defects_with(Standing::Note)),
-            if self.options.expect.is_some() {
-                self.differences()
-            } else {
-                self.advice() + &self.design_advice()
-            }
         )
+    }
+
+    /// The first line, and what differs from the expectations or how to accept a finding.
+    pub(super) fn conclusion(&self, is_brief: bool) -> String {
+        let rest = match self.options.expect {
+            Some(_) => self.differences(),
+            None => self.advice(is_brief) + &self.design_advice(),
+        };
+        format!("{}\n{rest}", self.first_line())
     }
 
     pub(super) fn outcome(&self) -> String {
@@ -145,7 +152,7 @@ impl Report {
         joined(BTreeSet::from_iter(sentences), "")
     }
 
-    fn advice(&self) -> String {
+    fn advice(&self, is_brief: bool) -> String {
         let rules = self.rules();
         let mut failures = rules.examples(|it| rules.decides(it));
         let count = failures.len();
@@ -157,9 +164,8 @@ impl Report {
         names.dedup();
         match failures.len() {
             0 => String::new(),
-            all if all == count => paragraph(
-                "Every lease suffers this. Add a fence at the data, or use --accept lease to judge only the library.",
-            ),
+            all if all == count && is_brief => String::new(),
+            all if all == count => paragraph(FENCE),
             _ => paragraph(&format!(
                 "Every lease suffers {}. Use --accept lease to judge only the library.",
                 names.join(" and ")

@@ -57,8 +57,11 @@ impl Report {
     /// The defects that the expectations file lists, and that a complete search has not found.
     pub(super) fn gone_defects(&self) -> BTreeSet<Defect> {
         let findings = &self.findings;
-        let is_complete = !findings.was_stopped && findings.cut_short.is_empty();
-        let listed = self.expectations.defects.as_ref().filter(|_| is_complete);
+        let listed = self
+            .expectations
+            .defects
+            .as_ref()
+            .filter(|_| self.is_complete());
         let mut gone = listed
             .map(|it| &it.0 - &self.rules().defects())
             .unwrap_or_default();

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use super::Report;
-use super::timeline::seconds;
 use crate::findings::Ambiguity;
+use crate::schedule::shown_duration;
 
 fn advice(ambiguity: Ambiguity) -> &'static str {
     match ambiguity {
@@ -41,13 +41,17 @@ impl Report {
         let seen = &self.findings.observations;
         let parts = [
             seen.handover
-                .map(|it| format!("the longest handover took {}", seconds(it))),
-            seen.takeover
-                .map(|it| format!("the longest takeover after a crash took {}", seconds(it))),
+                .map(|it| format!("the longest handover took {}", shown_duration(it))),
+            seen.takeover.map(|it| {
+                format!(
+                    "the longest takeover after a crash took {}",
+                    shown_duration(it)
+                )
+            }),
             seen.wait.map(|wait| match self.requests_per_lease() {
                 Some(0) => format!(
                     "a waiter sent no further request in {}",
-                    seconds(wait.length)
+                    shown_duration(wait.length)
                 ),
                 Some(1) => "a waiter sent 1 request per lease".to_owned(),
                 Some(rate) => format!("a waiter sent {rate} requests per lease"),

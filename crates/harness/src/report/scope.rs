@@ -239,6 +239,31 @@ impl Report {
             "A run ends {} leases after its last fault or progress.",
             options.horizon
         );
+        let keepalive = match options.server.relies_on_keepalives()
+            || findings.traits.outlives_isolation
+        {
+            true => {
+                " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
+            }
+            false => "",
+        };
+        let ignored = ignored(&findings.ignored_requests);
+        let threads = match findings.traits.has_threads {
+            true => "two threads of A get faults only at their releases",
+            false => "races between a worker's threads are not explored",
+        };
+        format!(
+            "Bounds: {}. {horizon} Clocks do not drift, and {threads}.{keepalive}{ignored}",
+            self.searched()
+        )
+    }
+
+    /// The workloads, faults and orders of the search.
+    pub(super) fn searched(&self) -> String {
+        let (options, findings) = (&self.options, &self.findings);
+        if options.application.is_some() {
+            return self.application_schedules();
+        }
         let (tried, untried): (Vec<_>, Vec<_>) = Kind::faults()
             .filter(|it| options.has_servers_for(*it))
             .partition(|it| options.tries(*it));
@@ -273,22 +298,7 @@ impl Report {
             count(options.rounds(), "round"),
             count(options.permits(), "permit"),
         ];
-        let keepalive = match options.server.relies_on_keepalives()
-            || findings.traits.outlives_isolation
-        {
-            true => {
-                " TCP keepalives are not simulated, so a lock that an isolated session keeps is no finding."
-            }
-            false => "",
-        };
-        let ignored = ignored(&findings.ignored_requests);
-        let threads = match findings.traits.has_threads {
-            true => "two threads of A get faults only at their releases",
-            false => "races between a worker's threads are not explored",
-        };
-        format!(
-            "Bounds: {scope}; {rounds}; {permits}. {horizon} Clocks do not drift, and {threads}.{keepalive}{ignored}"
-        )
+        format!("{scope}; {rounds}; {permits}")
     }
 
     fn workloads(&self) -> String {

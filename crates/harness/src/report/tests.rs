@@ -94,7 +94,7 @@ fn a_finding_is_accepted_only_with_all_of_its_defects() {
     ] {
         assert_eq!(
             report(&format!("--accept {accept}"), examples)
-                .conclusion()
+                .conclusion(false)
                 .trim(),
             line
         );
@@ -126,7 +126,7 @@ fn expectations_show_what_is_new_and_what_is_gone() {
     let saved = report("", &known).expectations().unwrap();
     assert_eq!(expecting(&saved, &known).status(), Status::Passed);
     assert_eq!(
-        expecting(&saved, &["reset failed-renewal"]).conclusion(),
+        expecting(&saved, &["reset failed-renewal"]).conclusion(false),
         "Failed: the findings differ from e.toml. New: failed-renewal. Gone: hung-renewal.\n  \
          New:  belief-overlap with reset (failed-renewal)\n  Gone: belief-overlap with delay\n"
     );

@@ -11,12 +11,36 @@ use crate::options::StoreKind;
 use crate::property::Cause;
 use crate::schedule::{name_of, shown_duration, worker_name};
 
+/// What the closing block has, so that the text above it leaves it out. The default is a complete report.
+#[derive(Default)]
+pub(super) struct Omitted {
+    pub(super) is_brief: bool,
+    /// The defects and checks whose cause and repair it has.
+    pub(super) names: Vec<String>,
+    causes: String,
+    command: Option<String>,
+}
+
 /// The run that these examples share, with each violation and its evidence in their places.
-fn annotated(examples: &[&Example]) -> String {
-    let parts = timeline::annotated(examples).into_iter();
-    let parts = parts
-        .map(|(steps, remark, _)| format!("{}{:13}!  {remark}\n", timeline::render(steps), ""));
+fn annotated(examples: &[&Example], omitted: &Omitted) -> String {
+    let parts = timeline::annotated(examples)
+        .into_iter()
+        .map(|(steps, remark, _)| {
+            let remark = match remark.split_once(": ") {
+                Some((name, fact)) if omitted.causes.contains(fact) && !fact.is_empty() => name,
+                _ => &remark,
+            };
+            format!("{}{:13}!  {remark}\n", timeline::render(steps), "")
+        });
     joined(parts, "")
+}
+
+pub(super) fn titled_timeline(example: &Example) -> String {
+    format!(
+        "{}\n{}",
+        heading(&[example]),
+        annotated(&[example], &Omitted::default())
+    )
 }
 
 pub(super) fn heading(examples: &[&Example]) -> String {
@@ -35,32 +59,46 @@ pub(super) fn details(example: &Example) -> String {
         .defects()
         .into_iter()
         .map(|it| field("Repair:", it.repair()));
-    format!(
-        "{}\n{}{}",
-        heading(&[example]),
-        annotated(&[example]),
-        joined(repairs, "") + &super::application::diagnosis(example)
-    )
+    titled_timeline(example) + &joined(repairs, "") + &super::application::diagnosis(example)
 }
 
 impl Report {
     /// The report for people.
     pub fn text(&self) -> String {
+        self.text_without(&Omitted::default())
+    }
+
+    /// The report above a closing block: without measurements, bounds and [`Report::diagnoses`].
+    pub fn brief_text(&self) -> String {
+        let diagnoses = self.diagnoses();
+        self.text_without(&Omitted {
+            is_brief: true,
+            causes: joined(diagnoses.iter().map(|it| &it.cause), " "),
+            command: diagnoses.first().map(|it| it.command.clone()),
+            names: diagnoses.into_iter().map(|it| it.name).collect(),
+        })
+    }
+
+    fn text_without(&self, omitted: &Omitted) -> String {
         if let Some(application) = self.options.application {
-            return self.application_text(application);
+            return self.application_text(application, omitted);
         }
-        let mut sections = vec![self.conclusion() + &self.title()];
+        let mut sections = vec![self.conclusion(omitted.is_brief) + &self.title()];
         let single_run = self.findings.single_run.as_ref();
         sections.extend(single_run.map(|it| timeline::render(&it.timeline)));
         let (failed, others): (Vec<_>, Vec<_>) = self
             .defects()
             .into_iter()
             .partition(|it| it.standing == Standing::Failed);
-        sections.extend(failed.iter().map(|it| self.defect(it)));
+        sections.extend(failed.iter().map(|it| self.defect(it, omitted)));
         if single_run.is_none() {
-            sections.extend(self.unnamed_timelines(!failed.is_empty()));
+            sections.extend(self.unnamed_timelines(!failed.is_empty(), omitted));
         }
-        sections.extend(others.iter().map(|it| self.defect(it)));
+        sections.extend(others.iter().map(|it| self.defect(it, omitted)));
+        let printed = match omitted.is_brief {
+            true => sections.concat() + &omitted.causes,
+            false => String::new(),
+        };
         for (cause, heading) in [
             (
                 Cause::Library,
@@ -80,15 +118,15 @@ impl Report {
                 .examples(|it| it.cause == cause && it.defects.is_empty());
             let by_property =
                 examples.chunk_by(|a, b| a.violation.property == b.violation.property);
-            let rows: String = by_property.map(|it| self.rows(it)).collect();
+            let rows: String = by_property.map(|it| self.rows(it, &printed)).collect();
             sections.extend((!rows.is_empty()).then(|| format!("{heading}\n{rows}")));
         }
         let lines = [
             Vec::from_iter(self.lock()),
-            Vec::from_iter(self.measurements()),
+            Vec::from_iter(self.measurements().filter(|_| !omitted.is_brief)),
             self.other_verdicts(),
             self.warnings(),
-            vec![self.bounds()],
+            Vec::from_iter((!omitted.is_brief).then(|| self.bounds())),
         ]
         .concat();
         sections.push(lines.iter().map(|it| paragraph(it)).collect());
@@ -96,17 +134,24 @@ impl Report {
     }
 
     /// Only a defect that fails gets its timeline.
-    fn defect(&self, found: &Found<'_>) -> String {
+    fn defect(&self, found: &Found<'_>, omitted: &Omitted) -> String {
         let (defect, first) = (found.defect, found.shown[0]);
         let remark = match found.standing {
             Standing::Failed => String::new(),
             other => format!(" ({})", other.name()),
         };
-        let mut text = format!("{defect}{remark}: {}\n", defect.summary());
+        let is_in_block = omitted.names.contains(&defect.to_string());
+        let mut text = match is_in_block {
+            true => format!("{defect} in {}\n", first.schedule),
+            false => format!("{defect}{remark}: {}\n", defect.summary()),
+        };
+        if omitted.is_brief && found.standing != Standing::Failed {
+            return text;
+        }
         let is_search = self.findings.single_run.is_none();
         if is_search {
             if found.standing == Standing::Failed {
-                text += &annotated(&found.shown);
+                text += &annotated(&found.shown, omitted);
             }
             text += &field("Leads to:", &found.properties.join(", "));
             text += &field("Faults:", &found.kinds.join(", "));
@@ -136,36 +181,44 @@ impl Report {
                 "The lock is a lease of the length of --lease. No key shows when it ends.",
             );
         }
-        text += &field("Repair:", defect.repair());
+        if !is_in_block {
+            text += &field("Repair:", defect.repair());
+        }
         if is_search {
-            text += &self.repeat_line(first);
+            text += &self.repeat_line(first, omitted);
         }
         text
     }
 
-    pub(super) fn repeat_line(&self, example: &Example) -> String {
-        format!(
-            "  Repeat it:  {}\n",
-            self.options.repeat_command(&example.schedule)
-        )
+    pub(super) fn repeat_line(&self, example: &Example, omitted: &Omitted) -> String {
+        let command = self.options.repeat_command(&example.schedule);
+        match omitted.command.as_ref() == Some(&command) {
+            true => String::new(),
+            false => format!("  Repeat it:  {command}\n"),
+        }
     }
 
-    /// One timeline for each property that fails without a defect, and those of every lease only if nothing else fails.
-    /// Properties with the same schedule share it.
-    fn unnamed_timelines(&self, has_defect: bool) -> Vec<String> {
+    /// One example for each property that fails without a defect, and those of every lease only if nothing else fails.
+    pub(super) fn unnamed_failures(&self, has_defect: bool) -> Vec<&Example> {
         let mut failures = self.rules().unnamed_failures();
         if has_defect || failures.iter().any(|it| it.violation.cause != Cause::Lease) {
             failures.retain(|it| it.violation.cause != Cause::Lease);
         }
         failures.dedup_by_key(|it| it.violation.property);
         failures.sort_by_key(|it| (it.violation.cause, &it.schedule, it.violation.steps));
+        failures
+    }
+
+    /// Properties with the same schedule share a timeline.
+    fn unnamed_timelines(&self, has_defect: bool, omitted: &Omitted) -> Vec<String> {
+        let failures = self.unnamed_failures(has_defect);
         let runs = failures.chunk_by(|a, b| a.schedule == b.schedule);
         runs.map(|it| {
             format!(
                 "{}\n{}{}",
                 heading(it),
-                annotated(it),
-                self.repeat_line(it[0])
+                annotated(it, omitted),
+                self.repeat_line(it[0], omitted)
             )
         })
         .collect()
@@ -192,19 +245,19 @@ impl Report {
         )
     }
 
-    /// The examples have one class, and the simplest is first.
-    fn rows(&self, examples: &[&Example]) -> String {
+    /// The examples have one class, and the simplest is first. A message that is already `printed` is left out.
+    fn rows(&self, examples: &[&Example], printed: &str) -> String {
         let violation = &examples[0].violation;
         let remark = if self.rules().decides(&violation.class()) {
             ""
         } else {
             " (a note)"
         };
-        let first = format!(
-            "  {}{remark}: {}\n",
-            violation.property.name(),
-            violation.message
-        );
+        let name = violation.property.name();
+        let first = match printed.contains(&violation.message) {
+            true => format!("  {name}{remark}\n"),
+            false => format!("  {name}{remark}: {}\n", violation.message),
+        };
         if self.findings.single_run.is_some() {
             return first;
         }

@@ -7,6 +7,8 @@ pub(super) fn joined(items: impl IntoIterator<Item = impl ToString>, separator: 
     items.join(separator)
 }
 
+pub(super) const FENCE: &str = "Every lease suffers this. Add a fence at the data, or use --accept lease to judge only the library.";
+
 const WIDTH: usize = 100;
 
 /// Wraps text, and indents the lines after the first.

@@ -106,7 +106,7 @@ fn the_report_has_the_measurements() {
         json(&report)["measured"],
         json!({"handover_ms": 199, "takeover_ms": 2250, "waiter_requests_per_lease": 8})
     );
-    assert!(report.text().contains("the longest handover took 0.199 s"));
+    assert!(report.text().contains("the longest handover took 199 ms"));
 }
 
 #[test]

@@ -87,6 +87,10 @@ fn a_choice(node: &Node) -> Option<String> {
 fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Option<Vec<String>>)> {
     let fields = reader.fields(&field.path, field.node, keys::CHOICE)?;
     let value = reader.errors.take(fields.required("value"))?;
+    // Only validated here: `Settings::is_configurable` reads it.
+    if let Some(field) = fields.optional("configurable") {
+        reader.errors.take(field.flag());
+    }
     let Some(list) = fields.optional("one-of") else {
         let value = constant(reader, &value)?;
         return Some((value, None));

@@ -1,7 +1,5 @@
 //! The timeline's legend, limited to the symbols that occur.
 
-use fencepost_semantics::interpreter::Observation;
-
 use super::cell::assignment;
 use super::rows::Line;
 use crate::rounding::Rounding;
@@ -14,9 +12,10 @@ pub(super) fn draw(
     lines: &[Line],
     rounding: &Rounding,
     has_source: bool,
+    drawing: &str,
     width: usize,
 ) -> String {
-    let mut entries = entries(trace, lines);
+    let mut entries = entries(trace, lines, drawing);
     entries.extend(has_source.then(|| "line: in the model file".to_string()));
     entries.extend(
         rounding
@@ -30,10 +29,7 @@ pub(super) fn draw(
     fill(&format!("{text}."), options) + "\n"
 }
 
-fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
-    let seen = |wanted: fn(&Observation) -> bool| {
-        trace.steps.iter().any(|step| step.seen.iter().any(wanted))
-    };
+fn entries(trace: &Trace, lines: &[Line], drawing: &str) -> Vec<String> {
     let program = trace.program();
     let mut entries = vec![time::legend(program)];
     if let Some(lease) = trace.leases.first() {
@@ -55,7 +51,7 @@ fn entries(trace: &Trace, lines: &[Line]) -> Vec<String> {
             None => format!("{interval}: a lease without a fixed expiry"),
         });
     }
-    if seen(|seen| matches!(seen, Observation::Paused(_))) {
+    if drawing.contains("zzz") {
         entries.push("zzz: paused".to_string());
     }
     let is_down = |line: &Line| matches!(line, Line::Row(row) if !row.down.is_empty());

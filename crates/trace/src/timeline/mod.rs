@@ -130,6 +130,7 @@ impl View<'_> {
                 &lines,
                 &rounding,
                 layout.has_source(),
+                &text,
                 width,
             ));
         }

@@ -1,0 +1,106 @@
+//! What a test contributes to the closing block of the command's report.
+
+use super::rules::Standing;
+use super::wording::{FENCE, count, joined};
+use super::{Case, Report, Status, scope, text};
+use crate::defect::Defect;
+use crate::findings::Example;
+use crate::property::Cause;
+
+/// The block has room for so many failures. The others keep their repairs beside their timelines.
+const MOST_DIAGNOSES: usize = 2;
+
+/// One finding, in sentences.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Diagnosis {
+    /// The defect, or else the property or check.
+    pub name: String,
+    /// What went wrong.
+    pub cause: String,
+    /// The usual repair, if one is known.
+    pub repair: Option<String>,
+    /// The run that shows it.
+    pub timeline: String,
+    /// The command that repeats that run.
+    pub command: String,
+}
+
+impl Report {
+    /// The first line, to follow a label with the status.
+    pub fn result(&self) -> String {
+        let line = self.first_line();
+        let rest = line.split_once(' ').map_or("", |(_status, rest)| rest);
+        rest.to_owned()
+    }
+
+    /// The first failures. [`Report::brief_text`] leaves out their causes and repairs, and the command of the first.
+    pub fn diagnoses(&self) -> Vec<Diagnosis> {
+        let defects = self
+            .defects()
+            .into_iter()
+            .filter(|it| it.standing == Standing::Failed);
+        let mut all =
+            Vec::from_iter(defects.map(|it| self.diagnosis(it.shown[0], Some(it.defect))));
+        let mut unnamed = self.unnamed_failures(!all.is_empty());
+        unnamed.dedup_by(|a, b| a.schedule == b.schedule);
+        all.extend(unnamed.into_iter().map(|it| self.diagnosis(it, None)));
+        all.truncate(MOST_DIAGNOSES);
+        all
+    }
+
+    /// The finding that a case shows, if it has one.
+    pub fn diagnosis_of(&self, case: &Case) -> Option<Diagnosis> {
+        let property = self.properties().find(|it| it.name() == case.name)?;
+        Some(self.diagnosis(self.rules().best_example(property)?, None))
+    }
+
+    /// What the search has covered.
+    pub fn scope(&self) -> String {
+        let caveat = if self.status() == Status::Passed {
+            " A test is no proof."
+        } else {
+            ""
+        };
+        format!(
+            "{}: {}.{}{caveat}",
+            count(self.schedules(), "schedule"),
+            self.searched(),
+            scope::ignored(&self.findings.ignored_requests)
+        )
+    }
+
+    /// About one defect of the example, or about all.
+    fn diagnosis(&self, example: &Example, defect: Option<Defect>) -> Diagnosis {
+        let violation = &example.violation;
+        let (cause, repair) = match &example.failure {
+            Some(failure) => (failure.cause.clone(), failure.symptom.repair().to_owned()),
+            None => {
+                let evidence = violation
+                    .evidence
+                    .iter()
+                    .filter(|it| defect.is_none() || it.defect() == defect);
+                let facts = evidence
+                    .map(ToString::to_string)
+                    .chain([violation.message.clone()]);
+                let defects = defect.map_or_else(|| violation.defects(), |it| [it].into());
+                let repair = match violation.cause {
+                    Cause::Lease
+                        if defects.is_empty() && self.rules().decides(&violation.class()) =>
+                    {
+                        FENCE.to_owned()
+                    }
+                    _ => joined(defects.into_iter().map(Defect::repair), " "),
+                };
+                (joined(facts, "; ") + ".", repair)
+            }
+        };
+        Diagnosis {
+            name: defect.map_or_else(|| violation.property.name().to_owned(), |it| it.to_string()),
+            cause,
+            repair: Some(repair).filter(|it| !it.is_empty()),
+            timeline: text::titled_timeline(example),
+            command: self.options.repeat_command(&example.schedule),
+        }
+    }
+}

@@ -1,0 +1,164 @@
+//! Decides each property in two steps.
+//!
+//! 1. [`Report::verdict`] says what the search has shown, whatever the user expects. Without a finding, a reason for
+//!    [`Report::doubt`] makes it unknown.
+//! 2. [`Report::judge`] turns that into a status. A finding that the [rules](super::rules) do not allow fails; then doubt
+//!    makes it unknown; then an expected finding that is missing fails.
+
+use std::collections::BTreeSet;
+
+use super::wording::{count, joined};
+use super::{Report, Status};
+use crate::expectations::Expected;
+use crate::findings::{EarlyEnd, Example};
+use crate::property::Property;
+use crate::schedule::name_of;
+
+pub(super) enum Verdict {
+    Violated,
+    NotFound,
+    Unknown(String),
+    NotAsked(&'static str),
+}
+
+impl Verdict {
+    pub(super) fn name(&self) -> &'static str {
+        match self {
+            Verdict::Violated => "violated",
+            Verdict::NotFound => "not found",
+            Verdict::Unknown(_) => "unknown",
+            Verdict::NotAsked(_) => "not asked",
+        }
+    }
+}
+
+pub(super) fn kinds(examples: &[&Example]) -> BTreeSet<String> {
+    examples.iter().map(|it| it.schedule.kinds()).collect()
+}
+
+impl Report {
+    /// Why the search may have missed a violation within its bounds.
+    pub(super) fn doubt(&self, property: Property) -> Option<String> {
+        let findings = &self.findings;
+        if findings.was_stopped {
+            return Some(format!(
+                "the search was stopped after {}",
+                count(self.schedules(), "schedule")
+            ));
+        }
+        let mut untested = self.untested().into_iter();
+        if let Some((kind, reason)) = untested.find(|it| {
+            self.options.names_kind(it.0)
+                && (it.0.must_happen_if_named() || self.options.application.is_some())
+        }) {
+            return Some(format!("--kinds names {}, but {reason}", name_of(&kind)));
+        }
+        let unconfirmed = findings.unconfirmed.iter().find_map(|(class, schedule)| {
+            let matters = self.rules().decides(class) || self.examples_of(property).is_empty();
+            let is_known = findings
+                .examples
+                .keys()
+                .any(|it| self.options.policy.is_same(it, class));
+            (class.property == property && matters && !is_known).then_some(schedule)
+        });
+        let unconfirmed =
+            unconfirmed.map(|it| format!("violated once in {it}, but not when that ran again"));
+        unconfirmed
+            .or_else(|| self.early_end())
+            .or_else(|| self.divergence())
+    }
+
+    pub(super) fn is_complete(&self) -> bool {
+        !self.findings.was_stopped && self.findings.cut_short.is_empty()
+    }
+
+    /// Why the first run that ended before its horizon did.
+    pub(super) fn early_end(&self) -> Option<String> {
+        self.findings.cut_short.first().map(|(why, it)| match why {
+            EarlyEnd::BusyWait => format!(
+                "a worker loops without sleeping in {it}, so the rest of that kind of fault was skipped"
+            ),
+            EarlyEnd::StepLimit => format!("{it} reached the limit of steps before its horizon"),
+        })
+    }
+
+    pub(super) fn verdict(&self, property: Property) -> Verdict {
+        let is_calibrated = self.schedules() > 0;
+        match self.findings.traits.obstacle(property) {
+            _ if !self.examples_of(property).is_empty() => Verdict::Violated,
+            Some(reason) if is_calibrated => Verdict::NotAsked(reason),
+            _ => self
+                .doubt(property)
+                .map_or(Verdict::NotFound, Verdict::Unknown),
+        }
+    }
+
+    /// The kinds of fault with which a property fails, and the defects behind that.
+    pub(super) fn unexpected(&self, property: Property) -> Option<String> {
+        let mut examples = self.examples_of(property);
+        examples.retain(|it| self.rules().fails(it));
+        let defects: BTreeSet<_> = examples
+            .iter()
+            .flat_map(|it| it.violation.defects())
+            .collect();
+        let kinds = joined(kinds(&examples), ", ");
+        (!examples.is_empty()).then(|| match defects.is_empty() {
+            true => kinds,
+            false => format!("{kinds} ({})", joined(defects, ", ")),
+        })
+    }
+
+    /// The kinds of fault with which a property is expected to be violated, and is not.
+    pub(super) fn missing(&self, property: Property) -> Option<String> {
+        let found = kinds(&self.examples_of(property));
+        match &self.expectations.properties.get(&property)?.0 {
+            Expected::ViolatedBy(kinds) => {
+                Some(joined(kinds - &found, ", ")).filter(|it| !it.is_empty())
+            }
+            Expected::Violated => found.is_empty().then(|| "any fault".to_owned()),
+            Expected::NotFound => None,
+        }
+    }
+
+    /// The status of a property, and the reason in one line.
+    pub(super) fn judge(&self, property: Property) -> (Status, String) {
+        if let Some(kinds) = self.unexpected(property) {
+            let remark = if self.options.expect.is_some() {
+                ", which is not expected"
+            } else {
+                ""
+            };
+            return (Status::Failed, format!("violated with {kinds}{remark}"));
+        }
+        let expected = self.expectations.properties.get(&property);
+        let is_note = expected.is_none() && !self.rules().enforces(property);
+        let (missing, schedules) = (self.missing(property), self.contested_schedules());
+        match (self.verdict(property), self.doubt(property), missing) {
+            (Verdict::NotAsked(reason), ..) if expected.is_some() => (
+                Status::Failed,
+                format!("has an expectation, but is not asked: {reason}"),
+            ),
+            (Verdict::NotAsked(reason), ..) => (Status::Passed, format!("not asked: {reason}")),
+            // A note that did not recur cannot decide more than one that did.
+            (Verdict::Unknown(reason), ..) if is_note && self.is_complete() => (
+                Status::Passed,
+                format!("unknown, which does not fail the test: {reason}"),
+            ),
+            (Verdict::Unknown(reason), ..) | (_, Some(reason), _) => {
+                (Status::Unknown, format!("unknown: {reason}"))
+            }
+            (_, _, Some(kinds)) => (
+                Status::Failed,
+                format!("expected with {kinds}, but not found so in {schedules}"),
+            ),
+            (Verdict::NotFound, ..) => (Status::Passed, format!("not found in {schedules}")),
+            (Verdict::Violated, ..) if expected.is_some() => {
+                (Status::Passed, "violated, as expected".to_owned())
+            }
+            (Verdict::Violated, ..) => (
+                Status::Passed,
+                "violated, which does not fail the test".to_owned(),
+            ),
+        }
+    }
+}

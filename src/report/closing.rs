@@ -1,0 +1,181 @@
+//! Fills the closing block for one configuration, and for one property in a CI report.
+
+use fencepost_search::{Stop, Verdict};
+use indexmap::IndexMap;
+
+use super::block::Block;
+use super::command::Invocation;
+use super::fix::FixingVariant;
+use super::{assumptions, explanation, finding, harm, semantic_rules, verdict};
+use crate::check::{CheckResult, Conclusion, PropertyResult, Status};
+
+pub(super) fn of_configuration(
+    check: &CheckResult,
+    invocation: &Invocation,
+    verbose: bool,
+) -> Block {
+    let mut block = Block::new(check.conclusion(), result(check));
+    if check.error.is_some() {
+        return block;
+    }
+    let hint = if verbose {
+        ""
+    } else {
+        " (--verbose lists all assumptions)"
+    };
+    block
+        .scope
+        .extend((!verbose && has_bounds(check)).then(|| covered(check) + "."));
+    let mut assumed = vec![assumptions::in_brief(check)];
+    if has_bounds(check) {
+        assumed.extend(semantic_rules::annotated(&check.plan.model));
+    }
+    block.scope.push(assumed.join("; ") + hint);
+    let shown = finding::first_drawn(check);
+    if let Some(row) = shown {
+        let alike = check
+            .rows()
+            .filter(|it| it.status == row.status && matches!(it.verdict, Verdict::Violated(_)));
+        let violated = Vec::from_iter(alike.map(|it| it.id));
+        block.cause.extend(explanation::cause(row));
+        block
+            .fix
+            .extend(FixingVariant::of(check, &violated).map(|it| it.sentence()));
+        block.next.extend(
+            row.id
+                .built_in()
+                .map(|_| format!("{} explain {}", invocation.program, row.id)),
+        );
+    }
+    if !verbose && !check.plan.asked_by_name {
+        let mut others = check
+            .rows_by_weight()
+            .filter(|it| shown.is_none_or(|shown| shown.id != it.id));
+        let other = others.find(|it| it.verdict.counterexample().is_some());
+        block
+            .next
+            .extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
+    }
+    block
+}
+
+/// Whether the block states the bounds. That of a failure claims no proof, so they stay beside the verdicts.
+pub(super) fn has_bounds(check: &CheckResult) -> bool {
+    check.conclusion() != Conclusion::Fails
+}
+
+pub(super) fn of_property(
+    check: &CheckResult,
+    row: &PropertyResult,
+    invocation: &Invocation,
+) -> Block {
+    let mut block = Block::new(row.status.conclusion(), verdict::sentence(row));
+    if block.conclusion == Conclusion::Holds && !row.is_warning() {
+        return block;
+    }
+    block.cause.extend(explanation::cause(row));
+    if row.status == Status::Violated {
+        block
+            .fix
+            .extend(FixingVariant::of(check, &[row.id]).map(|it| it.sentence()));
+    }
+    block.next.push(invocation.recheck(&row.plan, row.id));
+    block
+}
+
+fn result(check: &CheckResult) -> String {
+    if check.error.is_some() {
+        return "The model has an error, so no property has a verdict.".to_owned();
+    }
+    if check.empty_check().is_some() {
+        return "Nothing was checked.".to_owned();
+    }
+    if check.conclusion() != Conclusion::Holds {
+        let deciding = check
+            .rows_by_weight()
+            .filter(|it| it.status.conclusion() == check.conclusion());
+        return Vec::from_iter(deciding.map(PropertyResult::name)).join(", ");
+    }
+    let undecided = check
+        .rows()
+        .filter(|it| matches!(it.verdict, Verdict::Unknown(_)) || it.vacuity().is_some());
+    let tolerated = check
+        .rows_by_weight()
+        .filter(|it| it.status == Status::Finding);
+    let possible: IndexMap<_, _> = tolerated
+        .map(|it| (it.id, it.name()))
+        .chain(harm::found(check))
+        .collect();
+    let lists = [
+        ("STILL POSSIBLE", possible.into_values().collect()),
+        ("Ruled out", harm::ruled_out(check)),
+        (
+            "No evidence for",
+            undecided.map(PropertyResult::name).collect(),
+        ),
+    ];
+    let mut text = "No required property fails.".to_owned();
+    for (label, items) in lists.iter().filter(|(_, items)| !items.is_empty()) {
+        text += &format!(" {label}: {}.", items.join(", "));
+    }
+    text
+}
+
+/// The scope of the search and hence of its verdicts, without a full stop.
+pub(super) fn covered(check: &CheckResult) -> String {
+    if let Some(error) = check.error.as_ref() {
+        return format!("Model error: {}", error.error.title());
+    }
+    let bounds = check.bounds();
+    match check.cut_off() {
+        Some(limit)
+            if check
+                .searches
+                .iter()
+                .any(|it| !it.found.finished.is_empty() && it.found.limit().is_some()) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "CUT OFF by {limit} after safety was decided: other properties without a counterexample are unknown{}",
+                within.collect::<String>()
+            )
+        }
+        Some(limit) => format!(
+            "CUT OFF by {limit}: some states were not visited, so properties without a \
+             counterexample are unknown"
+        ),
+
+        None if check.rows().next().is_none() => "No property was checked".to_string(),
+
+        None if check
+            .rows()
+            .any(|row| matches!(row.verdict, Verdict::Unknown(_))) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "The search finished, but cannot decide the properties marked unknown{}",
+                within.collect::<String>()
+            )
+        }
+
+        None if check
+            .searches
+            .iter()
+            .all(|it| it.found.stop == Stop::Answered) =>
+        {
+            let within = bounds.iter().map(|bound| format!("; bound: {bound}"));
+            format!(
+                "The search stopped when every property had its answer{}",
+                within.collect::<String>()
+            )
+        }
+        None if bounds.is_empty() => {
+            "Every schedule was explored; the verdicts hold for executions of any length"
+                .to_string()
+        }
+        None => format!(
+            "Every schedule within the bounds was explored: {}; the verdicts hold within them",
+            bounds.join("; ")
+        ),
+    }
+}

@@ -1,0 +1,162 @@
+//! The block that ends each report, and the options that the commands share.
+
+use fencepost_loader::template;
+use serde_json::Value;
+
+use crate::process::{check_text, field, run, run_in, shows, stdout, words};
+
+fn check(model: &str, options: &str) -> String {
+    stdout(&check_text(model, &words(options)))
+}
+
+#[test]
+fn a_failure_ends_with_its_cause_and_a_fix_that_works() {
+    let text = stdout(&run("check --fencing off"));
+    assert_eq!(
+        field(&text, "FAILED").unwrap(),
+        "stale-overwrite, lost-update"
+    );
+    assert_eq!(
+        words(&text)
+            .join(" ")
+            .matches(&field(&text, "Cause").unwrap())
+            .count(),
+        1
+    );
+    assert!(field(&text, "Fix").unwrap().ends_with(": --fencing reads"));
+    assert!(!text.contains("Legend"));
+    shows(
+        &run("check --fencing reads"),
+        0,
+        &["Ruled out: lost updates, stale writes."],
+    );
+}
+
+#[test]
+fn a_variant_with_other_faults_is_no_fix() {
+    let model = template::text("t");
+    let fix = |model: &str, options| {
+        field(
+            &check(
+                model,
+                &format!("--variant unfenced --property lost-update {options}"),
+            ),
+            "Fix",
+        )
+    };
+    assert!(fix(&model, "").unwrap().ends_with("--set fenced=true"));
+    assert_eq!(fix(&model, "--set adversary.worker.crash=1"), None);
+    assert_eq!(fix(&model, "--clients 3"), None);
+}
+
+#[test]
+fn a_parameter_of_the_faults_is_no_fix() {
+    let template = template::text("t").replace("[parameter]", "[parameter]\nlongest = 9");
+    let model = template.split_once("[adversary]").unwrap().0.to_owned()
+        + "[adversary]\npauses = { count = 1, length = 'longest' }\n\
+           [[variant]]\nname = 'short'\nset = { fenced = false, longest = 1 }\nexpect.lost-update = 'proved within bounds'";
+    let text = check(&model, "--set fenced=false --property lost-update");
+    assert_eq!(field(&text, "FAILED").unwrap(), "lost-update");
+    assert_eq!(field(&text, "Fix"), None);
+}
+
+#[test]
+fn data_is_safe_only_if_all_of_its_properties_are_proved() {
+    for (options, row) in [
+        ("", "fenced safe belief-overlap unfenced LOST UPDATES"),
+        (
+            "--property stale-overwrite",
+            "fenced partly checked unfenced STALE WRITES",
+        ),
+        (
+            "--property double-grant,grant-overlap",
+            "fenced not checked unfenced not checked",
+        ),
+        ("--max-states 5", "fenced unknown"),
+    ] {
+        let text = check(&template::text("t"), options);
+        assert!(words(&text).join(" ").contains(row), "{text}");
+    }
+}
+
+#[test]
+#[ignore = "exhaustive"]
+fn all_variants_of_redlock_fit_45_rows() {
+    let text = shows(
+        &run("check redlock"),
+        0,
+        &[
+            "Lost updates can happen in 7 variants",
+            "at most 1 restart of redis",
+        ],
+    );
+    assert!(text.lines().count() <= 45, "{text}");
+}
+
+#[test]
+fn an_accepted_violation_passes_and_is_still_named() {
+    let accept = |options| check_text(&template::text("t"), &words(options));
+    shows(
+        &accept("--variant unfenced --accept lost-update"),
+        1,
+        &["FAILED stale-overwrite Cause"],
+    );
+    shows(
+        &accept("--variant unfenced --accept lost-update,stale-overwrite"),
+        0,
+        &["STILL POSSIBLE: stale writes, lost updates."],
+    );
+    shows(
+        &accept("--variant unfenced --accept lost-updat"),
+        2,
+        &["did you mean"],
+    );
+    shows(&accept("--accept lost-update"), 2, &["--variant"]);
+}
+
+#[test]
+fn a_margin_has_its_timeline_only_with_verbose() {
+    let [brief, verbose] =
+        ["", "-v"].map(|it| stdout(&run(&format!("margin pause-against-lease pause {it}"))));
+    assert!(
+        field(&brief, "MARGIN").unwrap().contains("safe up to 10"),
+        "{brief}"
+    );
+    assert!(
+        field(&brief, "Cause")
+            .unwrap()
+            .contains("an update is lost"),
+        "{brief}"
+    );
+    assert!(!brief.contains("<-- lost update") && verbose.contains("<-- lost update"));
+}
+
+#[test]
+fn margin_sweep_and_run_write_json_to_a_file() {
+    for (command, code) in [
+        ("margin pause-against-lease pause --to 2", 0),
+        ("sweep pause=1..2", 0),
+        ("run study-guide", 1),
+    ] {
+        let directory = tempfile::tempdir().unwrap();
+        let output = run_in(&directory, &format!("{command} --format json --out r.json"));
+        assert_eq!(
+            (output.status.code(), stdout(&output).as_str()),
+            (Some(code), "")
+        );
+        let json: Value =
+            serde_json::from_slice(&std::fs::read(directory.path().join("r.json")).unwrap())
+                .unwrap();
+        assert_eq!(json["format"], 1, "{command}");
+        if code == 1 {
+            let mut properties = json["properties"].as_array().unwrap().iter();
+            assert!(properties.any(|it| it["name"] == "lost-update"
+                && it["verdict"] == "violated"
+                && it["fails"] == true));
+        }
+    }
+    assert_eq!(
+        run("sweep pause=1..2 --format json --csv -").status.code(),
+        Some(2)
+    );
+}
