@@ -2,6 +2,7 @@
 
 mod annotations;
 mod any_clients;
+mod applications;
 mod audit;
 mod audit_libraries;
 mod authoring;

@@ -2,7 +2,7 @@
 
 mod file;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use crate::schedule::Millis;
@@ -89,21 +89,22 @@ pub(crate) fn shown_output(output: &str) -> String {
     }
 }
 
-/// What the runs of a lone copy have shown.
+/// What the runs without faults have shown.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Baseline {
     /// A time within which a lone copy makes all checks pass.
     pub(crate) work: Millis,
     /// How long a pause lasts: until a rival has waited for the lease and for its period, and has done that work.
+    /// It is at least `recovery`, so a rival that takes over after a crash also does so during a pause.
     pub(crate) pause: Millis,
     /// How long a run goes on after its faults.
     pub(crate) recovery: Millis,
     /// The patterns of a lone copy's requests after its work.
     pub(crate) idle_patterns: BTreeSet<String>,
-    /// The checks that fail before any copy has run.
-    pub(crate) failing_at_first: BTreeSet<&'static Check>,
-    /// Those of them that print on standard error when they pass.
-    pub(crate) verbose_checks: BTreeSet<&'static Check>,
+    /// Whether more than one copy writes within `work`, if they start together.
+    pub(crate) has_several_writers: bool,
+    /// The checks that fail before any copy has run, and what they see then.
+    pub(crate) failing_at_first: BTreeMap<&'static Check, String>,
 }
 
 /// What a failing run shows about its cause.
@@ -113,7 +114,7 @@ pub(crate) enum Symptom {
     Race,
     /// After the fault, one copy goes on writing although another has written in between.
     LateWrite,
-    /// No copy does any work after the fault.
+    /// The work is never finished.
     NoProgress,
     /// Any other failure.
     Interruption,

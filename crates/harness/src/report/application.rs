@@ -21,12 +21,12 @@ impl Symptom {
                  write, a unique key, an idempotency key or a fencing token."
             }
             Symptom::NoProgress => {
-                "Let the lock expire, and record work as done only with or after the work. If the program recovers later \
-                 than the run ends, raise `lease` or `recovery`."
+                "If the lock stays taken, let it expire and stop renewing it after an error; if it only lasts longer, raise \
+                 `lease`. Otherwise, record work as done only with or after the work."
             }
             Symptom::Interruption => {
-                "Make the work safe to interrupt and to repeat: do it and record it in one transaction, or do it first, with \
-                 an idempotency key."
+                "Make the work safe to interrupt and to repeat: check, do and record it in one transaction, or do it before \
+                 recording it, with an idempotency key."
             }
         }
     }
@@ -162,7 +162,7 @@ impl Report {
         let text = format!(
             "A lone copy passes all checks within {}. Failing before it runs: {}.",
             shown_duration(baseline.work),
-            joined(baseline.failing_at_first.iter().map(|it| &it.name), ", ")
+            joined(baseline.failing_at_first.keys().map(|it| &it.name), ", ")
         );
         Vec::from_iter((self.schedules() > 0).then_some(text))
     }

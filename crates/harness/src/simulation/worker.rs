@@ -15,6 +15,7 @@ use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::AtomicBool;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use nix::libc::{SYS_fcntl, SYS_flock};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
@@ -90,6 +91,8 @@ pub(super) struct Worker<'a> {
     pub(super) is_examined: bool,
     /// Whether it has kept running when it should have come to rest.
     pub(super) is_busy: bool,
+    /// Whether one of its threads waits for a lock on a file.
+    pub(super) waits_for_file: bool,
 }
 
 impl<'a> Worker<'a> {
@@ -130,6 +133,7 @@ impl<'a> Worker<'a> {
             last_timer: None,
             is_examined: false,
             is_busy: false,
+            waits_for_file: false,
         })
     }
 
@@ -195,6 +199,10 @@ impl<'a> Worker<'a> {
             return Ok(());
         };
         let timers = self.clock.timers(&tree.threads)?;
+        self.waits_for_file = tree
+            .calls
+            .iter()
+            .any(|(_, call)| [SYS_flock, SYS_fcntl].contains(&call.number));
         self.last_timer = timers.iter().copied().max();
         if self.status.is_some() {
             return Ok(());

@@ -71,7 +71,7 @@ fn each_kind_of_bug_fails_its_check() {
             "--kinds crash",
             "A:3:crash",
             "0",
-            "Let the lock expire",
+            "let it expire",
         ),
         ("unlocked", "--faults 0", "none", "2", "Take the lock"),
         (
@@ -161,6 +161,26 @@ fn a_pass_needs_evidence() {
         (job("", "run = 'sleep 9999'"), "did not end"),
         (job("", "run = 'cat $MAIL_REQUEST'"), "MAIL_REQUEST: "),
         (job("", &hidden), "may not have run"),
+        (
+            job("", "run = 'no-such-program || grep -q send $MAIL_REQUESTS'"),
+            "may not have run",
+        ),
+        (
+            job(
+                "",
+                &format!("{ONCE}\n[checks.other]\nrun = 'wc -l $MAIL_REQUESTS'"),
+            ),
+            "nothing compares its output",
+        ),
+        (
+            job("", "run = 'cat $MAIL_REQUESTS >> all; test -s all'"),
+            "what an earlier run has left",
+        ),
+        (
+            job("single-instance unlocked", ONCE),
+            "no server told it of a rival",
+        ),
+        (job("single-instance waits", ONCE), "a lock on a file"),
         (job("daemon pid-file", ONCE), "copy B cannot start"),
         (
             job("daemon listens", ONCE).replace(
@@ -276,4 +296,46 @@ fn each_kind_of_server_is_reached_through_its_variables() {
             .unwrap_or_else(|it| panic!("{server}: {it}"));
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
     }
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_rival_in_step_does_not_hide_lost_work() {
+    let report = test(
+        "--kinds crash --yields 0",
+        "unlocked mark-first",
+        AT_LEAST_ONCE,
+    );
+    assert_eq!(findings(&report, "mailed")[0]["schedule"], "late/A:3:crash");
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_longer_recovery_does_not_hide_a_lease_that_is_stated_too_short() {
+    let file = job("", ONCE).replace(
+        "'30s'\nevery = '1m'",
+        "'1s'\nevery = '10s'\nrecovery = '50s'",
+    );
+    let report = run("--fork --schedule A:3:pause", &file).unwrap();
+    assert_eq!(report.status(), Status::Failed, "{}", report.text());
+}
+
+#[test]
+#[ignore = "needs PostgreSQL"]
+fn a_write_outside_a_transaction_does_not_repeat_one_inside() {
+    let file = r#"
+        format = 1
+        lease = "1s"
+        every = "10s"
+        setup = "psql -c 'CREATE TABLE account AS SELECT 0 AS debit, 0 AS credit'"
+        run = """
+        for it in 1 2 3 4 5 6; do
+            test $it = 6 || echo 'BEGIN;'
+            echo "UPDATE account SET debit = debit + $it; UPDATE account SET credit = credit + $it;"
+            test $it = 6 || echo 'COMMIT;'
+        done | psql"""
+        servers = { DATABASE_URL = "postgres" }
+        checks.balanced = { run = "psql -Atc 'SELECT debit = credit AND debit > 0 FROM account'", expect = "t" }"#;
+    let report = run("--kinds crash --yields 0", file).unwrap();
+    assert_eq!(report.status(), Status::Failed, "{}", report.text());
 }

@@ -1,5 +1,6 @@
 """An application that mails one invoice and then marks it as sent. The arguments are its habits."""
 
+import fcntl
 import os
 import socket
 import sys
@@ -60,6 +61,13 @@ if "listens" in habits:
 if "pid-file" in habits:
     data.ping()
     os.open(os.environ["FENCEPOST_DIR"] + "/pid", os.O_CREAT | os.O_EXCL)
+if "single-instance" in habits:
+    data.ping()
+    instance = os.open(os.environ["FENCEPOST_DIR"], os.O_RDONLY)
+    try:
+        fcntl.flock(instance, fcntl.LOCK_EX | (0 if "waits" in habits else fcntl.LOCK_NB))
+    except BlockingIOError:
+        sys.exit()
 if "telemetry" in habits:
     socket.socket().connect_ex(("127.0.0.1", int(os.environ["OUTSIDE"])))
 if "varies" in habits:

@@ -1,14 +1,17 @@
 //! The runs without faults that make a pass mean something: no copy, one copy, and all of them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, CheckResult, refusals};
 use super::{run_copies, timing};
-use crate::application::{Application, Baseline};
+use crate::application::{Application, Baseline, Check};
 use crate::error::{Error, Result};
+use crate::findings::Action;
 use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
+use crate::server_kind::ServerKind;
 use crate::simulation::lane::Lane;
-use crate::simulation::record::Record;
+use crate::simulation::node::PRIMARY;
+use crate::simulation::record::{Exchange, Record};
 use crate::simulation::run::Timing;
 use crate::simulation::worker::ending;
 
@@ -78,30 +81,38 @@ pub(in crate::simulation) fn calibrate(
     lane: &mut Lane<'_>,
     application: &'static Application,
 ) -> Result<Baseline> {
-    checks::set_up(lane, application)?;
-    let untouched = checks::run_all(lane, application, 0)?;
+    let failing_at_first = failing_after_setup(lane, application)?;
     let (work, first) = time_work(lane, application)?;
-    let pause = application.lease + application.every + work;
+    let takeover = application.lease + application.every + work;
+    let recovery = application.recovery.unwrap_or(takeover);
     let mut baseline = Baseline {
         work,
-        pause,
-        recovery: application.recovery.unwrap_or(pause),
+        pause: takeover.max(recovery),
+        recovery,
+        failing_at_first,
         ..Baseline::default()
     };
-    for (before, after) in untouched.iter().zip(&first.results) {
-        if !before.has_passed {
-            baseline.failing_at_first.insert(before.check);
-            baseline
-                .verbose_checks
-                .extend(after.error.as_ref().map(|_| after.check));
-        }
-        after.require_evidence(&baseline)?;
-    }
+    first
+        .results
+        .iter()
+        .try_for_each(|it| it.require_evidence(&baseline))?;
     if baseline.failing_at_first.is_empty() {
         return Err(Error::new(
             "all checks pass before the program has run, so a program that does nothing would pass the test\n  \
              Add a check that the work is done, and let `setup` leave some work to do.",
         ));
+    }
+    let failing_again = failing_after_setup(lane, application)?;
+    if let Some(check) = baseline
+        .failing_at_first
+        .keys()
+        .find(|it| !failing_again.contains_key(*it))
+    {
+        return Err(Error::new(format!(
+            "the check `{}` still passes after the servers were emptied, so it sees what an earlier run has left\n  \
+             Let the program and the check keep their files in $FENCEPOST_DIR.",
+            check.name
+        )));
     }
     if first.record.exchanges.is_empty() {
         return Err(lane.workers[0].error(&format!(
@@ -112,7 +123,7 @@ pub(in crate::simulation) fn calibrate(
 
     let usual = timing(application, &baseline, None);
     let longest = Timing {
-        recovery: pause + baseline.recovery,
+        recovery: baseline.pause + recovery,
         ..usual
     };
     let second = LoneRun::of(lane, application, 1, longest)?;
@@ -130,9 +141,27 @@ pub(in crate::simulation) fn calibrate(
 
     let copies = lane.options.most_workers();
     let together = run_copies(lane, application, &Schedule::of_copies(copies), usual, None)?;
-    (0..copies)
-        .try_for_each(|it| require_start(lane, it, &together, [&first.record, &second.record]))?;
+    for copy in 0..copies {
+        require_start(lane, application, copy, &together, [&first, &second], work)?;
+    }
+    let writes = together
+        .exchanges
+        .iter()
+        .filter(|it| it.is_write && it.point.at.time < work);
+    baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
     Ok(baseline)
+}
+
+fn failing_after_setup(
+    lane: &mut Lane<'_>,
+    application: &'static Application,
+) -> Result<BTreeMap<&'static Check, String>> {
+    checks::set_up(lane, application)?;
+    let results = checks::run_all(lane, application, 0)?.into_iter();
+    Ok(results
+        .filter(|it| !it.has_passed)
+        .map(|it| (it.check, it.seen))
+        .collect())
 }
 
 /// Doubles the length of a lone run, from one period, until all checks pass.
@@ -158,40 +187,72 @@ fn time_work(lane: &mut Lane<'_>, application: &'static Application) -> Result<(
     }
 }
 
-/// A copy may exit because a server says that the lock is taken. One that fails although it has seen only what a lone
-/// copy sees, or that sends nothing, is stopped by something on this machine.
+/// The exchanges of a copy up to its first exit.
+fn first_exchanges(record: &Record, copy: usize) -> Vec<&Exchange> {
+    let exit = record.exits.iter().find(|it| it.copy == copy);
+    let exchanges = record.exchanges.iter().filter(|it| it.point.worker == copy);
+    exchanges
+        .filter(|it| exit.is_none_or(|exit| it.point.at < exit.at))
+        .collect()
+}
+
+/// A copy may stop because a server says that the lock is taken. One that stops although it has seen only what it sees
+/// alone is stopped by something on this machine.
 fn require_start(
     lane: &Lane<'_>,
+    application: &Application,
     copy: usize,
     together: &Record,
-    alone: [&Record; 2],
+    alone: [&LoneRun; 2],
+    work: Millis,
 ) -> Result<()> {
-    let exit = together.exits.iter().find(|it| it.copy == copy);
-    let first_exchanges = |record: &'_ Record, copy: usize| -> BTreeSet<String> {
-        let exit = record.exits.iter().find(|it| it.copy == copy);
-        let exchanges = record.exchanges.iter().filter(|it| it.point.worker == copy);
-        exchanges
-            .filter(|it| exit.is_none_or(|exit| it.point.at < exit.at))
-            .map(|it| it.text.clone())
-            .collect()
-    };
+    let (lone, exit) = (
+        alone[copy.min(1)],
+        together.exits.iter().find(|it| it.copy == copy),
+    );
     let (seen, usual) = (
         first_exchanges(together, copy),
-        &first_exchanges(alone[0], 0) | &first_exchanges(alone[1], 1),
+        first_exchanges(&lone.record, lone.copy),
     );
-    let fails_alone = alone
+    let is_notified = together
+        .steps
         .iter()
-        .flat_map(|it| &it.exits)
-        .any(|it| !it.status.success());
+        .any(|it| it.worker == Some(copy) && it.action == Action::Notice);
+    let has_news = is_notified
+        || seen
+            .iter()
+            .any(|it| usual.iter().all(|known| known.text != it.text));
+    // Other texts leave out parts of the reply, which may have been news.
+    let is_whole = |it: &Exchange| {
+        let kind = application.servers[it.point.node - PRIMARY].kind;
+        matches!(
+            kind,
+            ServerKind::Redis | ServerKind::Postgres | ServerKind::Recorder
+        ) && !it.text.contains('…')
+    };
+    let stops_early = seen
+        .iter()
+        .zip(&usual)
+        .all(|(it, known)| it.text == known.text && is_whole(it))
+        && usual
+            .get(seen.len())
+            .is_some_and(|it| it.point.at.time < work);
+    let fails_alone = lone.record.exits.iter().any(|it| !it.status.success());
     let output = exit.map_or_else(|| lane.workers[copy].output_tail(), |it| it.output.clone());
     let conduct = match exit {
-        Some(exit) if !exit.status.success() && !fails_alone && seen.is_subset(&usual) => {
-            ending(exit.status)
-        }
-        _ if output.contains("already in use") && (exit.is_some() || seen.is_subset(&usual)) => {
+        _ if output.contains("already in use") && (exit.is_some() || !has_news) => {
             "found its address in use".to_owned()
         }
-        _ if seen.is_empty() && !usual.is_empty() => "sent no request".to_owned(),
+        _ if together.workers[copy].has_waited_for_file
+            && !lone.record.workers[lone.copy].has_waited_for_file =>
+        {
+            "waited for a lock on a file".to_owned()
+        }
+        _ if has_news => return Ok(()),
+        Some(exit) if !exit.status.success() && !fails_alone => ending(exit.status),
+        _ if stops_early => {
+            "stopped before its work, although no server told it of a rival".to_owned()
+        }
         _ => return Ok(()),
     };
     Err(Error::new(format!(

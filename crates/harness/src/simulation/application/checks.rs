@@ -29,7 +29,8 @@ pub(super) struct CheckResult {
     pub(super) has_passed: bool,
     pub(super) seen: String,
     /// A line of its standard error.
-    pub(super) error: Option<String>,
+    error: Option<String>,
+    has_output: bool,
 }
 
 /// A sentence about the connections that the guard has refused, or nothing.
@@ -132,6 +133,7 @@ impl CheckResult {
         let remark = error.as_ref().filter(|_| code != 0 || stdout.is_empty());
         CheckResult {
             check,
+            has_output: !stdout.is_empty(),
             has_passed: check
                 .expect
                 .as_ref()
@@ -141,18 +143,25 @@ impl CheckResult {
         }
     }
 
-    /// A pipeline or a negation hides the exit code of a command that could not run, but not its message.
+    /// Refuses a pass that may mean nothing.
     pub(super) fn require_evidence(&self, baseline: &Baseline) -> Result<()> {
-        match &self.error {
-            Some(line) if !baseline.verbose_checks.contains(self.check) => {
-                Err(Error::new(format!(
-                    "the check `{}` passes, but a part of it may not have run. It printed on standard error:\n  | {line}\n  \
-                 Correct the command, or add `2>/dev/null` if that message is harmless.",
-                    self.check.name
-                )))
-            }
-            _ => Ok(()),
-        }
+        let can_fail = baseline.failing_at_first.contains_key(self.check);
+        let doubt = match &self.error {
+            // A pipeline or a negation hides the exit code of a command that could not run, but not its message.
+            Some(line) => format!(
+                "a part of it may not have run. It printed on standard error:\n  | {line}\n  \
+                 Correct the command, or add `2>/dev/null` if that message is harmless."
+            ),
+            None if self.check.expect.is_none() && self.has_output && !can_fail => format!(
+                "nothing compares its output:\n  | {}\n  Add `expect`, or add `>/dev/null` if only its exit code matters.",
+                self.seen
+            ),
+            None => return Ok(()),
+        };
+        Err(Error::new(format!(
+            "the check `{}` passes, but {doubt}",
+            self.check.name
+        )))
     }
 }
 

@@ -7,6 +7,9 @@ use crate::findings::Action;
 use crate::schedule::{Kind, worker_name};
 use crate::simulation::record::{Exchange, Moment, Record};
 
+/// The text of a fault ends with its request, which can be long.
+const LONGEST_FAULT: usize = 110;
+
 /// The exchanges from then on that a lone copy would not have after its work.
 fn busy<'a>(record: &'a Record, baseline: &Baseline, from: Moment) -> Vec<&'a Exchange> {
     let later = record.exchanges.iter().filter(|it| it.point.at >= from);
@@ -24,7 +27,8 @@ pub(super) fn busy_steps(record: &Record, baseline: &Baseline) -> usize {
     record.steps.partition_point(|it| it.time <= last)
 }
 
-pub(super) fn cause(record: &Record, baseline: &Baseline) -> (Symptom, String) {
+/// `is_untouched` says that the check sees what it saw before any copy ran.
+pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) -> (Symptom, String) {
     let Some(applied) = record
         .applied
         .iter()
@@ -39,9 +43,13 @@ pub(super) fn cause(record: &Record, baseline: &Baseline) -> (Symptom, String) {
         .filter(|it| it.action == Action::Fault)
         .filter_map(|it| {
             let (text, copy) = (it.text.strip_prefix("FAULT: ")?, worker_name(it.worker?));
-            let text = text.split_once(" (").map_or(text, |(fault, _)| fault);
+            let text = match text.char_indices().nth(LONGEST_FAULT) {
+                Some((end, _)) => format!("{}…)", &text[..end]),
+                None => text.to_owned(),
+            };
             Some(match text.split_once(' ') {
                 Some(("pauses" | "crashes" | "is", _)) => format!("{copy} {text}."),
+                Some(("its", rest)) => format!("{copy}'s {rest}."),
                 _ => format!("For {copy}, {text}."),
             })
         });
@@ -59,23 +67,33 @@ pub(super) fn cause(record: &Record, baseline: &Baseline) -> (Symptom, String) {
     let late = rival.and_then(|rival| {
         let mut points = writes.iter().map(|it| it.point);
         points.find(|it| {
-            it.worker == copy && it.at > rival.at && exit.is_none_or(|exit| it.at < exit.at)
+            it.worker == copy
+                && (it.at > rival.at || applied.fault.kind.can_free_lock())
+                && (it.request == applied.fault.request || exit.is_none_or(|exit| it.at < exit.at))
         })
     });
+    let has_written = record
+        .exchanges
+        .iter()
+        .any(|it| it.is_write && it.point.at >= applied.from);
     let (symptom, sequel) = match rival.zip(late) {
+        _ if is_untouched => (
+            Symptom::NoProgress,
+            " The check then sees what it saw before any copy ran.".to_owned(),
+        ),
         Some((rival, late)) => (
             Symptom::LateWrite,
             format!(
-                " {} then writes (#{}), and {} still goes on with its own write (#{}).",
+                " {} then writes (#{}), and {} still makes its own write (#{}).",
                 worker_name(rival.worker),
                 rival.request,
                 worker_name(copy),
                 late.request
             ),
         ),
-        None if writes.is_empty() => (
+        None if !has_written => (
             Symptom::NoProgress,
-            " No copy is seen to do any work after that.".to_owned(),
+            " No copy writes anything after that.".to_owned(),
         ),
         None => (Symptom::Interruption, String::new()),
     };

@@ -24,6 +24,7 @@ fn timing(application: &Application, baseline: &Baseline, end: Option<Millis>) -
         every: Some(application.every),
         pause: baseline.pause,
         recovery: baseline.recovery,
+        work: baseline.work,
         end,
     }
 }
@@ -83,7 +84,10 @@ pub(super) fn run_and_check(
             message: format!("expected {}, but saw {seen}", result.check.expected()),
             steps: diagnosis::busy_steps(&record, baseline),
         });
-        let (symptom, cause) = diagnosis::cause(&record, baseline);
+        // An exit code is the same for too little work and too much.
+        let is_untouched = result.check.expect.is_some()
+            && baseline.failing_at_first.get(result.check) == Some(&seen);
+        let (symptom, cause) = diagnosis::cause(&record, baseline, is_untouched);
         record.failures.insert(
             property,
             Failure {

@@ -14,12 +14,21 @@ const WRITE_REPEATS: usize = 4;
 /// How many pauses run before all other faults. A small first batch finds the usual bug soon.
 const FIRST_PAUSES: usize = 4;
 
+/// The faults after which a copy may leave its work half done.
+const INTERRUPTIONS: [Kind; 5] = [
+    Kind::Pause,
+    Kind::Crash,
+    Kind::LoseRequest,
+    Kind::LoseReply,
+    Kind::ErrorReply,
+];
+
 type Extension = (FaultPoint, Kind, Priority);
 
 pub(in crate::simulation) struct Plan<'a> {
     options: &'a Options,
     application: &'a Application,
-    work: Millis,
+    baseline: Baseline,
     /// The instants that were tried in other orders: the kinds of fault before each, and the patterns of its requests.
     reordered: HashSet<(String, Vec<String>)>,
 }
@@ -86,7 +95,7 @@ impl<'a> Plan<'a> {
         Plan {
             options,
             application,
-            work: baseline.work,
+            baseline: baseline.clone(),
             reordered: HashSet::new(),
         }
     }
@@ -101,7 +110,7 @@ impl<'a> Plan<'a> {
 
     fn points<'r>(&self, record: &'r Record) -> Vec<&'r Exchange> {
         let exchanges = after_faults(record);
-        distinct(&exchanges, self.work)
+        distinct(&exchanges, self.baseline.work)
             .into_iter()
             .map(|it| exchanges[it])
             .collect()
@@ -123,11 +132,13 @@ impl<'a> Plan<'a> {
         record: &Record,
     ) -> Vec<Extension> {
         let is_first = schedule.faults.is_empty();
-        // A rival that starts late matters only if the lock is free at once.
+        // A late rival matters if the lock is free at once, or if one that starts in step could finish A's work for it.
+        let suits_late = |it: &Kind| {
+            it.can_free_lock() || self.baseline.has_several_writers && INTERRUPTIONS.contains(it)
+        };
         let kinds = Kind::faults().filter(|it| self.options.tries(*it));
-        let kinds = Vec::from_iter(
-            kinds.filter(|it| !(schedule.is_late && is_first) || it.can_free_lock()),
-        );
+        let kinds =
+            Vec::from_iter(kinds.filter(|it| !(schedule.is_late && is_first) || suits_late(it)));
         let (mut faults, mut writes) = (Vec::new(), 0);
         for exchange in self.points(record) {
             writes += usize::from(exchange.is_write);

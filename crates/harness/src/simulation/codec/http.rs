@@ -323,6 +323,7 @@ impl Codec for Http {
             is_error |= status >= 400 && status != 404;
         }
         Reply {
+            is_in_transaction: false,
             changes_nothing: matches!(&texts[..], [only] if only.starts_with('4')),
             text: list(texts.into_iter(), "; "),
             pattern: Some(pattern),

@@ -82,6 +82,7 @@ pub(super) struct Reply {
     pub(super) is_error: bool,
     /// Whether it shows that the request has written nothing.
     pub(super) changes_nothing: bool,
+    pub(super) is_in_transaction: bool,
     /// Whether the client will send the request again in a longer form.
     pub(super) asks_to_resend: bool,
 }

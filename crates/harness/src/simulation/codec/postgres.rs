@@ -190,6 +190,7 @@ impl Postgres {
                 Backend::CommandComplete(_) | Backend::PortalSuspended => {
                     texts.push(list(rows.drain(..), ", "));
                 }
+                Backend::ReadyForQuery(body) => reply.is_in_transaction = body.status() != b'I',
                 Backend::NotificationResponse(body) => {
                     texts.push(format!("NOTIFY {}", word(body.channel()?.as_bytes())));
                 }

@@ -83,6 +83,7 @@ impl Codec for Resp {
         Reply {
             text: replies_text(bytes),
             pattern: None,
+            is_in_transaction: false,
             changes_nothing: false,
             is_error: matches!(bytes.first(), Some(b'-' | b'!')),
             asks_to_resend: bytes.starts_with(b"-NOSCRIPT"),

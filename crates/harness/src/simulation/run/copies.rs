@@ -22,6 +22,8 @@ pub(in crate::simulation) struct Timing {
     /// The length of the faults that last 2.5 leases for workers.
     pub(in crate::simulation) pause: Millis,
     pub(in crate::simulation) recovery: Millis,
+    /// How long a job may take.
+    pub(in crate::simulation) work: Millis,
     /// Ends the run then, whatever the copies are doing.
     pub(in crate::simulation) end: Option<Millis>,
 }
@@ -105,8 +107,8 @@ impl Run<'_, '_> {
         ends.fold(timing.start, Millis::max) + timing.recovery
     }
 
-    /// The end of a run kills the copies, which must not act as one more crash. So a job may finish, and a daemon may go
-    /// on until it has written nothing for half a period.
+    /// The end of a run kills the copies, which must not act as one more crash. So a job that has begun to write may
+    /// finish, and a daemon may go on until it has written nothing for half a period.
     pub(super) fn end_of_copies(&self, timing: Timing) -> Millis {
         let end = self.recovery_end(timing);
         let is_job = self.record.exits.iter().any(|it| it.status.success());
@@ -115,7 +117,9 @@ impl Run<'_, '_> {
             .unwrap_or(match (timing.every, self.is_anyone_running()) {
                 (None, false) => self.record.now,
                 (None, true) | (Some(_), false) => end,
-                (Some(_), true) if is_job => end + timing.recovery,
+                (Some(_), true) if is_job => {
+                    (self.copies.last_write + timing.work).clamp(end, end + timing.work)
+                }
                 (Some(every), true) => (self.copies.last_write + every / 2).clamp(end, end + every),
             })
     }
@@ -140,6 +144,7 @@ impl Run<'_, '_> {
             self.add_repeatable_step(copy, Action::Other, text);
         }
         let process = &self.lane.workers[copy];
+        self.record.workers[copy].has_waited_for_file |= process.waits_for_file;
         if let (Some(status), None) = (process.status, self.record.workers[copy].exit) {
             let has_failed = status.code().is_some_and(|it| it != 0);
             let error = process.logged_error().filter(|_| has_failed);
@@ -194,7 +199,11 @@ impl Run<'_, '_> {
             let connections = self.connections.iter();
             self.record.exchanges.push(Exchange {
                 point,
-                pattern: pattern.unwrap_or_default(),
+                pattern: format!(
+                    "{} {}",
+                    pattern.unwrap_or_default(),
+                    reply.is_in_transaction
+                ),
                 text: format!("{} → {}", request.whole_text(), reply.text),
                 is_write,
                 has_other_connection: connections.filter(|it| it.worker == point.worker).count()

@@ -213,6 +213,7 @@ impl Codec for Etcd {
         });
         let text = list(texts, "; ");
         Reply {
+            is_in_transaction: false,
             changes_nothing: false,
             pattern: Some(without_identifiers(&text)),
             text,
