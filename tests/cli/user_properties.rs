@@ -182,7 +182,7 @@ fn expectations_are_enforced() {
     assert_output(
         &check("full = \"unreachable\",", ""),
         1,
-        &["no expectation for 1 property", "full = \"unreachable\""],
+        &["no expectation for some", "full = \"unreachable\""],
     );
     assert_output(
         &check("unreachable", "proved"),

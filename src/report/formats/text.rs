@@ -273,24 +273,15 @@ fn variant_report(check: &CheckResult, options: &ReportOptions, detail: Detail) 
 
 /// A ready-to-paste `expect` table, if the variant's is incomplete.
 fn missing_expectations(check: &CheckResult, options: &ReportOptions) -> String {
-    let missing = check
-        .rows()
-        .filter(|row| row.status == Status::NoExpectation)
-        .count();
-    if missing == 0 {
+    if check.rows().all(|row| row.status != Status::NoExpectation) {
         return String::new();
     }
     let paint = options.paint();
     let sentence = format!(
-        "{}:{}: the variant has no expectation for {missing} {}. If the verdicts are right, \
+        "{}:{}: the variant has no expectation for some properties. If the verdicts are right, \
          add this to the variant:",
         printable(&check.plan.origin),
         check.plan.line,
-        if missing == 1 {
-            "property"
-        } else {
-            "properties"
-        },
     );
     let known = check
         .rows()
