@@ -38,7 +38,7 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
             "kind" => {
                 profile.kind =
-                    Some(value.choice(&[("election", Kind::Election), ("task", Kind::Task)])?)
+                    Some(value.choice(&[("election", Kind::Election), ("task", Kind::Task)])?);
             }
             "rule" => profile.rules = list(node).iter().map(rule).collect::<Parsed<_>>()?,
             _ => add_key(&mut profile.common, entry, PROFILE_KEYS)?,

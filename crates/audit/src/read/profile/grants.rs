@@ -154,7 +154,7 @@ impl Lock {
             StoredTtl::Replaced(ttl) if is_ok => self.ttl = ttl,
             // The shorter duration is guaranteed with either outcome.
             StoredTtl::Replaced(Some(ttl)) if record.result == Outcome::Unknown => {
-                self.ttl = Some(self.ttl.map_or(ttl, |it| it.min(ttl)))
+                self.ttl = Some(self.ttl.map_or(ttl, |it| it.min(ttl)));
             }
             _ => {}
         }

@@ -19,7 +19,7 @@ pub(super) fn separate(history: &mut History, marks: &mut [Mark]) {
             Meaning::NewHold => starts.push(index),
             Meaning::Idle => starts.clear(),
             Meaning::Event(Op::Drop | Op::Lost) => {
-                paired.extend(starts.pop().into_iter().flat_map(|it| [it, index]))
+                paired.extend(starts.pop().into_iter().flat_map(|it| [it, index]));
             }
             _ => {}
         }
