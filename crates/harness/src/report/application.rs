@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::text::{Omitted, field};
-use super::wording::{count, joined, paragraph};
+use super::omitted::Omitted;
+use super::wording::{count, field, joined, paragraph};
 use super::{Report, Status, timeline};
 use crate::application::{Application, Check, Symptom};
 use crate::findings::Example;

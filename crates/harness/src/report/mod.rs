@@ -6,6 +6,7 @@ mod conclusion;
 mod defects;
 mod json;
 mod observations;
+mod omitted;
 pub(crate) mod rows;
 pub(crate) mod rules;
 mod scope;

@@ -3,23 +3,14 @@
 use std::collections::BTreeMap;
 
 use super::defects::Found;
+use super::omitted::Omitted;
 use super::rules::Standing;
-use super::wording::{joined, paragraph, wrapped};
+use super::wording::{field, joined, paragraph};
 use super::{Report, Verdict, timeline};
 use crate::findings::Example;
 use crate::options::StoreKind;
 use crate::property::Cause;
 use crate::schedule::{name_of, shown_duration, worker_name};
-
-/// What the closing block has, so that the text above it leaves it out. The default is a complete report.
-#[derive(Default)]
-pub(super) struct Omitted {
-    pub(super) is_brief: bool,
-    /// The defects and checks whose cause and repair it has.
-    pub(super) names: Vec<String>,
-    causes: String,
-    command: Option<String>,
-}
 
 /// The run that these examples share, with each violation and its evidence in their places.
 fn annotated(examples: &[&Example], omitted: &Omitted) -> String {
@@ -46,10 +37,6 @@ pub(super) fn titled_timeline(example: &Example) -> String {
 pub(super) fn heading(examples: &[&Example]) -> String {
     let names = joined(examples.iter().map(|it| it.violation.property.name()), ", ");
     format!("{names} in {}", examples[0].schedule)
-}
-
-pub(super) fn field(label: &str, text: &str) -> String {
-    wrapped(&format!("  {label:12}{text}"), 14)
 }
 
 /// One finding, for a CI system.

@@ -11,6 +11,10 @@ pub(super) const FENCE: &str = "Every lease suffers this. Add a fence at the dat
 
 const WIDTH: usize = 100;
 
+pub(super) fn field(label: &str, text: &str) -> String {
+    wrapped(&format!("  {label:12}{text}"), 14)
+}
+
 /// Wraps text, and indents the lines after the first.
 pub(super) fn wrapped(text: &str, indent: usize) -> String {
     let indent = " ".repeat(indent);
