@@ -85,9 +85,9 @@ pub(super) fn of(context: &Context<'_>, witness: &Witness) -> String {
             format!("{call} has ended {lease}, which was still valid.")
         }
         Witness::StaleOverwrite(_, [newer, stale]) => format!(
-            "{} overwrites {}, which has the newer grant.",
+            "{}, under an older grant, overwrites {}'s write.",
             context.action(stale, "write"),
-            context.action(newer, "write")
+            context.author(newer)
         ),
         Witness::LostUpdate(it) => context.lost_update(it),
         Witness::StaleRead(it) => format!(
@@ -284,7 +284,7 @@ impl Context<'_> {
         match self.read(it).zip(it.missed.first()) {
             Some((read, missed)) if read.step < missed.step && read.client == it.used.client => {
                 format!(
-                    "{} reads at {}, misses {} and then writes, so that update is lost.",
+                    "{} reads at {}, misses {}, and overwrites it.",
                     self.author(&it.used),
                     self.time(read.step),
                     self.action(missed, "write")

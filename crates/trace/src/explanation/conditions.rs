@@ -1,160 +1,200 @@
-//! Quotes the tests that a step makes, with the values that they read.
+//! The tests that a step makes, the values that they read, and who wrote those.
 
 use fencepost_language::program::initial_state::VariableOwner;
 use fencepost_language::program::{Base, CodeId, Expr, Instruction, Pc, Place, Type};
-use fencepost_semantics::interpreter::Response;
 use fencepost_semantics::interpreter::journal::{Entry, Location, Scope};
 
+use super::assignment::{Assignment, without_lease};
 use super::context::Context;
 use super::facts::{Fact, Rank};
-use crate::calls::Stage;
 use crate::narrate::grouped;
 use crate::phrase::prefixed;
+use crate::slice::is_plain;
 use crate::{calls, changes, variables};
 
-/// The tests that a step makes in a routine, in order.
-fn tests<'a>(context: &Context<'a>, position: usize, code: CodeId) -> Vec<(Pc, &'a Expr)> {
-    let lines = &context.trace.steps[position].lines;
-    let own = lines
-        .iter()
-        .enumerate()
-        .filter(|(_, it)| it.0 == code && !context.program.is_assertion(code, it.1));
-    let tests = own.filter_map(|(index, it)| match context.instruction(*it)? {
-        Instruction::Branch(condition, _) => Some((it.1, condition)),
-        Instruction::WaitUntil(condition) if index == 0 => Some((it.1, condition)),
-        _ => None,
-    });
-    // A `for each` expands to branches.
-    let is_loop = |pc| {
-        context
-            .quote((code, pc))
-            .is_some_and(|it| it.starts_with("`for "))
-    };
-    tests
-        .filter(|it| !matches!(it.1, Expr::Value(_)) && !is_loop(it.0))
-        .collect()
+/// A condition that a step evaluates.
+#[derive(Clone, Copy)]
+pub(super) struct Test<'a> {
+    context: &'a Context<'a>,
+    pub position: usize,
+    pub at: (CodeId, Pc),
+    pub condition: &'a Expr,
+    /// Its index among the instructions that the step runs.
+    index: usize,
 }
 
-/// The last test of the operation that a step executes: "`refuse if token < bar` (line 9) with token = 1, bar = 2".
-pub(super) fn last_test(context: &Context<'_>, position: usize) -> Option<String> {
-    let code = context
-        .executed(position)
-        .first()?
-        .call
-        .callee(context.program)
-        .code;
-    last_in(context, position, code)
-}
-
-/// The last test that a step makes in a routine. One that can refuse comes first.
-pub(super) fn last_in(context: &Context<'_>, position: usize, code: CodeId) -> Option<String> {
-    let all = tests(context, position, code);
-    let can_refuse =
-        |it: &&(Pc, &Expr)| context.instruction((code, it.0 + 1)) == Some(&Instruction::Refuse);
-    let &(pc, condition) = all.iter().rfind(can_refuse).or(all.last())?;
-    with_values(context, position, (code, pc), condition)
-}
-
-/// How the operation that a step executes decides, or that it has no test.
-pub(super) fn server_test(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
-    let callee = context
-        .executed(position)
-        .first()?
-        .call
-        .callee(context.program);
-    let text = match tests(context, position, callee.code)[..] {
-        [] if !callee.waits => format!("{} is executed without a check", context.actor(position)),
-        _ => decision(context, position, &last_test(context, position)?)?,
-    };
-    Some(Fact::new(rank, position, text))
-}
-
-/// The answer of an operation with the test before it, unless its servers disagree.
-fn decision(context: &Context<'_>, position: usize, test: &str) -> Option<String> {
-    let requests = context.executed(position);
-    let all_answer = |answer| {
-        requests
-            .iter()
-            .all(|it| it.call.stage == Stage::Executed(answer))
-    };
-    let (_, result) = [(Response::Yes, "succeeds"), (Response::No, "is refused")]
-        .into_iter()
-        .find(|it| all_answer(it.0))?;
-    // A bare `if` would read as a branch that was taken.
-    let verb = if test.starts_with("`if ") {
-        "testing "
-    } else {
-        ""
-    };
-    Some(format!(
-        "{} {result} after {verb}{test}",
-        context.actor(position)
-    ))
-}
-
-/// The last test of a timer or time stamp that a client makes before a step or the request that it executes.
-pub(super) fn client_test(context: &Context<'_>, position: usize, rank: Rank) -> Option<Fact> {
-    let issued = context
-        .executed(position)
-        .first()
-        .map_or(position, |it| context.issued(it));
-    let client = context.trace.steps[issued].client(context.program)?;
-    context
-        .slice
-        .steps
-        .range(..=issued)
-        .rev()
-        .find_map(|&position| {
-            let step = &context.trace.steps[position];
-            let code = step
-                .lines
-                .first()
-                .filter(|_| step.is_step_of(context.program, client))?
-                .0;
-            let test = time_test(context, position, code)?;
-            let text = format!(
-                "At {}, {} tests {test}",
-                context.time(position),
-                context.initiator(position)
-            );
-            // The test comes before what the step does.
-            Some(Fact::new(rank, position.saturating_sub(1), text))
+impl<'a> Test<'a> {
+    /// Those that a step makes in a routine, in order.
+    fn all(
+        context: &'a Context<'a>,
+        position: usize,
+        code: CodeId,
+    ) -> impl DoubleEndedIterator<Item = Test<'a>> {
+        let locals = &context.program.codes[usize::from(code)].locals;
+        // A `for each` tests whether its hidden copy of the collection is empty.
+        let is_loop_copy = move |it: &Place| {
+            matches!((it.base, &it.ty), (Base::Local(local), Type::Queue(..) | Type::Set(..))
+                if !variables::is_declared(&locals[usize::from(local)]))
+        };
+        let lines = context.trace.steps[position].lines.iter().enumerate();
+        lines.filter_map(move |(index, &at)| {
+            let condition = match context.instruction(at)? {
+                _ if at.0 != code || context.program.is_assertion(code, at.1) => return None,
+                Instruction::Branch(condition, _) => condition,
+                Instruction::WaitUntil(condition) if index == 0 => condition,
+                _ => return None,
+            };
+            let is_trivial =
+                matches!(condition, Expr::Value(_)) || condition.places().any(is_loop_copy);
+            (!is_trivial).then_some(Test {
+                context,
+                position,
+                at,
+                condition,
+                index,
+            })
         })
-}
+    }
 
-/// The test of a timer or time stamp after which a server grants the lock in a step.
-pub(super) fn grant_test(context: &Context<'_>, position: usize) -> Option<Fact> {
-    let callee = context
-        .executed(position)
-        .first()?
-        .call
-        .callee(context.program);
-    let text = decision(
-        context,
-        position,
-        &time_test(context, position, callee.code)?,
-    )?;
-    Some(Fact::new(Rank::Reason, position, text))
-}
+    /// The last one in a routine that can refuse, or else the last of all.
+    pub(super) fn last_in(
+        context: &'a Context<'a>,
+        position: usize,
+        code: CodeId,
+    ) -> Option<Test<'a>> {
+        Test::all(context, position, code).max_by_key(Test::can_refuse)
+    }
 
-/// The last test in a routine in which a step reads a time stamp, or a timer that has been set.
-fn time_test(context: &Context<'_>, position: usize, code: CodeId) -> Option<String> {
-    let reads = reads(context, position, code);
-    let is_time = |place: &Place| match place.ty {
-        Type::Timer(_) => reads
+    /// The same in the operation that a step executes.
+    pub(super) fn of_request(context: &'a Context<'a>, position: usize) -> Option<Test<'a>> {
+        Test::last_in(context, position, context.operation(position)?.code)
+    }
+
+    /// The last one in a routine that reads a time stamp, or a timer that has been set.
+    pub(super) fn of_time(
+        context: &'a Context<'a>,
+        position: usize,
+        code: CodeId,
+    ) -> Option<Test<'a>> {
+        let is_time = |it: &Location| match changes::part(context.program, it).1 {
+            Type::Timer(_) => context.last_store(it, position).is_some(),
+            ty => matches!(ty, Type::Instant { .. }),
+        };
+        Test::all(context, position, code).rfind(|it| it.inputs().iter().any(is_time))
+    }
+
+    /// The last one that a thread makes before the `hold` in this step.
+    pub(super) fn before_hold(context: &'a Context<'a>, held: usize) -> Option<Test<'a>> {
+        let step = &context.trace.steps[held];
+        let hold = context.last_run(held, |it| matches!(it, Instruction::Hold { .. }))?;
+        let end = (held, step.lines.iter().rposition(|it| *it == hold)?);
+        let steps = context.steps_of(step.thread()?, 0..held + 1);
+        steps
+            .flat_map(|it| Test::all(context, it, hold.0))
+            .rfind(|it| (it.position, it.index) < end)
+    }
+
+    pub(super) fn can_refuse(&self) -> bool {
+        let (code, pc) = self.at;
+        self.context.instruction((code, pc + 1)) == Some(&Instruction::Refuse)
+    }
+
+    fn inputs(&self) -> Vec<Location> {
+        reads(self.context, self.position, self.at.0, self.condition)
+    }
+
+    /// Whether its own step has changed a location before it.
+    fn follows_change(&self, location: &Location) -> bool {
+        let earlier = &self.context.trace.steps[self.position].lines[..self.index];
+        self.context.trace.journal(self.position).iter().any(|entry| {
+            matches!(entry, Entry::Store { location: it, at: Some(at), .. } if it.overlaps(location) && earlier.contains(at))
+        })
+    }
+
+    /// "`refuse if token < bar` (line 9) with token = 1, bar = 2", without the values that the step has changed or
+    /// that differ by server.
+    pub(super) fn describe(&self) -> Option<String> {
+        let program = self.context.program;
+        let values = self
+            .inputs()
+            .into_iter()
+            .filter(|it| variables::is_declared(changes::declaration(program, it)))
+            .map(|it| (changes::part(program, &it).0, self.value(&it)));
+        let values: Vec<_> = grouped(values)
+            .into_iter()
+            .filter(|(_, all)| all.iter().all(|it| *it == all[0]))
+            .filter_map(|(name, all)| Some(format!("{name} = {}", all[0].as_ref()?)))
+            .collect();
+        Some(self.context.quote(self.at)? + &prefixed(" with ", &values.join(", ")))
+    }
+
+    fn value(&self, location: &Location) -> Option<String> {
+        let Test {
+            context, position, ..
+        } = *self;
+        let (trace, ty) = (context.trace, changes::part(context.program, location).1);
+        if self.follows_change(location) {
+            return None;
+        }
+        let Some((_, value)) = changes::binding(trace, trace.before(position), location) else {
+            let mut calls = calls::of_step(trace, position).into_iter();
+            let call = calls.find(|it| it.callee(context.program).code == self.at.0)?;
+            let argument = call
+                .arguments
+                .get(usize::from(location.variable))
+                .filter(|_| location.path.is_empty())?;
+            return Some(variables::describe(
+                trace,
+                trace.before(position),
+                ty,
+                argument,
+                0,
+            ));
+        };
+        let started = matches!(ty, Type::Timer(_)).then(|| context.last_store(location, position));
+        Some(match started.flatten() {
+            Some(started) => format!("{value} (set at {})", context.time(started)),
+            None => without_lease(ty, value),
+        })
+    }
+
+    /// The last assignment, from the step `since` on, of a value that it gets as an argument, or else that it reads.
+    pub(super) fn last_write(&self, since: usize) -> Option<Fact> {
+        let source = |location: &Location| match location.scope {
+            Scope::Routine(_) => self.argument_source(location.variable),
+            _ if self.follows_change(location) => {
+                Assignment::in_step(self.context, self.position, location)
+            }
+            _ => Assignment::before(self.context, self.position, location),
+        };
+        let inputs = self.inputs();
+        let sources = inputs
             .iter()
-            .any(|it| it.0 == place.base && context.last_store(&it.1, position).is_some()),
-        _ => matches!(place.ty, Type::Instant { .. }),
-    };
-    let is_of_time = |it: &(Pc, &Expr)| it.1.places().any(is_time);
-    let (pc, condition) = tests(context, position, code)
-        .into_iter()
-        .rfind(is_of_time)?;
-    with_values(context, position, (code, pc), condition)
+            .filter_map(source)
+            .filter(|it| it.position >= since && is_plain(self.context.program, &it.location));
+        let last = sources.max_by_key(|it| (!changes::is_of_service(&it.location), it.position))?;
+        Some(last.fact(self.context, Rank::Reason))
+    }
+
+    fn argument_source(&self, argument: u16) -> Option<Assignment> {
+        let context = self.context;
+        let request = *context.executed(self.position).first()?;
+        let (issued, site) = (context.issued(request), context.call_site(request)?);
+        let argument = context
+            .instruction(site)?
+            .request()?
+            .args
+            .get(usize::from(argument))?;
+        Assignment::before(
+            context,
+            issued,
+            reads(context, issued, site.0, argument).first()?,
+        )
+    }
 }
 
-/// The locations that a step reads, each with the variable by which a routine would name it.
-fn reads(context: &Context<'_>, position: usize, code: CodeId) -> Vec<(Base, Location)> {
+/// The locations of an expression in a routine that a step reads.
+fn reads(context: &Context<'_>, position: usize, code: CodeId, expression: &Expr) -> Vec<Location> {
     let (program, mut reads) = (context.program, Vec::new());
     for entry in context.trace.journal(position) {
         let Entry::Load(location) = entry else {
@@ -169,90 +209,13 @@ fn reads(context: &Context<'_>, position: usize, code: CodeId) -> Vec<(Base, Loc
             Scope::Thread(it) if program.threads[usize::from(it)].code == code => Base::Local,
             Scope::Routine(_) | Scope::Thread(_) => continue,
         };
-        reads.push((base(location.variable), location));
+        if expression
+            .places()
+            .any(|it| it.base == base(location.variable))
+            && !reads.contains(&location)
+        {
+            reads.push(location);
+        }
     }
     reads
-}
-
-/// Quotes a test with the values of its variables, except those that the step has changed or that differ by server.
-fn with_values(
-    context: &Context<'_>,
-    position: usize,
-    (code, pc): (CodeId, Pc),
-    condition: &Expr,
-) -> Option<String> {
-    let (trace, program) = (context.trace, context.program);
-    let (mut values, mut written) = (Vec::new(), Vec::new());
-    let lines = &trace.steps[position].lines;
-    let earlier = &lines[..lines.iter().rposition(|it| *it == (code, pc))?];
-    let journal = trace.journal(position);
-    for entry in &journal {
-        if let Entry::Store {
-            location,
-            at: Some(at),
-            ..
-        } = entry
-            && earlier.contains(at)
-        {
-            written.push(changes::declaration(program, location));
-        }
-    }
-    for (base, location) in &reads(context, position, code) {
-        if condition.places().all(|it| it.base != *base)
-            || written
-                .iter()
-                .any(|it| std::ptr::eq(*it, changes::declaration(program, location)))
-            || !variables::is_declared(changes::declaration(program, location))
-        {
-            continue;
-        }
-        let (name, ty) = changes::part(program, location);
-        let argument = || {
-            // An argument of an earlier step can have aged or changed.
-            let call = calls::of_step(trace, position)
-                .into_iter()
-                .find(|it| it.callee(program).code == code)?;
-            let value = call
-                .arguments
-                .get(usize::from(location.variable))
-                .filter(|_| location.path.is_empty())?;
-            Some(variables::describe(
-                trace,
-                trace.before(position),
-                ty,
-                value,
-                0,
-            ))
-        };
-        values.extend(
-            value_before(context, position, location)
-                .or_else(argument)
-                .map(|it| (name, it)),
-        );
-    }
-    let values = grouped(values.into_iter())
-        .into_iter()
-        .filter(|(_, all)| all.iter().all(|it| *it == all[0]));
-    let values: Vec<_> = values
-        .map(|(name, all)| format!("{name} = {}", all[0]))
-        .collect();
-    Some(context.quote((code, pc))? + &prefixed(" with ", &values.join(", ")))
-}
-
-/// "A" for the grant "A (3 ticks left)".
-pub(super) fn without_lease(ty: &Type, value: String) -> String {
-    match (ty, value.rsplit_once(" (")) {
-        (Type::Grant(_), Some((holder, _))) => holder.to_owned(),
-        _ => value,
-    }
-}
-
-fn value_before(context: &Context<'_>, position: usize, location: &Location) -> Option<String> {
-    let (_, value) = changes::binding(context.trace, context.trace.before(position), location)?;
-    let ty = changes::part(context.program, location).1;
-    let started = matches!(ty, Type::Timer(_)).then(|| context.last_store(location, position));
-    Some(match started.flatten() {
-        Some(started) => format!("{value} (set at {})", context.time(started)),
-        None => without_lease(ty, value),
-    })
 }

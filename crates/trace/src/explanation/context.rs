@@ -1,11 +1,15 @@
 //! What all parts of an explanation look up: the slice, the calls, and the names of steps and statements.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
-use fencepost_language::program::{ClientId, CodeId, Instruction, Pc, Program, ThreadId};
+use fencepost_language::program::{
+    ClientId, CodeId, Instruction, Operation, Pc, Program, ThreadId,
+};
 use fencepost_language::syntax::ast::Span;
 use fencepost_semantics::interpreter::journal::{Entry, Location};
-use fencepost_semantics::interpreter::{Event, Observation};
+use fencepost_semantics::interpreter::{Event, Observation, Response};
 
 use crate::calls::{self, Call, Stage, Tracked};
 use crate::details::source_line;
@@ -13,7 +17,10 @@ use crate::phrase::{self, plain};
 use crate::rule::Rule;
 use crate::slice::Slice;
 use crate::timeline::View;
-use crate::{Trace, time};
+use crate::{Trace, changes, time};
+
+/// A longer statement is abbreviated if its line number leads to it.
+const MAX_QUOTE: usize = 40;
 
 pub(super) struct Context<'a> {
     pub trace: &'a Trace,
@@ -22,6 +29,8 @@ pub(super) struct Context<'a> {
     /// The calls up to the violation.
     pub calls: Vec<Tracked>,
     view: View<'a>,
+    /// The lines of the model file that any fact has cited, by number.
+    cited: RefCell<BTreeMap<usize, String>>,
 }
 
 impl<'a> Context<'a> {
@@ -34,6 +43,7 @@ impl<'a> Context<'a> {
             slice,
             calls,
             view,
+            cited: RefCell::default(),
         }
     }
 
@@ -53,10 +63,13 @@ impl<'a> Context<'a> {
         time::instant(self.program, self.tick(position))
     }
 
-    /// "at tick 2", "from tick 2 to tick 5", or without an end "from tick 2 on".
+    /// "at tick 2", "from tick 2 to 5", or without an end "from tick 2 on".
     pub(super) fn period(&self, from: usize, to: Option<usize>) -> String {
         match to {
             Some(to) if self.tick(to) == self.tick(from) => format!("at {}", self.time(from)),
+            Some(to) if self.program.timing.is_none() => {
+                format!("from {} to {}", self.time(from), self.tick(to))
+            }
             Some(to) => format!("from {} to {}", self.time(from), self.time(to)),
             None => format!("from {} on", self.time(from)),
         }
@@ -100,6 +113,20 @@ impl<'a> Context<'a> {
         }
     }
 
+    /// The operation that a step executes.
+    pub(super) fn operation(&self, position: usize) -> Option<&'a Operation> {
+        Some(self.executed(position).first()?.call.callee(self.program))
+    }
+
+    /// Whether a step executes a request, and each of its servers gives this answer.
+    pub(super) fn all_answer(&self, position: usize, answer: Response) -> bool {
+        let requests = self.executed(position);
+        !requests.is_empty()
+            && requests
+                .iter()
+                .all(|it| it.call.stage == Stage::Executed(answer))
+    }
+
     /// The step in which a request was made.
     pub(super) fn issued(&self, request: &Tracked) -> usize {
         let first = self.calls.iter().find(|it| it.id == request.id);
@@ -130,6 +157,14 @@ impl<'a> Context<'a> {
         match &self.executed(position)[..] {
             requests @ [first, ..] => self.request(&first.call) + &self.on_servers(requests),
             [] => self.initiator(position),
+        }
+    }
+
+    /// Who accesses a location in a step: an operation or rule for that of a service, and otherwise a thread.
+    pub(super) fn accessor(&self, position: usize, location: &Location) -> String {
+        match changes::is_of_service(location) {
+            true => self.actor(position),
+            false => self.initiator(position),
         }
     }
 
@@ -173,26 +208,36 @@ impl<'a> Context<'a> {
             .then_some((self.program.threads[usize::from(thread)].code, state.pc))
     }
 
+    /// The same, past a label.
+    pub(super) fn next_statement(&self, thread: ThreadId, position: usize) -> Option<(CodeId, Pc)> {
+        let (code, pc) = self.place(thread, position)?;
+        let is_label = self.instruction((code, pc)) == Some(&Instruction::Step);
+        Some((code, pc + u16::from(is_label)))
+    }
+
     /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.
     pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
         let code = &self.program.codes[usize::from(code)];
         self.quote_span(code.source, code.spans.get(usize::from(pc))?)
     }
 
-    /// Quotes the statement that made a request.
-    pub(super) fn quote_call(&self, request: &Tracked) -> Option<String> {
-        let is_call = |it: &&(CodeId, Pc)| {
-            let call = self.instruction(**it).and_then(Instruction::request);
-            call.is_some_and(|it| {
-                (it.service, it.operation) == (request.call.service, request.call.operation)
-            })
-        };
-        self.quote(
-            *self.trace.steps[self.issued(request)]
-                .lines
-                .iter()
-                .rfind(is_call)?,
-        )
+    /// The last such instruction that a step runs.
+    pub(super) fn last_run(
+        &self,
+        position: usize,
+        is_it: impl Fn(&Instruction) -> bool,
+    ) -> Option<(CodeId, Pc)> {
+        let mut lines = self.trace.steps[position].lines.iter().copied();
+        lines.rfind(|it| self.instruction(*it).is_some_and(&is_it))
+    }
+
+    /// The statement that made a request.
+    pub(super) fn call_site(&self, request: &Tracked) -> Option<(CodeId, Pc)> {
+        let callee = (request.call.service, request.call.operation);
+        self.last_run(self.issued(request), |it| {
+            it.request()
+                .is_some_and(|it| (it.service, it.operation) == callee)
+        })
     }
 
     /// The last step before `end` in which a client's request reads a protected value.
@@ -206,12 +251,38 @@ impl<'a> Context<'a> {
         let text = line.text.split('#').next()?.trim();
         let labelled = text.split_once(": ").filter(|it| !it.0.contains(' '));
         let text = labelled.map_or(text, |it| it.1.trim());
-        // A line number refers to the model file, as in the timeline.
-        let origin = self.view.sources[usize::from(source)].origin();
-        Some(match origin != self.view.file {
-            true => format!("`{text}`"),
-            false => format!("`{text}` (line {})", line.line),
+        let Some(number) = self.cite_span(source, span) else {
+            return Some(format!("`{text}`"));
+        };
+        let spaces = text.match_indices(' ').map(|(at, _)| at);
+        Some(match spaces.take_while(|it| *it < MAX_QUOTE).last() {
+            Some(end) if text.len() > MAX_QUOTE => format!("`{} …`{number}", &text[..end]),
+            _ => format!("`{text}`{number}"),
         })
+    }
+
+    /// " (line 36)", or nothing if the statement is not in the model file.
+    pub(super) fn cite(&self, at: Option<(CodeId, Pc)>) -> String {
+        let number = at.and_then(|(code, pc)| {
+            let code = &self.program.codes[usize::from(code)];
+            self.cite_span(code.source, code.spans.get(usize::from(pc))?)
+        });
+        number.unwrap_or_default()
+    }
+
+    pub(super) fn cite_span(&self, source: u16, span: &Span) -> Option<String> {
+        let line = source_line(self.view.sources, source, span).filter(|_| !span.is_empty())?;
+        (self.view.sources[usize::from(source)].origin() == self.view.file).then(|| {
+            self.cited.borrow_mut().insert(line.line, line.text);
+            citation(line.line)
+        })
+    }
+
+    /// The lines that a text cites.
+    pub(super) fn lines_in(&self, text: &str) -> BTreeMap<usize, String> {
+        let mut lines = self.cited.borrow().clone();
+        lines.retain(|number, _| text.contains(&citation(*number)));
+        lines
     }
 
     /// The last step before `end` that writes a location.
@@ -220,4 +291,8 @@ impl<'a> Context<'a> {
             |it: &Entry| matches!(it, Entry::Store { location, .. } if location.overlaps(target));
         (0..end).rfind(|it| self.trace.journal(*it).iter().any(writes))
     }
+}
+
+fn citation(line: usize) -> String {
+    format!(" (line {line})")
 }

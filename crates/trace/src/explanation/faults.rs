@@ -127,7 +127,7 @@ fn effects(context: &Context<'_>, position: usize) -> String {
 }
 
 /// The lost requests and the lost answers, grouped by client and operation.
-pub(super) fn losses<'a>(context: &'a Context<'_>) -> impl Iterator<Item = Vec<&'a Tracked>> {
+fn losses<'a>(context: &'a Context<'_>) -> impl Iterator<Item = Vec<&'a Tracked>> {
     let lost = context.calls.iter().filter(|it| context.is_lost(it));
     let key = |it: &Tracked| {
         (
@@ -172,7 +172,11 @@ fn lost_messages(context: &Context<'_>) -> Vec<Fact> {
             .iter()
             .any(|it| context.trace.steps[it.position].faults > 0);
         Fact::new(
-            if is_fault { Rank::Cause } else { Rank::Detail },
+            if is_fault {
+                Rank::Cause
+            } else {
+                Rank::Background
+            },
             first.position,
             text,
         )

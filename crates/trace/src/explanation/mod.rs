@@ -1,22 +1,27 @@
 //! States the cause of a violation in a few sentences.
 //!
 //! The last sentence is the harm, which restates the oracle's witness (`conclusion`) or a user property's condition
-//! (`user`). The sentences before it are facts that the trace shows: the `faults`, how the `parties` lost the lock and
-//! why they went on (`holders`), the `conditions` that let them and the `data` that decided those, who is `waiting`
-//! in a loop, and calls that are missing (`omissions`). `facts` keeps the most important ones that fit.
+//! (`user`). The sentences before it are facts that the trace shows: the `faults`; the `loss` of the lock by one of the
+//! `parties`, where its `threads` were and why it went on (`beliefs`); the `checks` that let it; the `data` that
+//! decided; and who is `waiting` in a loop. `facts` keeps the most important ones.
 
+mod assignment;
+mod beliefs;
+mod checks;
 mod conclusion;
 mod conditions;
 mod context;
 mod data;
 mod facts;
 mod faults;
-mod holders;
-mod omissions;
+mod loss;
 mod parties;
+mod threads;
 mod user;
 mod waiting;
 mod work;
+
+use std::collections::BTreeMap;
 
 use fencepost_language::program::{Pc, ThreadId};
 use fencepost_oracle::Witness;
@@ -28,16 +33,21 @@ use crate::slice::{Criteria, Slice};
 use crate::timeline::View;
 use crate::witness::witness;
 use context::Context;
+use facts::Fact;
 
-/// The length of the longest cause.
-pub(crate) const MAX_WORDS: usize = 80;
+/// The characters that fill four rows of a report.
+const LENGTH: usize = 275;
+/// The characters that the facts may take, however long the harm is.
+const MIN_ROOM: usize = 150;
 
 /// Why a trace violates a property.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Explanation {
-    /// The cause and the harm, in at most 80 words.
+    /// The cause and the harm, in about four rows.
     pub cause: String,
+    /// The lines of the model file that the cause names, by number.
+    pub lines: BTreeMap<usize, String>,
     /// Further sentences, such as what to write if the model does not say what its author means.
     pub notes: Vec<String>,
 }
@@ -49,6 +59,7 @@ impl Explanation {
         let name = trace.property_name(property);
         let without_cause = |cause| Explanation {
             cause,
+            lines: BTreeMap::new(),
             notes: Vec::new(),
         };
         let evidence = trace.evidence();
@@ -73,25 +84,23 @@ impl Explanation {
             Some(evidence) => user::conclusion(&context, evidence),
             None => conclusion::of(&context, &witness),
         };
-        if facts::words(&harm) > MAX_WORDS * 2 / 3 {
+        if harm.chars().count() > LENGTH {
             notes.insert(
                 0,
                 std::mem::replace(&mut harm, format!("This decides {name}.")),
             );
         }
-        let parties = parties::of(&context, &witness);
-        let mut facts = faults::facts(&context, &parties);
-        facts.extend(holders::facts(&context, &parties));
+        let mut facts = facts_of(&context, &witness);
         let pending = evidence.and_then(|it| it.since);
         if trace.violation(property).is_none() || pending.is_some() {
             facts.extend(waiting::facts(&context, &witness, pending));
         }
-        facts.extend(omissions::fact(&context, &witness));
-        facts.extend(data::facts(&context, &witness, &parties));
-        let cause = facts::paragraph(facts, MAX_WORDS - facts::words(&harm)) + &harm;
+        let room = LENGTH.saturating_sub(harm.chars().count()).max(MIN_ROOM);
+        let cause = facts::paragraph(&facts, room) + &harm;
         let rounding = Rounding::of(trace);
         Explanation {
             cause: rounding.apply(&cause),
+            lines: context.lines_in(&cause),
             notes: notes.iter().map(|it| rounding.apply(it)).collect(),
         }
     }
@@ -101,6 +110,41 @@ impl Explanation {
     pub fn paragraph(self) -> String {
         [vec![self.cause], self.notes].concat().join(" ")
     }
+}
+
+/// What leads to the witness. Among facts of one rank, the earlier ones are preferred.
+fn facts_of(context: &Context<'_>, witness: &Witness) -> Vec<Fact> {
+    let parties = parties::of(context, witness);
+    let has_loss = parties.iter().any(|it| it.lost.is_some());
+    let mut facts = faults::facts(context, &parties);
+    // Then the servers have done what they were asked, and their state explains nothing.
+    let mut is_clients_mistake = parties.iter().any(|it| it.at_work.is_some());
+    for party in &parties {
+        facts.extend(loss::fact(context, party));
+        if let Some(lost) = party.lost {
+            if !party.is_promised {
+                facts.extend(beliefs::after_loss(context, party, lost));
+                facts.extend(beliefs::running_timer(context, party));
+            }
+            facts.extend(beliefs::late_notice(context, party, lost));
+            facts.extend(threads::at_loss(context, party, lost));
+        } else if let Some(fact) = beliefs::never_asks(context, party, &parties) {
+            facts.push(fact);
+        } else if let Some(hold) = beliefs::without_grant(context, party) {
+            facts.extend(hold);
+            is_clients_mistake = true;
+        } else if has_loss || party.lock.is_none() {
+            facts.extend(threads::before_hold(context, party));
+            facts.extend(beliefs::running_timer(context, party));
+        }
+    }
+    if !is_clients_mistake {
+        facts.extend(data::unreplicated(context));
+        facts.splice(0..0, data::race(context, &parties));
+        facts.extend(checks::facts(context, witness, &parties));
+        facts.extend(data::origins(context, witness, &parties));
+    }
+    facts
 }
 
 /// Explains in one paragraph why the trace violates the property.

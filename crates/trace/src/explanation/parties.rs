@@ -77,6 +77,17 @@ impl Party {
         }
     }
 
+    /// The step of its last `hold`.
+    pub(super) fn last_hold(&self, context: &Context<'_>) -> Option<usize> {
+        let holds = |it: &Observation| {
+            matches!(*it, Observation::Held { client, lock, now: true, .. }
+                if client == self.client && self.lock.is_none_or(|it| it == lock))
+        };
+        context
+            .observing(0..context.slice.length.min(self.until + 1), holds)
+            .next_back()
+    }
+
     /// The holder of a lease of one server, or else of a quorum.
     fn promised(context: &Context<'_>, claim: &Claim, server: Option<ServerId>) -> Party {
         let (end, client) = (context.slice.length, claim.client);

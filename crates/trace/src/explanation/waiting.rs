@@ -1,11 +1,11 @@
 //! For a violation of progress: who waits, at which statement, and for what.
 
-use fencepost_language::program::{ClientId, Instruction, LockId, Machine, ThreadId};
+use fencepost_language::program::{Base, ClientId, Instruction, LockId, Machine, Place, ThreadId};
 use fencepost_oracle::Witness;
 use fencepost_semantics::interpreter::journal::Entry;
 use fencepost_semantics::interpreter::{Response, Value};
 
-use super::conditions::{last_in, last_test};
+use super::conditions::Test;
 use super::context::Context;
 use super::facts::{Fact, Rank};
 use crate::calls::{Stage, Tracked};
@@ -56,13 +56,15 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, pending: Option<us
             Rank::Background
         };
         for thread in context.threads(client) {
-            facts.extend(stopped(context, thread).filter(|_| is_holder));
             let text = match context.steps_of(thread, from..context.slice.length).next() {
                 Some(_) => repeats(context, thread, from, is_holder || holders.is_empty()),
                 None => blocked(context, thread, from, is_holder),
             };
             facts.extend(text.map(|it| Fact::new(rank, context.slice.length, it)));
         }
+    }
+    if let Witness::StuckLock(_) = witness {
+        facts.extend(waiters.iter().find_map(|it| idle_rule(context, *it, from)));
     }
     facts
 }
@@ -97,7 +99,7 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
             .journal(acquired)
             .iter()
             .any(is_endless)
-            .then(|| Fact::new(Rank::Background, acquired, text));
+            .then(|| Fact::new(Rank::Reason, acquired, text));
     };
     // A release that frees some servers has not failed.
     if trace.before(position).holders != trace.steps[position].after.holders {
@@ -106,7 +108,9 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
     let changes = changes::of_service(trace, position, program.locks[usize::from(lock)].service);
     let reason = match changes.first() {
         Some(it) => Some(format!(", and leaves {} = {}", it.name, it.value)),
-        None => last_test(context, position).map(|it| format!(", after {it}")),
+        None => Test::of_request(context, position)
+            .and_then(|it| it.describe())
+            .map(|it| format!(", after {it}")),
     };
     let text = format!(
         "{} at {} does not free the lock{}",
@@ -117,25 +121,36 @@ fn kept_lock(context: &Context<'_>, client: ClientId, lock: LockId, from: usize)
     Some(Fact::new(Rank::Cause, position, text))
 }
 
-/// That a thread has stopped itself for good, with its last test.
-fn stopped(context: &Context<'_>, thread: ThreadId) -> Option<Fact> {
-    let end = context.slice.length;
-    let position = context.steps_of(thread, 0..end).next_back()?;
-    if (position + 1..=end).any(|it| context.place(thread, it).is_some()) {
-        return None;
-    }
-    let test = last_in(
-        context,
-        position,
-        context.program.threads[usize::from(thread)].code,
-    );
-    let after = test.map(|it| format!(", after {it}")).unwrap_or_default();
-    let text = format!(
-        "{} stops at {}{after}",
-        phrase::thread(context.program, thread),
-        context.time(position)
-    );
-    Some(Fact::new(Rank::Reason, position, text))
+/// A rule that could change what refuses a waiter in the loop, but does not run there.
+fn idle_rule(context: &Context<'_>, waiter: ClientId, from: usize) -> Option<Fact> {
+    let program = context.program;
+    let request = context.calls.iter().rfind(|it| {
+        it.position >= from
+            && program.client_of(it.call.thread) == waiter
+            && context.all_answer(it.position, Response::No)
+    })?;
+    let test = Test::of_request(context, request.position)?;
+    let is_tested = |place: &Place| {
+        !matches!(place.base, Base::Local(_))
+            && test.condition.places().any(|it| it.base == place.base)
+    };
+    let mut rules = program.services[usize::from(request.call.service)]
+        .acts
+        .iter();
+    rules.find_map(|rule| {
+        let code = &program.codes[usize::from(rule.code)];
+        let mut run = context.trace.steps[from..].iter().flat_map(|it| &it.lines);
+        let can_help = code
+            .lines
+            .iter()
+            .flat_map(Instruction::written_places)
+            .any(is_tested);
+        let name = rule.given_name().map(|it| format!(" `{}`", plain(it)));
+        let line = context.cite_span(code.source, &rule.span)?;
+        let text = format!("The rule{}{line} does not run", name.unwrap_or_default());
+        (can_help && run.all(|(code, _)| *code != rule.code))
+            .then(|| Fact::new(Rank::Reason, context.slice.length, text))
+    })
 }
 
 /// Where a thread without further steps stands.
@@ -202,18 +217,6 @@ fn repeats(
             context.quote(context.place(thread, end)?)?
         ));
     };
-    let call = context.quote_call(request);
-    let call = call.unwrap_or_else(|| format!("`{}`", plain(&request.call.callee(program).name)));
-    let executed = context.executed(request.position);
-    let is_unanimous = executed
-        .iter()
-        .all(|it| it.call.stage == request.call.stage);
-    let changes = changes::of_service(context.trace, request.position, request.call.service);
-    let changes: Vec<_> = changes
-        .iter()
-        .take(2)
-        .map(|it| format!("{} = {}", it.name, it.value))
-        .collect();
     let last = context.steps_of(thread, from..end).next_back()?;
     if let (None, Some(wait)) = (context.trace.loop_from, context.trace.wait_after(last)) {
         let statement = context.quote(context.place(thread, last + 1)?)?;
@@ -223,14 +226,25 @@ fn repeats(
             time::duration(program, wait)
         ));
     }
-    let result = match (refused, last_test(context, request.position)) {
-        (Some(_), _) if !is_unanimous => ", which some servers refuse".to_owned(),
-        (Some(_), _) if !changes.is_empty() => {
-            format!(", which is refused but sets {}", changes.join(", "))
-        }
-        (Some(_), Some(test)) if with_reason => format!(", which is refused after {test}"),
-        (Some(_), _) => ", which is refused".to_owned(),
-        (None, _) => String::new(),
+    let operation = format!("`{}`", plain(&request.call.callee(program).name));
+    let result = if refused.is_none() {
+        context.cite(context.call_site(request))
+    } else if !context.all_answer(request.position, Response::No) {
+        ", which some servers refuse".to_owned()
+    } else if with_reason {
+        let test = Test::of_request(context, request.position).and_then(|it| it.describe());
+        format!(
+            ", which is refused{}",
+            prefixed(" after ", &test.unwrap_or_default())
+        )
+    } else {
+        // That a taken lock is refused says nothing, unless the refusal helps to keep it.
+        let changes = changes::of_service(context.trace, request.position, request.call.service);
+        let change = changes.first()?;
+        format!(
+            ", which is refused but sets {} = {}",
+            change.name, change.value
+        )
     };
-    Some(format!("{name} {verb} {call}{result}"))
+    Some(format!("{name} {verb} {operation}{result}"))
 }

@@ -296,6 +296,16 @@ impl Narrator<'_> {
                 .as_ref()
                 .map_or("goes on".to_string(), |it| it.replace('-', " ")),
         );
+        if let Some(Instruction::Await { notice, .. }) =
+            variables::line(self.program, self.before, thread)
+            && self.step.seen.contains(&Observation::TookNotice(
+                self.program.client_of(thread),
+                *notice,
+            ))
+            && self.step.labels(self.program).last().is_none()
+        {
+            return action.shown(format!("hears: {}", self.notice(*notice)));
+        }
         let Some(label) = self.step.labels(self.program).last().map(plain).or(first) else {
             let next = variables::label(self.program, &self.step.after, thread);
             return action

@@ -9,7 +9,7 @@ use fencepost_test_support::effort::{sample, scale};
 use fencepost_test_support::rng::Rng;
 use fencepost_test_support::{catalogue, random_model, random_sharing};
 
-use crate::explanation::{Explanation, MAX_WORDS, explain};
+use crate::explanation::{Explanation, explain};
 use crate::losses::LossRuns;
 use crate::slice::Slice;
 use crate::timeline;
@@ -75,7 +75,7 @@ pub(super) fn check(trace: &Trace, property: Property) {
         timeline::lines(trace, trace.model.asked.checks()),
     );
     let cause = Explanation::of(trace, property.into(), timeline::View::default()).cause;
-    assert!(cause.split(' ').count() <= MAX_WORDS, "{cause}");
+    assert!(cause.split(' ').count() <= 80, "{cause}");
     assert_observed(trace, &cause);
     let losses = LossRuns::of(trace);
     let assert_shown = |position: usize, words: &[&str]| {

@@ -1,0 +1,273 @@
+//! Why a party acts as holder although it has lost the lock, or has never had it.
+
+use fencepost_language::program::initial_state::VariableOwner;
+use fencepost_language::program::{Instruction, LockId};
+use fencepost_semantics::interpreter::journal::{Location, Scope};
+use fencepost_semantics::interpreter::{Observation, Response, Value};
+
+use super::conditions::Test;
+use super::context::Context;
+use super::facts::{Fact, Rank};
+use super::parties::Party;
+use crate::calls::Stage;
+use crate::phrase::{self, plain};
+use crate::{changes, time, variables};
+
+/// How a party comes to act after its loss, unless it simply goes on.
+pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
+    let (trace, lock, name) = (context.trace, party.lock?, context.name(party.client));
+    let until = party.action.map_or(party.until, |it| it.issued);
+    if until <= lost {
+        let action = party.action.filter(|it| lost < it.step)?;
+        let text = format!(
+            "{}, sent at {}, is still in flight",
+            context.actor(action.step),
+            context.time(until)
+        );
+        return Some(Fact::new(Rank::Cause, lost, text));
+    }
+    let believes = |at| trace.before(at).believes[usize::from(party.client)][usize::from(lock)];
+    let dropped = (party.acquired?..until).rfind(|it| believes(*it) && !believes(it + 1));
+    let regained = (lost..until).find(|it| trace.has_quorum(it + 1, party.client, lock));
+    let (position, text) = if let Some((dropped, thread)) =
+        dropped.zip(party.action.and(party.thread))
+        && trace.steps[dropped].thread() != Some(thread)
+        && (dropped..=until).all(|it| context.place(thread, it).is_some())
+    {
+        let line = context.last_run(dropped, |it| matches!(it, Instruction::Drop(_)));
+        let (at, thread) = (
+            context.time(dropped),
+            phrase::thread(context.program, thread),
+        );
+        (
+            dropped,
+            format!(
+                "{name} stops acting as holder at {at}{}, but {thread} goes on",
+                context.cite(line)
+            ),
+        )
+    } else if let Some(position) = regained {
+        let (actor, lock) = (context.actor(position), phrase::lock(context.program, lock));
+        (
+            position,
+            format!("{actor} gets {lock} again at {}", context.time(position)),
+        )
+    } else if let Some(held) = (lost + 1..until).rfind(|it| !believes(*it) && believes(it + 1)) {
+        (
+            held,
+            format!("{name} begins to act as holder at {}", context.time(held)),
+        )
+    } else {
+        return party.thread.and(refusal(context, party, lock, lost..until));
+    };
+    Some(Fact::new(Rank::Reason, position, text))
+}
+
+/// That all servers refuse the party's last request to the lock service in these steps.
+fn refusal(
+    context: &Context<'_>,
+    party: &Party,
+    lock: LockId,
+    steps: std::ops::Range<usize>,
+) -> Option<Fact> {
+    let program = context.program;
+    let request = context.calls.iter().rfind(|it| {
+        steps.contains(&it.position)
+            && matches!(it.call.stage, Stage::Executed(_))
+            && it.call.service == program.locks[usize::from(lock)].service
+            && program.client_of(it.call.thread) == party.client
+    })?;
+    let position = request.position;
+    let text = format!(
+        "{} is refused at {}{}",
+        context.actor(position),
+        context.time(position),
+        context.cite(context.call_site(request))
+    );
+    context
+        .all_answer(position, Response::No)
+        .then(|| Fact::new(Rank::Reason, position, text))
+}
+
+/// The party's own timer that runs longest when it acts as holder without the lock, or without any lease.
+pub(super) fn running_timer(context: &Context<'_>, party: &Party) -> Option<Fact> {
+    let client = party.client;
+    let believes =
+        |it: &usize| context.trace.steps[*it].after.believes[usize::from(client)].contains(&true);
+    let (rank, position) = match party.lock {
+        Some(_) => (Rank::Reason, (party.lost?..party.until).find(believes)?),
+        None => (Rank::Background, party.until.checked_sub(1)?),
+    };
+    let (program, now) = (context.program, &context.trace.steps.get(position)?.after);
+    let owner = VariableOwner::Client(client);
+    let locals = context
+        .threads(client)
+        .map(|it| (Scope::Thread(it), &program.thread_code(it).locals[..]));
+    let mut timers = Vec::new();
+    for (scope, declared) in locals.chain([(Scope::State(owner), program.variables_of(owner))]) {
+        for (variable, _) in (0..)
+            .zip(declared)
+            .filter(|it| variables::is_declared(it.1))
+        {
+            let location = Location {
+                scope,
+                variable,
+                path: Vec::new(),
+            };
+            if let Some((_, Value::Timer(left @ 1..))) = changes::content(program, now, &location) {
+                timers.push((time::left(program, now, *left), location));
+            }
+        }
+    }
+    let (left, timer) = timers.into_iter().max_by_key(|it| it.0)?;
+    let started = context.last_store(&timer, position + 1)?;
+    let rest = match (&program.timing, program.adversary.clocks.all.is_empty()) {
+        // A timer in ticks counts on its own clock.
+        (None, false) => format!(
+            "has {} left at {}",
+            time::duration(program, left),
+            context.time(position)
+        ),
+        _ => format!(
+            "is due at {}",
+            time::instant(program, context.tick(position) + left)
+        ),
+    };
+    let (name, timer) = (context.name(client), changes::part(program, &timer).0);
+    let takes_answer = context.trace.steps[started]
+        .seen
+        .iter()
+        .any(|it| matches!(it, Observation::Heard { .. }));
+    let set = if takes_answer {
+        "set after the answer"
+    } else {
+        "set"
+    };
+    let text = format!(
+        "{name}'s timer `{timer}`, {set} at {}, {rest}",
+        context.time(started)
+    );
+    Some(Fact::new(rank, position, text))
+}
+
+/// That the code which ends a party's lease notifies it too late, or could notify it but does not.
+pub(super) fn late_notice(context: &Context<'_>, party: &Party, lost: usize) -> Option<Fact> {
+    let (program, step) = (context.program, &context.trace.steps[lost]);
+    let sent = step.seen.iter().find_map(|seen| match *seen {
+        Observation::Notified(client, notice) if client == party.client => Some(notice),
+        _ => None,
+    });
+    let Some(id) = sent else {
+        let notifies = |it: &Instruction| matches!(it, Instruction::Notify { .. });
+        if step.client(program) == Some(party.client) || context.last_run(lost, notifies).is_some()
+        {
+            return None;
+        }
+        let mut codes = step.lines.iter().map(|it| it.0);
+        let code = codes.find(|it| program.codes[usize::from(*it)].lines.iter().any(notifies))?;
+        let test = Test::last_in(context, lost, code)?.describe()?;
+        return Some(Fact::new(
+            Rank::Reason,
+            lost,
+            format!("No notice is sent after {test}"),
+        ));
+    };
+    let taken = context
+        .observing(lost..party.until, |it| {
+            *it == Observation::TookNotice(party.client, id)
+        })
+        .next();
+    let (name, notice) = (context.name(party.client), notice(context, lost, id));
+    let text = match taken {
+        Some(taken) => format!("{name} gets {notice} at {}", context.time(taken)),
+        None => format!("{name} does not get {notice} in time"),
+    };
+    Some(Fact::new(Rank::Reason, taken.unwrap_or(lost), text))
+}
+
+/// "the notice `lost` (line 18)", which this step sends.
+fn notice(context: &Context<'_>, position: usize, id: u8) -> String {
+    let line = context.last_run(
+        position,
+        |it| matches!(it, Instruction::Notify { notice, .. } if *notice == id),
+    );
+    let name = plain(&context.program.notices[usize::from(id)].name);
+    format!("the notice `{name}`{}", context.cite(line))
+}
+
+/// That a party's thread acts without asking for the lock, or shares that of another thread.
+pub(super) fn never_asks(context: &Context<'_>, party: &Party, all: &[Party]) -> Option<Fact> {
+    let (program, lock, thread) = (context.program, party.lock?, party.thread?);
+    let service = program.locks[usize::from(lock)].service;
+    let asks = context
+        .calls
+        .iter()
+        .any(|it| it.call.service == service && program.sender(it.call.thread) == thread);
+    let has_sibling = all
+        .iter()
+        .any(|it| it.client == party.client && it.thread != party.thread);
+    let text = format!(
+        "{} never asks for {}",
+        phrase::thread(program, thread),
+        phrase::lock(program, lock)
+    );
+    (!asks && (has_sibling || party.acquired.is_none()))
+        .then(|| Fact::new(Rank::Cause, party.until, text))
+}
+
+/// A `hold` without a grant, the test before it, and what decided that test.
+pub(super) fn without_grant(context: &Context<'_>, party: &Party) -> Option<Vec<Fact>> {
+    let (trace, lock, held) = (context.trace, party.lock?, party.last_hold(context)?);
+    let has_quorum = |it| trace.has_quorum(it, party.client, lock);
+    if party.acquired.is_some() || has_quorum(held) || has_quorum(held + 1) {
+        return None;
+    }
+    let leases = trace.steps[held].after.holders[usize::from(lock)].iter();
+    let share = match leases.filter(|it| **it == Some(party.client)).count() {
+        0 => "without a grant".to_owned(),
+        count => format!(
+            "with {count} of {} leases",
+            phrase::servers_of(context.program, lock)
+        ),
+    };
+    let test = Test::before_hold(context, held);
+    let after = test.and_then(|it| context.quote(it.at)).unwrap_or_default();
+    let text = format!(
+        "{} acts as holder at {} {share}{}",
+        context.name(party.client),
+        context.time(held),
+        phrase::prefixed(", after ", &after)
+    );
+    let reasons = [
+        refusal(context, party, lock, 0..held + 1),
+        test.and_then(|it| wake_up(context, it.position).or_else(|| it.last_write(0))),
+    ];
+    Some(
+        reasons
+            .into_iter()
+            .flatten()
+            .chain([Fact::new(Rank::Cause, held, text)])
+            .collect(),
+    )
+}
+
+/// Who sent the notice that a step takes.
+fn wake_up(context: &Context<'_>, position: usize) -> Option<Fact> {
+    let (client, id) = context.trace.steps[position]
+        .seen
+        .iter()
+        .find_map(|seen| match *seen {
+            Observation::TookNotice(client, id) => Some((client, id)),
+            _ => None,
+        })?;
+    let sent = context
+        .observing(0..position, |it| *it == Observation::Notified(client, id))
+        .next_back()?;
+    let text = format!(
+        "{} wakes {} with {}",
+        context.actor(sent),
+        context.name(client),
+        notice(context, sent, id)
+    );
+    Some(Fact::new(Rank::Reason, sent, text))
+}

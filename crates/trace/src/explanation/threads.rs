@@ -1,0 +1,136 @@
+//! What the threads of a party were waiting for while a lease ran out.
+
+use fencepost_language::program::{Instruction, ThreadId};
+use fencepost_semantics::interpreter::Observation;
+
+use super::context::Context;
+use super::facts::{Fact, Rank};
+use super::parties::Party;
+use crate::phrase::{self, plain};
+use crate::variables;
+
+/// Where each thread is when the party loses the lock, unless a fault ends the lease.
+pub(super) fn at_loss(context: &Context<'_>, party: &Party, lost: usize) -> Vec<Fact> {
+    let step = &context.trace.steps[lost];
+    let is_release = step.client(context.program) == Some(party.client);
+    // Lost requests explain an expiry better than a sleep does.
+    let has_lost_request = context.calls.iter().any(|it| {
+        party.acquired < Some(it.position)
+            && it.position < lost
+            && context.program.client_of(it.call.thread) == party.client
+            && context.is_lost(it)
+    });
+    let fact = |thread| match context.place(thread, lost) {
+        _ if step.faults > 0 => None,
+        _ if is_release => next_call(context, party, thread, lost),
+        None => stop(context, thread, party.acquired?, lost),
+        Some(place) => match context.instruction(place)? {
+            Instruction::Call(_) => wait(context, thread, lost),
+            Instruction::Wait { .. } if !has_lost_request => wait(context, thread, lost),
+            _ => None,
+        },
+    };
+    // A heartbeat is usually declared after the work, and says more.
+    let threads = context.threads(party.client).rev();
+    threads
+        .filter(|it| Some(*it) != party.at_work)
+        .filter_map(fact)
+        .collect()
+}
+
+/// The call that a thread is about to make when its client has released the lock, unless that is about the lock.
+fn next_call(
+    context: &Context<'_>,
+    party: &Party,
+    thread: ThreadId,
+    released: usize,
+) -> Option<Fact> {
+    let program = context.program;
+    let place = context.next_statement(thread, released + 1)?;
+    let call = context.instruction(place)?.request()?;
+    let text = format!(
+        "{} has yet to run {}",
+        phrase::thread(program, thread),
+        context.quote(place)?
+    );
+    (call.service != program.locks[usize::from(party.lock?)].service)
+        .then(|| Fact::new(Rank::Reason, released, text))
+}
+
+/// The wait before a party's `hold`, which is meant to outlast another holder.
+pub(super) fn before_hold(context: &Context<'_>, party: &Party) -> Option<Fact> {
+    let held = party.last_hold(context)?;
+    let thread = context.trace.steps[held].thread()?;
+    let mut requests = context.calls.iter();
+    let first = requests.find(|it| context.program.sender(it.call.thread) == thread)?;
+    let steps = party.acquired.unwrap_or(first.position)..held;
+    let begins = context
+        .steps_of(thread, steps)
+        .rfind(|it| context.trace.wait_after(*it).is_some())?;
+    wait(
+        context,
+        thread,
+        context.steps_of(thread, begins + 1..held + 1).next()?,
+    )
+}
+
+/// The statement at which a thread stands before a step, if it has waited there without being paused.
+fn wait(context: &Context<'_>, thread: ThreadId, position: usize) -> Option<Fact> {
+    let (program, end) = (context.program, context.slice.length);
+    let place = context.place(thread, position)?;
+    // A thread that begins with a `wait` is there without a step.
+    let started = context
+        .observing(0..position, |it| *it == Observation::Started(thread))
+        .next_back();
+    let since = context
+        .steps_of(thread, 0..position)
+        .next_back()
+        .max(started)
+        .unwrap_or(0);
+    let next = context.steps_of(thread, position..end).next();
+    let until = (since..end).find(|it| {
+        Some(*it) == next
+            || context.place(thread, it + 1) != Some(place)
+            || variables::pause_left(program, context.trace.before(it + 1), thread).is_some()
+    });
+    let one_step = u64::from(program.timing.is_none());
+    if until.is_some_and(|it| it < position)
+        || context.tick(position) <= context.tick(since) + one_step
+    {
+        return None;
+    }
+    let text = format!(
+        "{} waits at {} {}",
+        phrase::thread(program, thread),
+        context.quote(place)?,
+        context.period(since, until)
+    );
+    Some(Fact::new(Rank::Reason, position - 1, text))
+}
+
+/// Who has stopped a thread between two steps.
+fn stop(context: &Context<'_>, thread: ThreadId, from: usize, to: usize) -> Option<Fact> {
+    let position = context
+        .observing(from..to, |it| *it == Observation::Stopped(thread))
+        .next_back()?;
+    let (step, known) = (
+        &context.trace.steps[position],
+        &context.program.threads[usize::from(thread)],
+    );
+    let first = context.threads(known.client).start;
+    let line = context.last_run(
+        position,
+        |it| matches!(*it, Instruction::StopThread(it) if first + ThreadId::from(it) == thread),
+    );
+    let whom = match step.thread() == Some(thread) {
+        true => String::new(),
+        false => format!(" `{}`", plain(&known.name)),
+    };
+    let text = format!(
+        "{} stops{whom} at {}{}",
+        context.initiator(position),
+        context.time(position),
+        context.cite(line)
+    );
+    Some(Fact::new(Rank::Reason, position, text))
+}
