@@ -57,6 +57,7 @@ mod api;
 mod atomic_file;
 mod cli;
 mod compat;
+mod explain;
 mod resolve;
 
 // Public only for programs written against earlier releases. New items in them are `pub(crate)`.

@@ -5,6 +5,7 @@ mod check;
 mod completions;
 mod ctrl_c;
 mod errors;
+mod explain;
 mod explore;
 mod export;
 mod fmt;
@@ -71,6 +72,7 @@ enum Action {
     Check(check::Check),
     Test(test::Test),
     Audit(audit::Audit),
+    Explain(explain::Explain),
     Explore(explore::Explore),
     Sweep(sweep::Sweep),
     Margin(margin::Margin),
@@ -111,6 +113,7 @@ pub fn run_command_line() -> ExitCode {
         Action::Check(check) => check.run(),
         Action::Test(test) => test.run(),
         Action::Audit(audit) => audit.run(),
+        Action::Explain(explain) => explain.run(),
         Action::Explore(explore) => explore.run(),
         Action::Sweep(sweep) => sweep.run(),
         Action::Margin(margin) => margin.run(),

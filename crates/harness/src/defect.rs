@@ -1,7 +1,7 @@
 //! The named defects, and the evidence that a run gives for them.
 //!
-//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, test that rule, and list it
-//! in `docs/reference/test.md`. A released name keeps its meaning.
+//! To add one, give it a variant and its sentences here, return it from a rule in `simulation/judge`, test that rule, and give it
+//! an example in `src/explain/defects.toml`. A released name keeps its meaning.
 
 use std::fmt;
 
@@ -227,6 +227,30 @@ impl fmt::Display for Defect {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(&name_of(self))
     }
+}
+
+/// What the reports say about a defect.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct DefectText {
+    /// As in `late-grant`.
+    pub name: String,
+    /// What a worker does, without the subject.
+    pub predicate: &'static str,
+    /// The usual repair.
+    pub repair: &'static str,
+    /// Whether a correct lock may have it.
+    pub is_note: bool,
+}
+
+/// All defects, in the order of the reports.
+pub fn defects() -> impl Iterator<Item = DefectText> {
+    Defect::value_variants().iter().map(|it| DefectText {
+        name: it.to_string(),
+        predicate: it.sentences().0,
+        repair: it.repair(),
+        is_note: it.is_note(),
+    })
 }
 
 /// Why a holder could not know that it had lost the lock.

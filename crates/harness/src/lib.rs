@@ -32,6 +32,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 pub use application::APPLICATION_TEMPLATE;
+pub use defect::{DefectText, defects};
 pub use error::{Error, Result};
 pub use findings::Action;
 pub use options::Options;

@@ -180,11 +180,19 @@ fn a_schedule_in_which_the_rival_gave_up_is_not_counted() {
 }
 
 #[test]
-fn the_manual_lists_every_defect() {
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/test.md");
-    let manual = std::fs::read_to_string(path).unwrap();
-    for defect in Defect::value_variants() {
-        assert!(manual.contains(&format!("`{defect}`")), "{defect}");
+fn every_property_and_fault_is_explained() {
+    let text = [
+        include_str!("../../../../src/explain/properties.toml"),
+        include_str!("../../../../src/explain/test-faults.toml"),
+    ]
+    .concat();
+    let lists = text.lines().filter_map(|it| it.strip_prefix("names = "));
+    let explained: Vec<_> = lists.flat_map(|it| it.split([' ', '"'])).collect();
+    let faults = crate::schedule::Kind::value_variants()
+        .iter()
+        .map(crate::schedule::name_of);
+    for name in Property::all().map(|it| it.name().to_owned()).chain(faults) {
+        assert!(explained.contains(&name.as_str()), "{name}");
     }
 }
 

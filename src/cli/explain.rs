@@ -1,0 +1,28 @@
+//! `fencepost explain`: describes a property, a defect or a fault.
+
+use clap::Args;
+
+use super::output::emit;
+use super::result::{CliError, CliResult};
+use crate::explain;
+
+/// Describe a property, a defect or a fault, with an example and the usual repair
+#[derive(Args)]
+#[command(after_help = "Examples:
+  fencepost explain                list all names
+  fencepost explain lost-update    a property
+  fencepost explain late-grant     a defect")]
+pub(super) struct Explain {
+    /// A name from a report. Without one, all names are listed
+    name: Option<String>,
+}
+
+impl Explain {
+    pub(super) fn run(&self) -> CliResult {
+        let text = match &self.name {
+            Some(name) => explain::describe(name).map_err(CliError::InvalidInput)?,
+            None => explain::list(),
+        };
+        emit(&text).map(|()| 0)
+    }
+}

@@ -1,0 +1,126 @@
+//! The text of `fencepost explain`.
+
+mod topics;
+
+use fencepost_language::document::wording::{listed, nearest, quoted};
+
+use crate::report::wrapped;
+use topics::{COMMANDS, Kind, Topic};
+
+const INDENT: &str = "         ";
+
+/// All names, by kind.
+pub(crate) fn list() -> String {
+    let topics = topics::all();
+    let section = |topics: &[Topic]| {
+        let names: Vec<_> = topics.iter().flat_map(Topic::names).collect();
+        let (_, heading) = nouns(topics[0].kind);
+        format!("{heading}\n{}\n\n", wrapped(&names.join(", "), "  ", "  "))
+    };
+    let sections: String = topics
+        .chunk_by(|one, other| one.kind == other.kind)
+        .map(section)
+        .collect();
+    sections + "`fencepost explain NAME` describes one, with an example and the usual repair.\n"
+}
+
+/// Everything that has this name, or the message that nothing has.
+pub(crate) fn describe(name: &str) -> Result<String, String> {
+    let topics = topics::all();
+    // A schedule writes a fault that ends at an event as `pause-until-hold`.
+    let (stem, event) = name.split_once("-until-").unzip();
+    let found = topics.iter().filter(|topic| {
+        topic
+            .names()
+            .any(|it| it == name || Some(it) == stem && topic.kind == Kind::TestFault)
+    });
+    let texts: Vec<_> = found.map(entry).collect();
+    match event {
+        _ if texts.is_empty() => Err(unknown(name, &topics)),
+        Some(_) => Ok(texts.concat()
+            + "\nWith `-until-EVENT`, a lasting fault ends at that event of another worker, such as its `hold`.\n"),
+        None => Ok(texts.join("\n")),
+    }
+}
+
+/// Suggests a similar name, or else those that contain the word.
+fn unknown(word: &str, topics: &[Topic]) -> String {
+    let names: indexmap::IndexSet<_> = topics.iter().flat_map(Topic::names).collect();
+    let similar: Vec<_> = match nearest(word, names.iter().copied()) {
+        Some(name) => vec![name],
+        None => names
+            .into_iter()
+            .filter(|it| it.split('-').any(|part| part == word))
+            .collect(),
+    };
+    let hint = match similar.is_empty() {
+        true => String::new(),
+        false => format!(
+            "; did you mean {}?",
+            listed(similar.into_iter().map(quoted), "or")
+        ),
+    };
+    format!(
+        "error: {} is not a built-in property, defect or fault{hint}\n`fencepost explain` lists them all.",
+        quoted(word)
+    )
+}
+
+/// For one topic, and as the heading of all.
+fn nouns(kind: Kind) -> (&'static str, &'static str) {
+    match kind {
+        Kind::Property => ("a property", "Properties"),
+        Kind::Defect => ("a defect that `test` finds", "Defects that `test` finds"),
+        Kind::ModelFault => ("a fault of models", "Faults of models"),
+        Kind::SeededFault => (
+            "a `seeded-fault` of the short form",
+            "Seeded faults of the short form",
+        ),
+        Kind::TestFault => ("a fault of `test`", "Faults of `test`"),
+    }
+}
+
+fn entry(topic: &Topic) -> String {
+    let mut noun = nouns(topic.kind).0.to_owned();
+    let meaning = without_links(topic.field("meaning").trim_end_matches('.'));
+    let meaning = match topic.kind {
+        Kind::Property => {
+            let commands = COMMANDS
+                .into_iter()
+                .filter(|it| !topic.field(it).is_empty());
+            noun += &format!(" of {}", listed(commands.map(quoted), "and"));
+            format!(
+                "Violated when {}{}.",
+                meaning[..1].to_lowercase(),
+                &meaning[1..]
+            )
+        }
+        Kind::Defect => format!("A worker {meaning}."),
+        Kind::ModelFault => format!(
+            "With {} in `[{}]`: {meaning}.",
+            topic.field("label"),
+            topic.field("section")
+        ),
+        Kind::SeededFault | Kind::TestFault => meaning + ".",
+    };
+    let rows = [
+        ("Meaning", meaning.as_str()),
+        ("Example", topic.field("example")),
+        ("Repair", topic.field("repair")),
+        ("Manual", &topic.page()),
+    ]
+    .map(|(label, text)| wrapped(text, &format!("{label:0$}", INDENT.len()), INDENT));
+    let names: Vec<_> = topic.names().collect();
+    format!("{}: {noun}\n\n{}\n", names.join(", "), rows.join("\n"))
+}
+
+/// Replaces each `[text](target)` with its text.
+fn without_links(markdown: &str) -> String {
+    let link = markdown
+        .split_once("](")
+        .and_then(|(left, right)| left.rsplit_once('[').zip(right.split_once(')')));
+    match link {
+        Some(((before, text), (_, after))) => format!("{before}{text}{}", without_links(after)),
+        None => markdown.to_owned(),
+    }
+}

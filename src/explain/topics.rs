@@ -1,0 +1,110 @@
+//! The properties, defects and faults, from the files beside this one.
+//!
+//! Their texts are Markdown, because `tests/cli/explain.rs` writes the rows of the manual's tables from them.
+
+use std::collections::BTreeMap;
+
+use toml::de::DeTable;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Kind {
+    Property,
+    Defect,
+    ModelFault,
+    SeededFault,
+    TestFault,
+}
+
+pub(crate) const COMMANDS: [&str; 3] = ["check", "test", "audit"];
+
+/// Each has the fields `names`, `meaning`, `example` and `repair`. Its file describes any others.
+pub(crate) struct Topic {
+    pub kind: Kind,
+    fields: BTreeMap<String, String>,
+}
+
+impl Topic {
+    /// Empty if the topic lacks the field.
+    pub(crate) fn field(&self, key: &str) -> &str {
+        self.fields.get(key).map_or("", String::as_str)
+    }
+
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        self.field("names").split(' ')
+    }
+
+    /// The page of the manual that lists it.
+    pub(crate) fn page(&self) -> String {
+        let file = match (self.field("page"), self.kind) {
+            ("", Kind::Property) => "properties.md",
+            ("", Kind::Defect | Kind::TestFault) => "test.md",
+            ("", Kind::ModelFault) => "faults.md",
+            ("", Kind::SeededFault) => "short-form.md",
+            (page, _) => page,
+        };
+        format!("docs/reference/{file}")
+    }
+}
+
+/// Ordered by kind.
+pub(crate) fn all() -> Vec<Topic> {
+    let kinds = [
+        read(Kind::Property, include_str!("properties.toml")),
+        defects(),
+        read(Kind::ModelFault, include_str!("model-faults.toml")),
+        read(Kind::SeededFault, include_str!("seeded-faults.toml")),
+        read(Kind::TestFault, include_str!("test-faults.toml")),
+    ];
+    kinds.into_iter().flatten().collect()
+}
+
+fn read(kind: Kind, text: &str) -> Vec<Topic> {
+    let file = parse(text);
+    let items = file
+        .values()
+        .filter_map(|it| it.get_ref().as_array())
+        .flatten();
+    let tables = items.filter_map(|it| it.get_ref().as_table());
+    tables
+        .map(|it| Topic {
+            kind,
+            fields: strings(it),
+        })
+        .collect()
+}
+
+fn defects() -> Vec<Topic> {
+    let mut examples = strings(&parse(include_str!("defects.toml")));
+    let topics = fencepost_harness::defects().map(|it| {
+        let note = if it.is_note { " (only a note)" } else { "" };
+        let fields = [
+            ("example", examples.remove(&it.name).unwrap_or_default()),
+            ("names", it.name),
+            ("meaning", format!("{}{note}", it.predicate)),
+            ("repair", it.repair.to_owned()),
+        ];
+        Topic {
+            kind: Kind::Defect,
+            fields: fields.map(|(key, text)| (key.to_owned(), text)).into(),
+        }
+    });
+    topics.collect()
+}
+
+fn parse(text: &str) -> DeTable<'_> {
+    DeTable::parse(text)
+        .expect("the embedded files are valid")
+        .into_inner()
+}
+
+fn strings(table: &DeTable<'_>) -> BTreeMap<String, String> {
+    table
+        .iter()
+        .filter_map(|(key, value)| {
+            Some((
+                key.get_ref().to_string(),
+                value.get_ref().as_str()?.to_owned(),
+            ))
+        })
+        .collect()
+}

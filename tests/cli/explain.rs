@@ -1,0 +1,112 @@
+//! `fencepost explain`, and the manual's tables that share its text.
+
+#[path = "../../src/explain/topics.rs"]
+mod topics;
+
+use std::fs;
+
+use fencepost_semantics::property::PropertyId;
+
+use crate::process::{fencepost, run, shows, stderr, stdout};
+use topics::{COMMANDS, Kind, Topic};
+
+/// The first cell of a topic's row in the manual, and the others.
+fn row(topic: &Topic) -> (String, String) {
+    let cell = |text: &str| match text {
+        "" => "|".to_owned(),
+        _ => format!(" {text} |"),
+    };
+    let label = match topic.field("label") {
+        "" => format!("`{}`", Vec::from_iter(topic.names()).join("`, `")),
+        label => label.to_owned(),
+    };
+    let mut rest = cell(topic.field("meaning"));
+    if topic.kind == Kind::Property {
+        rest += &COMMANDS.map(|it| cell(topic.field(it))).concat();
+    }
+    (format!("| {label} |"), rest)
+}
+
+#[test]
+fn the_tables_of_the_manual_are_current() {
+    let updates = std::env::var("INSTA_UPDATE").is_ok_and(|it| it == "always");
+    for topic in topics::all() {
+        let (page, (label, rest)) = (topic.page(), row(&topic));
+        let text = fs::read_to_string(&page).unwrap();
+        let found = text.lines().find(|it| it.starts_with(&label));
+        let expected = label + &rest;
+        let found = found.unwrap_or_else(|| panic!("add this row to {page}:\n{expected}"));
+        if updates && found != expected {
+            fs::write(
+                &page,
+                text.replacen(&format!("\n{found}"), &format!("\n{expected}"), 1),
+            )
+            .unwrap();
+        } else {
+            assert_eq!(
+                found, expected,
+                "{page} differs from src/explain; INSTA_UPDATE=always rewrites it"
+            );
+        }
+    }
+}
+
+#[test]
+fn every_topic_is_listed_and_has_an_example_and_a_repair() {
+    let list = stdout(&run("explain"));
+    for topic in topics::all() {
+        let texts = ["example", "repair"].map(|it| topic.field(it));
+        for name in topic.names() {
+            assert!(texts.iter().all(|it| it.ends_with('.')), "{name}");
+            assert!(list.split([' ', ',', '\n']).any(|it| it == name), "{name}");
+            let text = shows(&fencepost(&["explain", name]), 0, &texts);
+            assert!(!text.contains("]("), "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_properties_of_check_and_audit_are_explained() {
+    let topics = topics::all();
+    let assert_has = |command, name: &str| {
+        let is_it = |it: &Topic| it.field("names") == name && !it.field(command).is_empty();
+        assert!(topics.iter().any(is_it), "{name} of {command}");
+    };
+    for property in PropertyId::predefined() {
+        assert_has("check", property.name());
+    }
+    for property in fencepost_audit::Property::ALL {
+        assert_has("audit", property.name());
+    }
+}
+
+#[test]
+fn a_name_gets_all_its_meanings() {
+    shows(
+        &run("explain crash"),
+        0,
+        &["a fault of models", "a fault of `test`"],
+    );
+    shows(
+        &run("explain pause-until-hold"),
+        0,
+        &["pause: a fault of `test`", "ends at that event"],
+    );
+}
+
+#[test]
+fn an_unknown_name_gets_a_suggestion() {
+    shows(
+        &run("explain lost-updaet"),
+        2,
+        &["did you mean `lost-update`?"],
+    );
+    shows(
+        &run("explain overlap"),
+        2,
+        &["`grant-overlap` or `belief-overlap`?"],
+    );
+    let output = fencepost(&["explain", "\u{1b}[2J"]);
+    shows(&output, 2, &["`fencepost explain` lists them"]);
+    assert!(!stderr(&output).contains('\u{1b}'));
+}
