@@ -203,8 +203,7 @@ fn unrelated_steps_are_folded_unless_the_trace_is_short_or_verbose() {
 #[test]
 fn a_condition_depends_on_what_flows_into_its_variables() {
     let (text, _) = noisy(2, &[]);
-    let expected =
-        "B's `widen` sets `step` to 2 at tick 0. A's `fill` sets `level` to 2 at tick 2.";
+    let expected = "B's `widen` sets `step` to 2 at tick 0 (line 11). A's `fill` sets `level` to 2 at tick 2 (line 9).";
     assert!(cause(&text).starts_with(expected), "{text}");
 }
 
@@ -234,13 +233,13 @@ fn a_wait_that_is_too_long_and_a_timer_that_is_too_short_are_named() {
     assert_shown(
         "slow-renewal",
         &["heart waits 11 s"],
-        &["A's heart is at `wait 11s`"],
+        &["A's heart waits at `wait 11s`"],
     );
     assert_shown(
         "short-lock-delay",
         &["delay = 2 s left"],
         &[
-            "`notify owner of lost within 5s`",
+            "the notice `lost` (line 18)",
             "`refuse if delay is running`",
         ],
     );
@@ -263,7 +262,7 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
     assert_eq!(table.matches("no answer").count(), 1, "{report}");
     for fact in [
         "A's `keep-alive` is lost",
-        "so etcd's rule `revoke-lease` ends A's lease",
+        "etcd's rule `revoke-lease` ends A's lease",
         "A's timer `session`",
     ] {
         assert!(cause(&text).contains(fact), "{report}");
@@ -272,11 +271,11 @@ fn the_report_on_etcd_states_its_cause_within_80_lines() {
 
 #[test]
 fn the_cause_quotes_the_statement_that_is_the_bug() {
-    assert_shown("marked-after-release", &[], &["A has not run `db.mark`"]);
+    assert_shown("marked-after-release", &[], &["A has yet to run `db.mark`"]);
     assert_shown(
         "half-a-quorum",
         &[],
-        &["(2 of 4 leases), after `retry lock.acquire from 2`"],
+        &["with 2 of 4 leases, after `retry lock.acquire from 2`"],
     );
     assert_shown(
         "refusal-extends-lease",

@@ -53,5 +53,5 @@ snapshot_tests! {
     a_client_can_overwrite_its_own_write: "late-produce", StaleOverwrite,
         ["sent at tick 2, is still in flight", "overwrites A's write"];
     an_effect_is_shown_beside_a_release: "prefetch-outwaits", DuplicateEffect,
-        ["sqs.lease[1] from tick 1 expires at tick 9", "by A at tick 10 and by B at tick 11"];
+        ["sqs.lease[1] expires at tick 9", "by A at tick 10 and by B at tick 11"];
 }
