@@ -55,10 +55,7 @@ fn unknown(word: &str, topics: &[Topic]) -> String {
     };
     let hint = match similar.is_empty() {
         true => String::new(),
-        false => format!(
-            "; did you mean {}?",
-            listed(similar.into_iter().map(quoted), "or")
-        ),
+        false => format!("; did you mean {}?", listed(similar, "or")),
     };
     format!(
         "error: {} is not a built-in property, defect or fault{hint}\n`fencepost explain` lists them all.",
@@ -88,7 +85,7 @@ fn entry(topic: &Topic) -> String {
             let commands = COMMANDS
                 .into_iter()
                 .filter(|it| !topic.field(it).is_empty());
-            noun += &format!(" of {}", listed(commands.map(quoted), "and"));
+            noun += &format!(" of {}", listed(commands, "and"));
             format!(
                 "Violated when {}{}.",
                 meaning[..1].to_lowercase(),

@@ -35,17 +35,11 @@ pub(super) fn after_loss(context: &Context<'_>, party: &Party, lost: usize) -> O
         && (dropped..=until).all(|it| context.place(thread, it).is_some())
     {
         let line = context.last_run(dropped, |it| matches!(it, Instruction::Drop(_)));
-        let (at, thread) = (
-            context.time(dropped),
-            phrase::thread(context.program, thread),
-        );
-        (
-            dropped,
-            format!(
-                "{name} stops acting as holder at {at}{}, but {thread} goes on",
-                context.cite(line)
-            ),
-        )
+        let (at, line) = (context.time(dropped), context.cite(line));
+        let thread = phrase::thread_of_several(context.program, thread)
+            .map_or(String::new(), |it| format!(" its {it}"));
+        let text = format!("{name} stops acting as holder at {at}{line}, but{thread} goes on");
+        (dropped, text)
     } else if let Some(position) = regained {
         let (actor, lock) = (context.actor(position), phrase::lock(context.program, lock));
         (

@@ -208,13 +208,6 @@ impl<'a> Context<'a> {
             .then_some((self.program.threads[usize::from(thread)].code, state.pc))
     }
 
-    /// The same, past a label.
-    pub(super) fn next_statement(&self, thread: ThreadId, position: usize) -> Option<(CodeId, Pc)> {
-        let (code, pc) = self.place(thread, position)?;
-        let is_label = self.instruction((code, pc)) == Some(&Instruction::Step);
-        Some((code, pc + u16::from(is_label)))
-    }
-
     /// "`wait 5s` (line 36)". `None` for generated code, and without the sources.
     pub(super) fn quote(&self, (code, pc): (CodeId, Pc)) -> Option<String> {
         let code = &self.program.codes[usize::from(code)];

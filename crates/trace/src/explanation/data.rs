@@ -30,8 +30,13 @@ pub(super) fn origins(context: &Context<'_>, witness: &Witness, parties: &[Party
         let is_last = |end| context.last_store(location, end) == Some(*position);
         is_plain(program, location)
             && match witness {
-                Witness::UserProperty | Witness::StaleRead(_) => is_state && *ty != Type::Id,
-                Witness::TokenOrder(_) => is_state && matches!(ty, Type::Counter(_)),
+                Witness::StaleRead(_) => is_state && !matches!(ty, Type::Id | Type::Counter(_)),
+                Witness::UserProperty => is_state && *ty != Type::Id,
+                Witness::TokenOrder(_) => {
+                    is_state
+                        && trace.before(*position).holders != trace.steps[*position].after.holders
+                        && matches!(ty, Type::Counter(_))
+                }
                 _ if *ty != Type::YesNo => false,
                 _ if parties.is_empty() => is_state && is_last(context.slice.length),
                 _ => {

@@ -1,6 +1,6 @@
 //! What the threads of a party were waiting for while a lease ran out.
 
-use fencepost_language::program::{Instruction, ThreadId};
+use fencepost_language::program::{Instruction, Pc, ThreadId};
 use fencepost_semantics::interpreter::Observation;
 
 use super::context::Context;
@@ -46,7 +46,16 @@ fn next_call(
     released: usize,
 ) -> Option<Fact> {
     let program = context.program;
-    let place = context.next_statement(thread, released + 1)?;
+    let (code, pc) = context.place(thread, released + 1)?;
+    let is_passive = |it| {
+        matches!(
+            context.instruction(it),
+            Some(Instruction::Step | Instruction::Wait { .. })
+        )
+    };
+    let place = (pc..Pc::MAX)
+        .map(|it| (code, it))
+        .find(|it| !is_passive(*it))?;
     let call = context.instruction(place)?.request()?;
     let text = format!(
         "{} has yet to run {}",

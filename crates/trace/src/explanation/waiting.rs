@@ -230,7 +230,7 @@ fn repeats(
     let result = if refused.is_none() {
         context.cite(context.call_site(request))
     } else if !context.all_answer(request.position, Response::No) {
-        ", which some servers refuse".to_owned()
+        with_reason.then(|| ", which some servers refuse".to_owned())?
     } else if with_reason {
         let test = Test::of_request(context, request.position).and_then(|it| it.describe());
         format!(

@@ -1,5 +1,6 @@
 //! Names the threads that are still at work when their client has given up the lock.
 
+use fencepost_language::program::Instruction;
 use fencepost_oracle::{Claim, Witness};
 
 use super::context::Context;
@@ -13,9 +14,11 @@ pub(super) fn clause(context: &Context<'_>, claim: &Claim) -> Option<String> {
     if claim.step == last {
         return Some(format!("{client}'s thread `{name}` begins its work"));
     }
-    let line = context
-        .next_statement(thread, last)
-        .and_then(|it| context.quote(it));
+    // A label can have a line of its own.
+    let line = context.place(thread, last).and_then(|(code, pc)| {
+        let is_label = context.instruction((code, pc)) == Some(&Instruction::Step);
+        context.quote((code, pc + u16::from(is_label)))
+    });
     let line = line.map(|it| format!(", at {it}")).unwrap_or_default();
     Some(format!("{client}'s thread `{name}` is still at work{line}"))
 }
