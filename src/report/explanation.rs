@@ -40,6 +40,26 @@ pub(crate) fn cause(row: &PropertyResult) -> Option<String> {
     Some(of(row.model(), &row.plan.origin, &row.trace()?, row.check()).cause)
 }
 
+/// The lines of the model file that the cause names, after a blank line, or nothing.
+pub(super) fn excerpt(row: &PropertyResult, trace: &Trace) -> String {
+    let lines = of(row.model(), &row.plan.origin, trace, row.check()).lines;
+    let Some((first, last)) = lines.keys().next().zip(lines.keys().next_back()) else {
+        return String::new();
+    };
+    let width = last.to_string().len();
+    let mut text = format!(
+        "\n{:width$}--> {}:{first}\n",
+        "",
+        printable(&row.plan.origin)
+    );
+    text.extend(
+        lines
+            .iter()
+            .map(|(number, line)| format!("{number:width$} | {line}\n")),
+    );
+    text
+}
+
 /// What the cause leaves out, as a paragraph after a blank line, or nothing.
 pub(super) fn notes(row: &PropertyResult, trace: &Trace) -> String {
     match &of(row.model(), &row.plan.origin, trace, row.check()).notes[..] {

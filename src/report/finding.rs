@@ -10,7 +10,7 @@ use super::colour::Paint;
 use super::options::{ReportOptions, WIDTH, ruled, wrapped};
 use crate::check::{CheckResult, PropertyResult, Status};
 use crate::explore;
-use crate::report::explanation::{around, notes};
+use crate::report::explanation::{around, excerpt, notes};
 
 /// The timeline and its notes, for a CI report.
 pub(super) fn evidence(row: &PropertyResult) -> Option<String> {
@@ -54,11 +54,14 @@ pub(super) fn findings(
     }
     let replayed = |row| Replayed::of(check, row);
     let mut text = String::new();
-    let mut commands = Vec::new();
+    let (mut commands, mut above_block) = (Vec::new(), String::new());
     for (index, case) in drawn.into_iter().filter_map(replayed).enumerate() {
         text += &aligned(&commands);
         text += &counterexample(&case, options, index == 0, detail);
         commands = ways_to_see(&case, options, verbose);
+        if index == 0 && detail == Detail::BeforeBlock {
+            above_block = excerpt(case.row, &case.trace);
+        }
     }
     if verbose {
         let notes = others.into_iter().filter_map(replayed);
@@ -71,7 +74,7 @@ pub(super) fn findings(
         let command = options.invocation.recheck(&row.plan, row.id);
         (format!("Show {}:", row.name()), command)
     }));
-    text + &aligned(&commands)
+    text + &aligned(&commands) + &above_block
 }
 
 /// The Explorer's command and link for the first counterexample, or nothing.
@@ -146,7 +149,7 @@ fn counterexample(
     let drawing = case.timeline(style, verbose);
     let narrative = match is_first && detail == Detail::BeforeBlock {
         true => drawing + &notes(row, &case.trace),
-        false => around(&drawing, row, &case.trace),
+        false => around(&drawing, row, &case.trace) + &excerpt(row, &case.trace),
     };
     format!("\n{heading}\n{narrative}{}", advice_on(row))
 }
