@@ -3,8 +3,8 @@
 use clap::{Parser, ValueEnum};
 
 use super::*;
-use crate::defect::{Defect, Evidence, Reason};
-use crate::findings::Violation;
+use crate::defect::{Evidence, Reason};
+use crate::findings::{EarlyEnd, Violation};
 use crate::property::Cause;
 use crate::schedule::named;
 
