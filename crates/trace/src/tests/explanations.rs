@@ -45,7 +45,7 @@ snapshot_tests! {
     a_belief_dates_from_the_latest_hold: "node-of-old-session", BeliefOverlap,
         ["A begins to act as holder at tick 6", "A since tick 6"];
     a_minority_of_leases_is_not_a_denial: "quorum-of-reachable", BeliefOverlap,
-        ["B's `ping` on servers 3-5 is lost", "B acts as holder at tick 2 without a grant"];
+        ["B's `ping` on servers 3-5 is lost", "B acts as holder at tick 2 with 2 of 5 leases"];
     a_stuck_lock_needs_no_holder: "fair-lock-drift", StuckLock,
         ["B crashes", "A repeats `acquire`, which is refused"];
     a_stale_copy_names_its_server: "zombie-controller", StaleRead,

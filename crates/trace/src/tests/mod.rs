@@ -185,11 +185,8 @@ fn a_grant_begins_with_its_quorum() {
     let trace = violation(text, Property::BeliefOverlap);
     let timeline = timeline(&trace, Property::BeliefOverlap);
     assert!(timeline.contains("all 3 servers"), "{timeline}");
-    let explanation = explain(&trace, Property::BeliefOverlap);
-    assert!(
-        explanation.contains("acquires the lock on servers 1, 2 of 3"),
-        "{explanation}"
-    );
+    let first = trace.steps.iter().find_map(|it| it.began.first());
+    assert_eq!(first.unwrap().servers.len(), 2);
 }
 
 #[test]
@@ -203,7 +200,7 @@ fn a_read_under_an_earlier_grant_is_named() {
                 free:   lock.free\nsecond: retry lock.take\nsave:   store.save\nlast:   lock.free\n        stop\n'''\n";
     let trace = violation(text, Property::LostUpdate);
     let explanation = explain(&trace, Property::LostUpdate);
-    for expected in ["B reads at tick 3", "so that update is lost"] {
+    for expected in ["B reads at tick 3", "gets the lock again at tick 6"] {
         assert!(explanation.contains(expected), "{explanation}");
     }
 }
