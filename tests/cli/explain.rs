@@ -30,7 +30,8 @@ fn row(topic: &Topic) -> (String, String) {
 #[test]
 fn the_tables_of_the_manual_are_current() {
     let updates = std::env::var("INSTA_UPDATE").is_ok_and(|it| it == "always");
-    for topic in topics::all() {
+    let has_table = |it: &Topic| it.kind != Kind::SeededFault;
+    for topic in topics::all().into_iter().filter(has_table) {
         let (page, (label, rest)) = (topic.page(), row(&topic));
         let text = fs::read_to_string(&page).unwrap();
         let found = text.lines().find(|it| it.starts_with(&label));

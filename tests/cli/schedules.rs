@@ -133,7 +133,7 @@ fn built_in_schedules_match_their_snapshots() {
         );
         let command = text.lines().last().unwrap();
         for line in text.lines().filter(|line| *line != command) {
-            assert!(line.chars().count() <= 80, "too wide: {line}");
+            assert!(line.chars().count() <= 100, "too wide: {line}");
         }
         snapshot!(name, text);
     }

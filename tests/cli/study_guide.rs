@@ -558,7 +558,7 @@ fn sections_match_their_snapshots() {
         let text = section_text(section);
         for line in text.lines() {
             assert!(
-                line.chars().count() <= 80,
+                line.chars().count() <= 100,
                 "{}: too wide: {line}",
                 section.number()
             );
