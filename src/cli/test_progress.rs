@@ -33,7 +33,7 @@ impl Progress {
             violated,
         } = progress;
         let message = match planned {
-            0 => "running each worker alone".to_owned(),
+            0 => "running each copy alone".to_owned(),
             _ if violated == 1 => format!("{done} of {planned} schedules so far, 1 failure"),
             _ => format!("{done} of {planned} schedules so far, {violated} failures"),
         };

@@ -273,6 +273,8 @@ pub(crate) struct Findings {
     pub(crate) over_budget: usize,
     /// How many schedules have violated each property, by their kinds of fault.
     pub(crate) violation_counts: BTreeMap<(Property, String), usize>,
+    /// The wrong values that an application's checks have seen, each with its first schedule.
+    pub(crate) seen_values: BTreeMap<(Property, String), Schedule>,
     /// The addresses outside the test that an application tried to connect to.
     pub(crate) refused: BTreeSet<SocketAddr>,
     /// How many of the schedules were planned from an earlier run, and so could diverge from it.

@@ -114,6 +114,8 @@ pub(crate) enum Symptom {
     Race,
     /// After the fault, one copy goes on writing although another has written in between.
     LateWrite,
+    /// It needs a fault, and then another order.
+    RaceAfterFault,
     /// The work is never finished.
     NoProgress,
     /// Any other failure.

@@ -10,6 +10,9 @@ use crate::findings::Example;
 use crate::property::Property;
 use crate::schedule::{Kind, name_of, shown_duration};
 
+/// How many further wrong values a failed check lists.
+const SHOWN_VALUES: usize = 4;
+
 impl Symptom {
     pub(super) fn repair(self) -> &'static str {
         match self {
@@ -19,6 +22,9 @@ impl Symptom {
             Symptom::LateWrite => {
                 "No lock can stop a copy that has lost it. Let the server refuse the late write, with a condition in the \
                  write, a unique key, an idempotency key or a fencing token."
+            }
+            Symptom::RaceAfterFault => {
+                "After an error, take the lock again before working. Also let the server refuse the second write."
             }
             Symptom::NoProgress => {
                 "If the lock stays taken, let it expire and stop renewing it after an error; if it only lasts longer, raise \
@@ -141,6 +147,19 @@ impl Report {
                 );
                 text += &field(if index == 0 { "Faults:" } else { "" }, &row);
             }
+            let values = self.findings.seen_values.iter().filter(|((of, value), _)| {
+                *of == property && examples.iter().all(|it| seen(it) != *value)
+            });
+            let mut others = Vec::from_iter(
+                values.map(|((_, value), schedule)| format!("{value} in {schedule}")),
+            );
+            if others.len() > SHOWN_VALUES {
+                let rest = others.split_off(SHOWN_VALUES);
+                others.push(count(rest.len(), "other value"));
+            }
+            if !others.is_empty() {
+                text += &field("Also seen:", &others.join("; "));
+            }
             text += &self.repeat_line(first, omitted);
         }
         Some(text)
@@ -193,7 +212,7 @@ impl Report {
     pub(super) fn application_schedules(&self) -> String {
         let options = &self.options;
         match &options.schedule {
-            Some(schedule) => format!("only {schedule}"),
+            Some(schedule) => format!("only the schedule `{schedule}`"),
             None => {
                 let kinds = Kind::faults().filter(|it| self.findings.applied_kinds.contains(it));
                 let kinds = joined(kinds.map(|it| name_of(&it)), ", ");

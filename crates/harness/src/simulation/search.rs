@@ -186,6 +186,12 @@ impl Search<'_, '_> {
                 .or_insert_with(|| schedule.clone());
         }
         if self.options.application.is_some() {
+            for (check, failure) in &record.failures {
+                findings
+                    .seen_values
+                    .entry((*check, failure.seen.clone()))
+                    .or_insert_with(|| schedule.clone());
+            }
             findings.refused.extend(&record.refused);
             findings.planned_schedules += usize::from(outcome.trial.prefix.is_some());
             for violation in &outcome.violations {

@@ -44,6 +44,18 @@ impl LoneRun {
                 shown_duration(record.now)
             )));
         }
+        if let Some(exit) = record
+            .exits
+            .first()
+            .filter(|it| !it.status.success() && record.exchanges.is_empty())
+        {
+            let conduct = format!(
+                "{} before it sent a request, running alone.{}",
+                ending(exit.status),
+                refusals(&record)
+            );
+            return Err(lane.workers[copy].error(&conduct));
+        }
         let results = checks::run_all(lane, application, record.now)?;
         Ok(LoneRun {
             copy,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::application::{Baseline, Symptom};
 use crate::findings::Action;
-use crate::schedule::{Kind, worker_name};
+use crate::schedule::{Fault, Kind, worker_name};
 use crate::simulation::record::{Exchange, Moment, Record};
 
 /// The text of a fault ends with its request, which can be long.
@@ -53,6 +53,20 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
                 _ => format!("For {copy}, {text}."),
             })
         });
+    let faults = Vec::from_iter(faults).join(" ");
+    if let Some(Fault {
+        worker,
+        request,
+        kind: Kind::Yield,
+        ..
+    }) = record.applied.last().map(|it| it.fault)
+    {
+        let copy = worker_name(worker);
+        return (
+            Symptom::RaceAfterFault,
+            format!("{faults} Later, a rival overtakes {copy}'s write (#{request})."),
+        );
+    }
     let mut writes = busy(record, baseline, applied.from);
     writes.retain(|it| it.is_write);
     let copy = applied.fault.worker;
@@ -97,5 +111,5 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         ),
         None => (Symptom::Interruption, String::new()),
     };
-    (symptom, Vec::from_iter(faults).join(" ") + &sequel)
+    (symptom, faults + &sequel)
 }

@@ -240,6 +240,10 @@ fn error_text(body: &[u8]) -> String {
                 .find_map(|it| json[it].as_str())
         })
         .or_else(|| text.split_once("<Code>")?.1.split('<').next());
+    // The status says enough about an error in the Protobuf of Kubernetes.
+    if body.starts_with(b"k8s\0") {
+        return String::new();
+    }
     excerpt(name.map_or(body, str::as_bytes), LONGEST_ERROR)
 }
 

@@ -60,6 +60,17 @@ fn encode(tag: u8, body: &str) -> Vec<u8> {
     .concat()
 }
 
+/// No text starts with a zero byte, but a small integer in the binary format does.
+fn value(bytes: &[u8]) -> String {
+    match bytes {
+        [0, _] | [0, _, _, _] | [0, 0, 0, _, _, _, _, _] => bytes
+            .iter()
+            .fold(0, |sum: u64, it| sum << 8 | u64::from(*it))
+            .to_string(),
+        _ => word(bytes),
+    }
+}
+
 fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
     // Some drivers put owners and times into the text of a statement.
     let code: String = String::from_utf8_lossy(sql)
@@ -69,9 +80,17 @@ fn statement(verb: &str, sql: &[u8], parameters: &[&[u8]]) -> Message {
     let pattern = format!("{verb}{}", without_identifiers(&code));
     let values = match parameters {
         [] => String::new(),
-        _ => format!(" with {}", list(parameters.iter().map(|it| word(it)), ", ")),
+        _ => format!(
+            " with {}",
+            list(parameters.iter().map(|it| value(it)), ", ")
+        ),
     };
-    let text = |longest| format!("{verb}{}{values}", excerpt(sql, longest));
+    let text = |longest| {
+        format!(
+            "{verb}{}{values}",
+            excerpt(sql, longest).replace("\\\"", "\"")
+        )
+    };
     let effect = if verb.is_empty() {
         super::sql::effect(&code)
     } else {
