@@ -132,7 +132,7 @@ impl Report {
             shown.push(first);
         }
         text += &(field("Expected:", &check.expected()) + &field("Seen:", &seen(first)));
-        if !omitted.names.iter().any(|it| *it == check.name) {
+        if !omitted.names.contains(&check.name) {
             text += &diagnosis(first);
         }
         if is_search {

@@ -32,7 +32,7 @@ impl Nodes {
             ),
             (None, 1) => named.push(("lock".to_owned(), options.server)),
             (None, count) => {
-                named.extend((1..=count).map(|it| (format!("lock{it}"), options.server)))
+                named.extend((1..=count).map(|it| (format!("lock{it}"), options.server)));
             }
         }
         let (names, kinds): (_, Vec<_>) = named.into_iter().unzip();

@@ -47,7 +47,7 @@ pub(in crate::simulation) fn of(
     // Without PGHOST, `psql` would use the Unix socket of the machine's own server, which the guard does not see.
     let mut variables = replace_variables("PG", &[("PGHOST", HOST), ("PGSSLMODE", "disable")]);
     let mut set = |name: &str, value: &dyn ToString| {
-        variables.push((name.into(), Some(value.to_string().into())))
+        variables.push((name.into(), Some(value.to_string().into())));
     };
     set("FENCEPOST_DIR", &shared.display());
     set("TMPDIR", &own.display());

@@ -93,7 +93,7 @@ impl Run<'_, '_> {
             | Kind::Shutdown => self.forward(index)?,
             Kind::ErrorReply => self.connections[index].requests[0].is_rejected = true,
             _ if self.is_application() => {
-                beginning += &format!(" ({})", self.connections[index].requests[0].whole_text())
+                beginning += &format!(" ({})", self.connections[index].requests[0].whole_text());
             }
             _ => beginning += &format!(" ({})", self.connections[index].requests[0].text()),
         }
