@@ -48,7 +48,15 @@ impl Summary {
             Some(typical) if has_assumed_unit => check_unit(history, default, typical)?,
             _ => None,
         };
-        let end = records.iter().map(|it| it.end).max();
+        let bounds = history
+            .extents
+            .values()
+            .flat_map(|it| it.from.iter().chain(&it.until))
+            .map(|it| it.time);
+        let start = history
+            .start()
+            .map(|it| bounds.clone().fold(it, Nanos::min));
+        let end = records.iter().map(|it| it.end).chain(bounds).max();
         Ok(Summary {
             // If only one lock is named, all events belong to it.
             locks: match distinct(records.iter().filter_map(|it| it.lock)) {
@@ -56,10 +64,7 @@ impl Summary {
                 named => named + usize::from(records.iter().any(|it| it.lock.is_none())),
             },
             clients: distinct(records.iter().map(|it| it.client)),
-            span: history
-                .start()
-                .zip(end)
-                .map(|(start, end)| end.saturating_sub(start)),
+            span: start.zip(end).map(|(start, end)| end.saturating_sub(start)),
             typical_lease,
             warning,
         })

@@ -22,7 +22,7 @@ use crate::event::{Op, Outcome};
 use crate::history::{History, Id, Name};
 use crate::property::Property;
 use crate::report::{Report, Term, Verdict};
-use crate::time::Nanos;
+use crate::time::{FOREVER, Nanos};
 
 use clocks::Timeline;
 use collector::{Collector, Evidence};
@@ -122,13 +122,19 @@ pub fn check_with_terms(
 
 fn term(timeline: &Timeline<'_>, belief: &Span) -> Term {
     let possible = belief.possible(timeline);
+    // A server's log shows no end of a lease that expires.
+    let expires = timeline.history.is_server_log && !belief.has_end(timeline);
+    let lease = timeline
+        .record(belief.last.unwrap_or(belief.first))
+        .ttl()
+        .filter(|it| expires && *it < FOREVER);
     Term {
         event: belief.first as usize,
         // A server can log the end of an acquisition after the start of its release.
         from: belief.from.min(belief.until).time,
         until: belief.until.time,
         possibly_from: possible.from.min(belief.until).time,
-        possibly_until: possible.until.time,
+        possibly_until: possible.until.time.saturating_add(lease.unwrap_or(0)),
         has_end: belief.has_end(timeline),
     }
 }

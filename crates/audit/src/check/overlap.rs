@@ -216,10 +216,13 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
             false => "logs no end of its hold, and is still running",
         };
         message += &format!(". {first} {reason} at {}", bound.place);
+        if !old.has_end(timeline) {
+            message += ". If it had restarted by then, leave out the lines of its startup";
+        }
     }
     if let Some(bound) = extent(new).and_then(|it| it.from.as_ref()) {
         message += &format!(
-            ". {second}'s hold begins at an unknown time after {}",
+            ". {second} logs no start of its hold, which may reach back to {}",
             bound.place
         );
     }

@@ -1,7 +1,7 @@
 //! The certain and possible extents of holds, and whose lines count for them.
 
 use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
-use fencepost_audit::{Dialect, Profile, Property, Reader};
+use fencepost_audit::{Dialect, Options, Profile, Property, Reader, Summary, check_with_terms};
 
 use crate::profiles::{
     ACQUIRED, ATTEMPT, FAILED, Log, files, finding, klog, python, spring, two_logs, verdict,
@@ -48,7 +48,7 @@ fn other_lines_extend_a_hold_unless_they_are_from_a_restart() {
         (at_minute(20, 8, "starting"), NotSeen),
         (
             at_minute(20, 7, "starting") + &at_minute(21, 7, ATTEMPT),
-            NotSeen,
+            Possible,
         ),
         (
             at_minute(20, 7, "work") + &at_minute(21, 8, ATTEMPT),
@@ -85,6 +85,112 @@ fn other_lines_extend_a_hold_unless_they_are_from_a_restart() {
 }
 
 #[test]
+fn a_restart_with_the_same_process_id_needs_a_repeated_first_line() {
+    let cases: [(Log<'_>, _); 6] = [
+        (
+            &[
+                (30, "version 2"),
+                (30, "flags"),
+                (30, "cache"),
+                (40, "ready"),
+            ],
+            NotSeen,
+        ),
+        (&[(10, "work"), (30, "version 1")], NotSeen),
+        (&[(30, "work")], Possible),
+        (&[(25, "work"), (30, "version 1")], Possible),
+        (&[(10, "version 1"), (30, "version 1")], Possible),
+        (
+            &[
+                (10, "version 1"),
+                (11, "successfully renewed lease ns/job"),
+                (30, "work"),
+            ],
+            Possible,
+        ),
+    ];
+    for (lines, expected) in cases {
+        let log = [
+            &[(0, "version 1"), (1, ATTEMPT), (2, ACQUIRED)],
+            lines,
+            &[(50, ATTEMPT)],
+        ]
+        .concat();
+        assert_eq!(
+            verdict(&two_logs(klog, &log, &[(20, ACQUIRED)])),
+            expected,
+            "{lines:?}"
+        );
+    }
+    let cut = [(0, "work"), (2, ACQUIRED), (30, "work"), (50, ATTEMPT)];
+    assert_eq!(verdict(&two_logs(klog, &cut, &[(20, ACQUIRED)])), Possible);
+}
+
+#[test]
+fn a_profile_states_how_long_a_startup_takes() {
+    let leads = "no action.  i am the leader with the lock";
+    for (line, expected) in [
+        ((35, "Error communicating with DCS"), Possible),
+        ((45, "Selected new etcd server"), NotSeen),
+    ] {
+        let history = two_logs(
+            python,
+            &[(0, leads), line, (50, "starting as a secondary")],
+            &[(20, leads)],
+        );
+        assert_eq!(verdict(&history), expected);
+        assert!(
+            report(&history)
+                .assumptions
+                .concat()
+                .contains("the last 10s")
+        );
+    }
+}
+
+#[test]
+fn a_hold_without_a_start_may_reach_back_to_the_first_line_of_its_process() {
+    let rival = at_minute(10, 1, ACQUIRED) + &at_minute(20, 1, FAILED);
+    let renewed = ACQUIRED.replace("acquired", "renewed");
+    for (minute, pid, event, expected) in [
+        (5, 7, FAILED, Possible),
+        (5, 7, &renewed, Possible),
+        (25, 7, FAILED, NotSeen),
+        (5, 6, FAILED, NotSeen),
+        (5, 7, ACQUIRED, NotSeen),
+    ] {
+        let log = at_minute(minute, pid, "work") + &at_minute(30, 7, event);
+        assert_eq!(
+            verdict(&files(&[("a", &log), ("b", &rival)])),
+            expected,
+            "{log}"
+        );
+    }
+}
+
+#[test]
+fn the_span_includes_possible_extents() {
+    let history = two_logs(
+        klog,
+        &[(0, "work"), (10, FAILED)],
+        &[(20, ACQUIRED), (50, "work")],
+    );
+    assert_eq!(
+        Summary::of(&history, None).unwrap().span,
+        Some(50_000_000_000)
+    );
+}
+
+#[test]
+fn a_term_may_last_until_its_lease_expires() {
+    let history = read(std::fs::read("tests/logs/lease-stolen.jsonl").unwrap()).unwrap();
+    let (_, terms) = check_with_terms(&history, &Options::default()).unwrap();
+    let extensions = Vec::from_iter(terms.iter().map(|it| it.possibly_until - it.until));
+    // Only the first is released.
+    assert_eq!(extensions, [0, 15_000_000_000, 15_000_000_000]);
+}
+
+#[test]
 fn a_rotated_file_without_events_shows_that_its_process_runs() {
     let mut reader = Reader::new(None);
     for (name, line) in [
@@ -96,7 +202,7 @@ fn a_rotated_file_without_events_shows_that_its_process_runs() {
     }
     reader.require_events().unwrap();
     let history = reader.finish();
-    assert!(finding(&history).ends_with("still running at a.log:1"));
+    assert!(finding(&history).contains("still running at a.log:1."));
     assert!(
         report(&history).warnings[0].starts_with("files without a lock event: 1, first a.log.")
     );

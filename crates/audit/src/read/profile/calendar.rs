@@ -157,6 +157,7 @@ pub(super) fn date_activity(
             time: record.start,
             pid: mark.pid,
             line: record.line,
+            wording: None,
         });
         last_events[mark.log] = Some((record.start, zone_of(mark, log, zone)));
     }
@@ -174,6 +175,7 @@ pub(super) fn date_activity(
             time: mut stamp,
             pid,
             line,
+            wording,
         } in std::mem::take(&mut log.other_lines)
         {
             // Among lines with dates, a time of day alone is part of a message.
@@ -183,7 +185,12 @@ pub(super) fn date_activity(
             stamp.missing = stamp.missing.max(calendar.missing);
             let offset = zone.map_or(0, |it| stamp.zone.unwrap_or(it).offset());
             let time = stamp.after(stamp.periods_to(near)).saturating_sub(offset);
-            log.activity.push(Activity { time, pid, line });
+            log.activity.push(Activity {
+                time,
+                pid,
+                line,
+                wording,
+            });
         }
     }
 }

@@ -11,11 +11,13 @@ use regex::Regex;
 use super::{Definition, Kind, Meaning, Profile, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};
-use crate::time::{FOREVER, Unit};
+use crate::time::{FOREVER, Nanos, Unit};
 
 type Parsed<T> = Result<T, SpecError>;
 
-const PROFILE_KEYS: &[&str] = &["name", "assumes", "skew", "writer", "kind", "rule", "when"];
+const PROFILE_KEYS: &[&str] = &[
+    "name", "assumes", "skew", "writer", "kind", "startup", "rule", "when",
+];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
 
@@ -31,10 +33,8 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
         match entry.key.as_str() {
             "name" => profile.name = string(node)?.to_owned(),
             "assumes" => profile.assumes = Some(string(node)?.to_owned()),
-            "skew" => match Unit::default().duration(string(node)?) {
-                Ok(skew) if (0..FOREVER).contains(&skew) => profile.skew = Some(skew),
-                _ => return Err(value.must_be("a duration such as \"50ms\"")),
-            },
+            "skew" => profile.skew = Some(duration(&value)?),
+            "startup" => profile.startup = duration(&value)?,
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
             "kind" => {
                 profile.kind =
@@ -49,6 +49,13 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
         return Err(error(&root, "the profile has no rule").help([help]));
     }
     Ok(Profile(Arc::new(profile)))
+}
+
+fn duration(value: &Field<'_>) -> Parsed<Nanos> {
+    match Unit::default().duration(string(value.node)?) {
+        Ok(length) if (0..FOREVER).contains(&length) => Ok(length),
+        _ => Err(value.must_be("a duration such as \"50ms\"")),
+    }
 }
 
 fn rule(table: &Node) -> Parsed<Rule> {

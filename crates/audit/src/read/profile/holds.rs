@@ -4,14 +4,11 @@ use std::collections::BTreeMap;
 
 use super::log::{Activity, Log, Mark};
 use super::processes::grouped;
-use super::{Kind, Meaning, threads};
+use super::{Definition, Kind, Meaning, threads};
 use crate::event::Op;
 use crate::history::{Begins, Bound, History, Name};
 use crate::place::Place;
-use crate::time::{Nanos, SECOND};
-
-/// How long a restarted process may log other things before its first line about the election.
-pub(super) const STARTUP: Nanos = 60 * SECOND;
+use crate::time::{Nanos, show};
 
 const HOLD: Meaning = Meaning::Event(Op::Hold);
 
@@ -49,10 +46,11 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
 pub(super) fn follow(
     history: &mut History,
     marks: &mut [Mark],
-    kind: Option<Kind>,
+    profile: &Definition,
     logs: &[Log],
     clients: &[Option<Name>],
 ) {
+    let kind = profile.kind;
     history.logs_only_holds = true;
     history.has_possible_extents = kind == Some(Kind::Election);
     if kind == Some(Kind::Task) {
@@ -77,6 +75,7 @@ pub(super) fn follow(
             history,
             marks,
             activity: activity.map_or(&[], Vec::as_slice),
+            startup: profile.startup,
             contradictions: &mut contradictions,
         };
         holder.follow();
@@ -108,12 +107,23 @@ fn for_each_holder(
     }
 }
 
+fn bound_at(line: &Activity, log: &Log) -> Bound {
+    Bound {
+        time: line.time,
+        place: Place {
+            file: Some(log.file.clone()),
+            line: line.line,
+        },
+    }
+}
+
 /// One client and one lock.
 struct Holder<'a> {
     history: &'a mut History,
     marks: &'a mut [Mark],
     /// All lines of the client, sorted by time.
     activity: &'a [(&'a Activity, &'a Log)],
+    startup: Nanos,
     contradictions: &'a mut Vec<usize>,
 }
 
@@ -133,8 +143,8 @@ impl Holder<'_> {
             (meaning @ (HOLD | Meaning::NewHold), _) => {
                 self.abandon(state, Some(index));
                 self.begin(index, Begins::NewHold);
-                if let (HOLD, State::Idle { last } | State::Ended { last, .. }) = (meaning, state) {
-                    self.may_begin_after(index, last);
+                if meaning == HOLD {
+                    self.may_begin_earlier(index, state);
                 }
                 State::Holding {
                     first: index,
@@ -155,6 +165,7 @@ impl Holder<'_> {
             State::Holding { first, .. } => first,
             State::Unknown => {
                 self.begin(0, Begins::EarlierHold);
+                self.may_begin_earlier(0, state);
                 0
             }
             // Such a profile does not promise that only a holder logs an end.
@@ -169,10 +180,10 @@ impl Holder<'_> {
                 self.may_last_until(first, self.bound(index));
                 first
             }
-            State::Idle { last } => {
+            State::Idle { .. } => {
                 self.contradictions.push(self.marks[index].record);
                 self.begin(index, Begins::NewHold);
-                self.may_begin_after(index, last);
+                self.may_begin_earlier(index, state);
                 index
             }
         };
@@ -185,49 +196,86 @@ impl Holder<'_> {
         self.marks[index].meaning = Meaning::Event(record.op);
     }
 
-    /// A hold without a logged end may last until the last line of its process. `next` is the first mark after a restart.
+    /// A hold without a logged end may last until the last line of its process. `next` is the mark that shows it over.
     fn abandon(&mut self, state: State, next: Option<usize>) {
         let State::Holding { first, last } = state else {
             return;
         };
-        let (pid, restart) = (
-            self.marks[last].pid,
-            next.map_or(Nanos::MAX, |it| self.time(it)),
-        );
+        let pid = self.marks[last].pid;
         let has_new_pid = next.is_some_and(|it| self.marks[it].pid != pid);
+        let rejoin = next.map_or(Nanos::MAX, |it| self.time(it));
+        let restart = next.and_then(|it| self.restart(first, last, it));
         let is_own = |line: &Activity| match pid.zip(line.pid) {
             Some((own, other)) if own != other => false,
             Some(_) if has_new_pid => true,
-            _ => line.time < restart.saturating_sub(STARTUP),
+            _ => restart.is_none_or(|it| line.time < it),
         };
-        let [from, to] = [self.time(last), restart]
-            .map(|time| self.activity.partition_point(|(line, _)| line.time <= time));
-        if let Some((line, log)) = self.activity[from..to]
-            .iter()
-            .rfind(|(line, _)| is_own(line))
-        {
-            let place = Place {
-                file: Some(log.file.clone()),
-                line: line.line,
-            };
-            self.may_last_until(
-                first,
-                Bound {
-                    time: line.time,
-                    place,
-                },
-            );
+        let lines = self.lines_between(self.time(last), rejoin);
+        if let Some((line, log)) = lines.iter().rfind(|(line, _)| is_own(line)) {
+            self.may_last_until(first, bound_at(line, log));
         }
     }
 
-    fn may_begin_after(&mut self, first: usize, idle: usize) {
-        if self.history.has_possible_extents {
-            let bound = self.bound(idle);
+    /// When the process started again after a hold, if its log or its profile tells. The report states the reason.
+    fn restart(&mut self, first: usize, last: usize, rejoin: usize) -> Option<Nanos> {
+        let stated = (self.startup > 0).then(|| {
+            let reason = format!(
+                "the last {} of lines before a former leader rejoins are from its restart",
+                show(self.startup)
+            );
+            (self.time(rejoin).saturating_sub(self.startup), reason)
+        });
+        let logged = self
+            .repeated_banner(first, rejoin)
+            .filter(|it| *it > self.time(last))
+            .map(|time| {
+                (
+                    time,
+                    "a process that repeats the first line of its log has restarted".to_owned(),
+                )
+            });
+        let (time, reason) = stated.into_iter().chain(logged).min()?;
+        if !self.history.assumptions.contains(&reason) {
+            self.history.assumptions.push(reason);
+        }
+        Some(time)
+    }
+
+    /// The time between two marks at which the client repeats its first line, from before it joined the election.
+    /// A line that it repeats more often may be ordinary work.
+    fn repeated_banner(&self, first: usize, rejoin: usize) -> Option<Nanos> {
+        let banner = self.activity.first()?.0.wording?;
+        let lines = self.lines_between(self.time(first), self.time(rejoin));
+        let mut repeats = lines
+            .iter()
+            .filter(|(line, _)| line.wording == Some(banner));
+        let (line, _) = repeats.next()?;
+        (self.marks[0].meaning == Meaning::Idle && repeats.next().is_none()).then_some(line.time)
+    }
+
+    /// Excludes both ends.
+    fn lines_between(&self, from: Nanos, until: Nanos) -> &[(&Activity, &Log)] {
+        let later = &self.activity[self.activity.partition_point(|(line, _)| line.time <= from)..];
+        &later[..later.partition_point(|(line, _)| line.time < until)]
+    }
+
+    /// A hold without a logged start may reach back to the last known role, or else to the first line of its process.
+    fn may_begin_earlier(&mut self, first: usize, before: State) {
+        let bound = if let State::Idle { last } | State::Ended { last, .. } = before {
+            Some(self.bound(last))
+        } else {
+            let pid = self.marks[first].pid;
+            self.lines_between(Nanos::MIN, self.time(first))
+                .iter()
+                .find(|(line, _)| pid.zip(line.pid).is_none_or(|(own, other)| own == other))
+                .map(|(line, log)| bound_at(line, log))
+        };
+        if self.history.has_possible_extents && bound.is_some() {
             self.history
                 .extents
                 .entry(self.marks[first].record)
                 .or_default()
-                .from = Some(bound);
+                .from = bound;
         }
     }
 

@@ -14,7 +14,7 @@ use crate::read::dialect::Dialect;
 use crate::read::entries::Scalar;
 use crate::read::fields::Fields;
 use crate::read::names::{CLIENT, END, NAMES, OP, RESULT, START, TTL};
-use crate::time::{Nanos, show};
+use crate::time::Nanos;
 
 /// The state of the file that is being read.
 #[derive(Debug, Default)]
@@ -152,6 +152,7 @@ impl Import {
             time,
             pid,
             line: number,
+            wording: line.wording(),
         }) {
             history.memory.charge(3 * size_of::<Activity<Stamp>>())?;
         }
@@ -333,12 +334,11 @@ impl Import {
         } else {
             if profile.kind == Some(Kind::Election) {
                 holds::skip_ambiguous_locks(history, &mut self.marks);
-                history.assumptions.push(format!("the last {} of lines before a former leader rejoins are from its restart, unless process ids tell", show(holds::STARTUP)));
             }
             calendar::date_activity(history, &self.marks, &mut self.logs, dialect.zone);
             let clients = processes::name(history, &self.marks, &self.logs);
             if has_holds {
-                holds::follow(history, &mut self.marks, profile.kind, &self.logs, &clients);
+                holds::follow(history, &mut self.marks, &profile, &self.logs, &clients);
             }
         }
         let others = self

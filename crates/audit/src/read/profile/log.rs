@@ -35,6 +35,8 @@ pub(super) struct Activity<Time = Nanos> {
     pub(super) time: Time,
     pub(super) pid: Option<u32>,
     pub(super) line: u32,
+    /// Equal for lines with the same words. A mark has none.
+    pub(super) wording: Option<u64>,
 }
 
 /// The lines of one process in one file.
@@ -47,7 +49,7 @@ pub(super) struct Log {
     /// The latest zone that follows from the collector's times, and the latest of those times.
     pub(super) zone: Option<Zone>,
     pub(super) last_collected: Option<Nanos>,
-    /// The lines without a mark: the last of each second.
+    /// The lines without a mark: the first and the last of each second.
     pub(super) other_lines: Vec<Activity<Stamp>>,
     /// Those and the marks, once their times are complete.
     pub(super) activity: Vec<Activity>,
@@ -57,10 +59,17 @@ impl Log {
     /// Returns whether it needs more memory.
     pub(super) fn add_other_line(&mut self, new: Activity<Stamp>) -> bool {
         let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid);
-        let same = self.other_lines.pop_if(|it| key(it) == key(&new));
-        let later = same.filter(|it| it.time.local > new.time.local);
-        self.other_lines.push(later.unwrap_or(new));
-        same.is_none()
+        if let [.., first, last] = &mut self.other_lines[..]
+            && key(first) == key(&new)
+            && key(last) == key(&new)
+        {
+            let mut lines = [*first, *last, new];
+            lines.sort_by_key(|it| it.time.local);
+            [*first, _, *last] = lines;
+            return false;
+        }
+        self.other_lines.push(new);
+        true
     }
 
     /// The times of its first and last line.

@@ -44,6 +44,8 @@ struct Definition {
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
     kind: Option<Kind>,
+    /// How long a restarted process logs other things before its role.
+    startup: Nanos,
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,
@@ -63,7 +65,7 @@ struct Rule {
 /// What a profile promises about the holds in its logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
-    /// Only a leader logs an end, and a restarted process soon logs its role.
+    /// Only a leader logs an end.
     Election,
     /// Each hold logs one start and, unless its process is killed, one end.
     Task,
