@@ -34,7 +34,7 @@ impl<'a> FixingVariant<'a> {
             let is_fix = variant.kind != Some(VariantKind::Historical)
                 && violated.iter().all(|id| expected.holds(*id) == Some(true))
                 && (1..=MAX_CHANGES).contains(&changes.len())
-                && changes.iter().all(|it| is_repair(it, &own, variant))
+                && changes.iter().all(|it| is_repair(it, &own))
                 && is_as_general(&file.model(Some(&variant.name), &[]).ok()?, &plan.model);
             let price = expected
                 .violated()
@@ -99,7 +99,7 @@ fn is_hypothetical(variant: &Variant) -> bool {
 }
 
 /// Whether it changes the system, and not its faults, its workload or the question.
-fn is_repair(change: &Change, own: &Settings, variant: &Variant) -> bool {
+fn is_repair(change: &Change, own: &Settings) -> bool {
     let key = change.key.as_str();
     let is_of_system = match key.split('.').next() {
         Some("time" | "property" | "fair-polling") => false,
@@ -109,9 +109,7 @@ fn is_repair(change: &Change, own: &Settings, variant: &Variant) -> bool {
     let mut fault_words = own
         .faults()
         .flat_map(|(_, value)| value.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)));
-    is_of_system
-        && !fault_words.any(|it| it == key)
-        && (own.is_configurable(key) || is_hypothetical(variant))
+    is_of_system && !fault_words.any(|it| it == key) && own.is_configurable(key)
 }
 
 /// Whether `other` has the clients and the faults of `own`, and no further bound.

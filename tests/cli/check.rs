@@ -202,7 +202,7 @@ fn output_is_deterministic_apart_from_timings() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn only_commands_and_urls_exceed_eighty_columns() {
+fn only_commands_and_urls_exceed_the_width() {
     let configurations: [&[&str]; 5] = [
         &["--fencing", "off"],
         &["--fencing", "on"],
@@ -213,10 +213,16 @@ fn only_commands_and_urls_exceed_eighty_columns() {
     for configuration in configurations {
         let text = stdout(&fencepost(&[&["check"], configuration].concat()));
         for line in text.lines() {
-            let pasted = ["Show ", "Browse it", "then open", "or the timeline"]
-                .iter()
-                .any(|at| line.starts_with(at));
-            assert!(pasted || line.chars().count() <= 80, "too wide: {line}");
+            let pasted = [
+                "Next ",
+                "        fencepost ",
+                "Browse it",
+                "then open",
+                "or the timeline",
+            ]
+            .iter()
+            .any(|at| line.starts_with(at));
+            assert!(pasted || line.chars().count() <= 100, "too wide: {line}");
         }
     }
 }

@@ -50,11 +50,12 @@ fn a_variant_with_other_faults_is_no_fix() {
 }
 
 #[test]
-fn a_parameter_of_the_faults_is_no_fix() {
-    let template = template::text("t").replace("[parameter]", "[parameter]\nlongest = 9");
-    let model = template.split_once("[adversary]").unwrap().0.to_owned()
-        + "[adversary]\npauses = { count = 1, length = 'longest' }\n\
-           [[variant]]\nname = 'short'\nset = { fenced = false, longest = 1 }\nexpect.lost-update = 'proved within bounds'";
+fn a_parameter_that_is_no_setting_is_no_fix() {
+    let model = template::text("t").replacen(
+        "fenced = true",
+        "fenced = { value = true, configurable = false }",
+        1,
+    );
     let text = check(&model, "--set fenced=false --property lost-update");
     assert_eq!(field(&text, "FAILED").unwrap(), "lost-update");
     assert_eq!(field(&text, "Fix"), None);
