@@ -320,7 +320,7 @@ fn detailed_report(check: &CheckResult, options: &ReportOptions, detail: Detail)
     text += &warning::section(check, options);
     let mut summary = search_summary(check);
     if detail != Detail::BeforeBlock || !closing::has_bounds(check) {
-        summary = format!("{}. {summary}", covered(check));
+        summary = format!("{}.\n{summary}", covered(check));
     }
     let _ = writeln!(text, "\n{}", wrapped(&summary, "", ""));
     text.extend(clients::summary(check).map(|it| wrapped(&it, "", "") + "\n"));

@@ -30,8 +30,8 @@ fn one_axis_is_one_row() {
 
 #[test]
 #[ignore = "exhaustive"]
-fn a_grid_too_wide_is_folded_into_eighty_columns() {
-    let output = fencepost(&["sweep", "B.arrives=1..90", "pauses=1..2"]);
+fn a_grid_too_wide_is_folded() {
+    let output = fencepost(&["sweep", "B.arrives=1..110", "pauses=1..2"]);
     let text = stdout(&output);
     for line in text.lines() {
         assert!(line.chars().count() <= 100, "too wide: {line}");
