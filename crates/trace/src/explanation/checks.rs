@@ -38,7 +38,7 @@ pub(super) fn facts(context: &Context<'_>, witness: &Witness, parties: &[Party])
             match loser.and_then(|it| Some((it.until, it.lost?))) {
                 Some((write, lost)) => passes(write, lost),
                 None if early_read.is_some() || parties[0].lock.is_none() => {
-                    passes(last, parties[0].acquired.unwrap_or(0))
+                    passes(last, parties[0].acquired.unwrap_or(0));
                 }
                 None => {}
             }
