@@ -26,6 +26,17 @@ pub(super) fn of_configuration(
     block
         .scope
         .extend((!verbose && has_bounds(check)).then(|| covered(check) + "."));
+    if let (Some(limit), false) = (check.cut_off(), has_bounds(check)) {
+        block
+            .scope
+            .push(format!("Other properties may fail too, beyond {limit}."));
+    }
+    if check.plan.asked_by_name && check.conclusion() == Conclusion::Holds {
+        let names = Vec::from_iter(check.rows().map(PropertyResult::name));
+        block
+            .scope
+            .push(format!("Checked only {}.", names.join(", ")));
+    }
     let mut assumed = vec![assumptions::in_brief(check)];
     if has_bounds(check) {
         assumed.extend(semantic_rules::annotated(&check.plan.model));

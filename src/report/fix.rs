@@ -12,12 +12,12 @@ const MAX_CHANGES: usize = 2;
 pub(super) struct FixingVariant<'a> {
     variant: &'a Variant,
     changes: Vec<Change>,
-    /// The properties that hold without the changes, and are violated with them.
+    /// The properties that are violated with the changes, and that hold without them or concern the data.
     price: Vec<&'static str>,
 }
 
 impl<'a> FixingVariant<'a> {
-    /// The nearest variant that expects all these properties to hold.
+    /// The nearest variant that expects all these properties to hold. A violation that the author does not expect has none.
     pub(super) fn of(check: &'a CheckResult, violated: &[PropertyId]) -> Option<FixingVariant<'a>> {
         let plan = &check.plan;
         let file = plan.file.as_ref().filter(|_| !violated.is_empty())?;
@@ -25,20 +25,35 @@ impl<'a> FixingVariant<'a> {
             .settings(plan.variant.as_deref(), &plan.overrides)
             .ok()?;
         let found = Verdicts::found(check);
-        let candidate = |variant: &'a Variant| {
-            let settings = file.settings(Some(&variant.name), &[]).ok()?;
+        let variants = file
+            .variants
+            .iter()
+            .filter_map(|it| Some((it, file.settings(Some(&it.name), &[]).ok()?)));
+        let variants = Vec::from_iter(variants);
+        let same = variants
+            .iter()
+            .find(|(_, it)| own.changes_to(it).is_empty());
+        let stated = same.map(|(variant, settings)| Verdicts::expected(variant, settings));
+        let is_stated_to_hold = |id| stated.as_ref().is_some_and(|it| it.holds(id) == Some(true));
+        if violated.iter().any(|id| is_stated_to_hold(*id)) {
+            return None;
+        }
+        // With `--property`, only the expectations tell what else holds now.
+        let holds_now = |id| found.holds(id).unwrap_or_else(|| is_stated_to_hold(id));
+        let candidate = |&(variant, ref settings): &(&'a Variant, Settings)| {
             let (expected, changes) = (
-                Verdicts::expected(variant, &settings),
-                own.changes_to(&settings),
+                Verdicts::expected(variant, settings),
+                own.changes_to(settings),
             );
             let is_fix = variant.kind != Some(VariantKind::Historical)
                 && violated.iter().all(|id| expected.holds(*id) == Some(true))
+                && !expected.violated().any(|id| is_harm(id) && holds_now(id))
                 && (1..=MAX_CHANGES).contains(&changes.len())
                 && changes.iter().all(|it| is_repair(it, &own))
                 && is_as_general(&file.model(Some(&variant.name), &[]).ok()?, &plan.model);
             let price = expected
                 .violated()
-                .filter(|id| found.holds(*id) == Some(true));
+                .filter(|id| holds_now(*id) || is_harm(*id));
             let price = price.map(PropertyId::name).collect();
             let rank = (
                 is_hypothetical(variant),
@@ -54,7 +69,7 @@ impl<'a> FixingVariant<'a> {
                 rank,
             ))
         };
-        let candidates = file.variants.iter().filter_map(candidate);
+        let candidates = variants.iter().filter_map(candidate);
         let (best, _) = candidates.min_by_key(|(it, rank)| (it.price.len(), *rank))?;
         Some(best)
     }
@@ -92,6 +107,10 @@ impl<'a> FixingVariant<'a> {
         }
         text
     }
+}
+
+fn is_harm(id: PropertyId) -> bool {
+    id.built_in().is_some_and(|it| Model::HARM.contains(&it))
 }
 
 fn is_hypothetical(variant: &Variant) -> bool {

@@ -91,7 +91,7 @@ fn conditions(variants: &[&CheckResult]) -> String {
         ) + "\n"
     });
     format!(
-        "\nWhere no harm was found, the proofs assume:\n{}",
+        "\nWhere no corrupt data was found, the proofs assume:\n{}",
         lines.collect::<String>()
     )
 }

@@ -161,3 +161,44 @@ fn margin_sweep_and_run_write_json_to_a_file() {
         Some(2)
     );
 }
+
+#[test]
+fn a_violation_that_the_author_does_not_expect_has_no_fix() {
+    let model = template::text("t").replace("refuse unless owner is nobody", "");
+    for options in [
+        "--variant fenced",
+        "--variant unfenced --property grant-overlap",
+    ] {
+        let text = check(&model, options);
+        assert!(field(&text, "FAILED").unwrap().contains("grant-overlap"));
+        assert_eq!(field(&text, "Fix"), None);
+    }
+}
+
+#[test]
+fn a_fix_for_one_property_names_the_others_that_it_violates() {
+    let text = stdout(&run(
+        "check no-expiry --variant lease --property stale-overwrite",
+    ));
+    assert!(
+        field(&text, "Fix")
+            .unwrap()
+            .contains("which violates stuck-lock")
+    );
+}
+
+#[test]
+fn the_block_names_a_limit_and_an_expected_violation() {
+    let text = check(&template::text("t"), "--max-states 50");
+    assert!(
+        field(&text, "Cause")
+            .unwrap()
+            .contains("cut off by the limit of 50 states")
+    );
+    let text = stdout(&run("check get-then-del"));
+    assert!(
+        field(&text, "PASSED")
+            .unwrap()
+            .contains("Violations are expected in two-commands")
+    );
+}

@@ -127,7 +127,26 @@ fn of_data(variants: &[&CheckResult], with_names: bool) -> Vec<String> {
             false => start + ".",
         }
     };
-    by_harm.into_iter().map(sentence).collect()
+    let mut sentences = Vec::from_iter(by_harm.into_iter().map(sentence));
+    // A model without data can still show a bug.
+    if sentences.is_empty() && with_names {
+        let is_bug = |it: &PropertyResult| {
+            it.status == Status::Good
+                && matches!(it.verdict, Verdict::Violated(_))
+                && !it.plan.model.is_note(it.id)
+        };
+        let names = Vec::from_iter(
+            variants
+                .iter()
+                .filter(|it| it.rows().any(is_bug))
+                .map(|it| variant_table::name(it)),
+        );
+        sentences.extend(
+            (!names.is_empty())
+                .then(|| format!("Violations are expected in {}.", names.join(", "))),
+        );
+    }
+    sentences
 }
 
 /// Where a check that does not pass is, and which properties decide that.
@@ -139,6 +158,13 @@ fn problem(check: &CheckResult) -> Option<String> {
     let what = match conclusion {
         Conclusion::Mistaken => "model error".to_owned(),
         _ if check.empty_check().is_some() => "empty check".to_owned(),
+        Conclusion::Unknown => match check.cut_off() {
+            Some(limit) => format!("unknown, cut off by {limit}"),
+            None => format!(
+                "unknown: {}",
+                Vec::from_iter(deciding.map(PropertyResult::name)).join(", ")
+            ),
+        },
         _ => Vec::from_iter(deciding.map(PropertyResult::name)).join(", "),
     };
     Some(format!("{}: {what}", check.plan.configuration_name()))

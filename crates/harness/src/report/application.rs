@@ -179,7 +179,7 @@ impl Report {
     fn evidence(&self) -> Vec<String> {
         let baseline = &self.findings.traits.baseline;
         let text = format!(
-            "A lone copy passes all checks within {}. Failing before it runs: {}.",
+            "A lone copy passes all checks within {}. Without a copy, these fail, as they should: {}.",
             shown_duration(baseline.work),
             joined(baseline.failing_at_first.keys().map(|it| &it.name), ", ")
         );

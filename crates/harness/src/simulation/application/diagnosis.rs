@@ -98,7 +98,7 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         Some((rival, late)) => (
             Symptom::LateWrite,
             format!(
-                " {} then writes (#{}), and {} still makes its own write (#{}).",
+                " {} then sends a write (#{}), and {} still goes on with its own (#{}).",
                 worker_name(rival.worker),
                 rival.request,
                 worker_name(copy),
