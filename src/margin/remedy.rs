@@ -114,7 +114,8 @@ impl Plan<'_> {
     pub(super) fn not_configurable<'k>(&self, attempt: &'k Attempt) -> Vec<&'k str> {
         let settings = self.file.settings(self.variant, &[]).unwrap_or_default();
         let keys = attempt.settings.iter().map(|it| key_of(it));
-        keys.filter(|it| !settings.is_configurable(it)).collect()
+        keys.filter(|it| !fencepost_loader::is_configurable(&settings, it))
+            .collect()
     }
 
     /// A round value of another duration in a limit, with which both it and `key` are within their limits.

@@ -1,6 +1,6 @@
 //! Finds the variant that a model's author gives as the fix for a violation, under the same faults.
 
-use fencepost_loader::{Change, Model, Override, Settings, Variant, VariantKind};
+use fencepost_loader::{Change, Model, Override, Settings, Variant, VariantKind, is_configurable};
 use fencepost_semantics::property::PropertyId;
 
 use super::{command, faults};
@@ -128,7 +128,7 @@ fn is_repair(change: &Change, own: &Settings) -> bool {
     let mut fault_words = own
         .faults()
         .flat_map(|(_, value)| value.split(|c: char| !c.is_alphanumeric() && !"-_".contains(c)));
-    is_of_system && !fault_words.any(|it| it == key) && own.is_configurable(key)
+    is_of_system && !fault_words.any(|it| it == key) && is_configurable(own, key)
 }
 
 /// Whether `other` has the clients and the faults of `own`, and no further bound.

@@ -58,7 +58,7 @@ pub use model::{Model, broken_limits};
 pub use model_file::ModelFile;
 pub use origin::path_of;
 pub use remarks::Warning;
-pub use settings::{Change, Settings};
+pub use settings::{Change, Settings, is_configurable};
 pub use short::Arrival;
 pub use tunable::Tunable;
 pub use variant::Variant;

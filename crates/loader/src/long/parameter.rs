@@ -87,7 +87,7 @@ fn a_choice(node: &Node) -> Option<String> {
 fn choice(reader: &mut Reader<'_>, field: &Field<'_>) -> Option<(Constant, Option<Vec<String>>)> {
     let fields = reader.fields(&field.path, field.node, keys::CHOICE)?;
     let value = reader.errors.take(fields.required("value"))?;
-    // Only validated here: `Settings::is_configurable` reads it.
+    // Only validated here: `settings::is_configurable` reads it.
     if let Some(field) = fields.optional("configurable") {
         reader.errors.take(field.flag());
     }
