@@ -8,6 +8,8 @@ use std::path::Path;
 use std::process::{Command, ExitStatus};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 use nix::unistd::Pid;
 
@@ -32,6 +34,8 @@ const START_ATTEMPTS: usize = 3;
 const PORT_IN_USE: &str = "already in use";
 /// While a server starts, its timers end at multiples of this.
 const START_RESOLUTION: Millis = 50;
+/// A server that has not answered for this long may be asleep.
+const STALL: Duration = Duration::from_secs(1);
 
 pub(super) struct Node {
     pub(super) profile: Profile,
@@ -135,8 +139,30 @@ impl Node {
                  and TMPDIR must not be mounted with `noexec`",
             ));
         }
-        self.service.connect(&self.server, self.port)?;
+        let port = self.port;
+        self.ask(|service, server| service.connect(server, port))?;
         self.settle()
+    }
+
+    /// Sends the harness's own requests. A server that sleeps before it answers, as PostgreSQL does on a contended spinlock
+    /// or a full queue, would wait for ever, because the clock stands still.
+    fn ask(
+        &mut self,
+        requests: impl FnOnce(&mut dyn Service, &Server) -> Result<()>,
+    ) -> Result<()> {
+        let (clock, can_sleep) = (&self.clock, self.profile.start == Start::Sleeping);
+        std::thread::scope(|scope| {
+            // Dropping the sender ends the thread.
+            let (_sender, receiver) = mpsc::channel::<()>();
+            if can_sleep {
+                scope.spawn(move || {
+                    while receiver.recv_timeout(STALL) == Err(RecvTimeoutError::Timeout)
+                        && clock.end_waits().is_ok()
+                    {}
+                });
+            }
+            requests(self.service.as_mut(), &self.server)
+        })
     }
 
     fn launch_on_free_port(&mut self) -> Result<()> {
@@ -262,7 +288,7 @@ impl Node {
         self.set_wall_offset(0)?;
         self.wait()?;
         self.expire_due_timers()?;
-        self.service.reset()?;
+        self.ask(|service, _| service.reset())?;
         self.settle()
     }
 
@@ -285,7 +311,7 @@ impl Node {
         let replicas = std::mem::take(&mut self.replicas);
         self.launch()?;
         if !keeps_data {
-            self.service.reset()?;
+            self.ask(|service, _| service.reset())?;
         }
         self.replicas = replicas;
         self.synchronise_replicas()
@@ -422,6 +448,15 @@ mod with_servers {
     use clap::ValueEnum;
 
     use super::*;
+
+    #[test]
+    #[ignore = "needs PostgreSQL"]
+    fn a_server_that_sleeps_before_its_answer_is_woken() {
+        let mut node = Node::start(ServerKind::Postgres, 10_000, &Arc::default()).unwrap();
+        let delay = "echo 'post_auth_delay = 1' >> data/postgresql.conf";
+        node.server.run_script(delay).unwrap();
+        assert_eq!(node.restart(true), Ok(()));
+    }
 
     /// The schedules of a test add up to hours of virtual time.
     #[test]

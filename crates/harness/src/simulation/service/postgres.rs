@@ -96,6 +96,7 @@ impl Postgres {
         let mut request = BytesMut::new();
         frontend::query(sql, &mut request)?;
         self.send(&request)
+            .map_err(|error| Error::new(format!("{error}, for {}", word(sql.as_bytes()))))
     }
 
     fn is_replica(&mut self) -> Result<bool> {
