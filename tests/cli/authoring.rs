@@ -182,7 +182,9 @@ fn assert_same_run(short: &Value, long: &Value, name: &str) {
             let mut found = row["counterexample"].clone();
             if let Some(found) = found.as_object_mut() {
                 assert!(found.remove("command").is_some() && found.remove("explorer").is_some());
-                found["explanation"] = without_lines(found["explanation"].as_str().unwrap()).into();
+                // Which facts precede the outcome depends on the lines that they can cite.
+                let explanation = without_lines(found["explanation"].as_str().unwrap());
+                found["explanation"] = explanation.rsplit(". ").next().into();
                 assert!(
                     found["steps"]
                         .as_array()

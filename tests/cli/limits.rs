@@ -79,7 +79,7 @@ fn variants_share_the_timeout() {
     let large = Large::with(Fencing::Reads, &variants);
     let check = ["check", large.name(), "--timeout", &timeout.to_string()];
     let printed = readable_output(&wait(start(command(&check))));
-    let limit = format!("the limit of {timeout} s");
+    let limit = format!("  cut off by the limit of {timeout} s");
     assert_eq!(printed.matches(&limit).count(), count as usize, "{printed}");
 }
 
