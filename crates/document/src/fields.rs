@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use crate::SpecError;
 use crate::characters::with_plain_spaces;
+use crate::duration::parse_lenient;
 use crate::keys::{Key, key, names};
 use crate::node::{Entry, Node, Table, Value};
 use crate::text::Location;
@@ -211,6 +212,15 @@ impl<'a> Field<'a> {
                 .must_be(&listed(words(), "or"))
                 .help(did_you_mean(text, words()).filter(|_| !text.is_empty()))),
         }
+    }
+
+    /// A duration in whole milliseconds, which may be spelt as models do not allow, such as `1 000ms`. `limits` words the range.
+    pub fn millis(&self, range: RangeInclusive<u64>, limits: &str) -> Result<u64, SpecError> {
+        (self.node.text().and_then(|it| parse_lenient(it).ok()))
+            .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
+            .and_then(|it| u64::try_from(it.as_millis()).ok())
+            .filter(|it| range.contains(it))
+            .ok_or_else(|| self.must_be(&format!("a duration {limits}, in whole milliseconds")))
     }
 
     /// `true` or `false`.

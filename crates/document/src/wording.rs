@@ -5,6 +5,14 @@ use crate::text::{harmless, harmless_line};
 
 const MAX_QUOTE_LEN: usize = 40;
 
+/// At most `width` characters of a text, with an ellipsis if it has more.
+pub fn truncated(text: &str, width: usize) -> String {
+    match text.char_indices().nth(width) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
+    }
+}
+
 /// User text in backticks: single-line, sanitised and abbreviated.
 pub fn quoted(text: &str) -> String {
     let one_line = harmless(text).replace(['\n', '\r', '\t'], " ");

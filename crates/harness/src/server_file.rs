@@ -228,16 +228,14 @@ fn string(value: &Field<'_>) -> Result<String, SpecError> {
     Ok(value.text()?.replace("\r\n", "\n"))
 }
 
-/// Server files allow spellings that models do not, such as `1 000ms`.
 fn duration(value: &Field<'_>) -> Result<Millis, SpecError> {
-    (value
-        .node
-        .text()
-        .and_then(|it| fencepost_document::duration::parse_lenient(it).ok()))
-    .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
-    .and_then(|it| Millis::try_from(it.as_millis()).ok())
-    .filter(|it| (1..=600_000).contains(it))
-    .ok_or_else(|| value.must_be(r#"a duration from "1ms" to "10m", in whole milliseconds"#))
+    value.millis(1..=600_000, r#"from "1ms" to "10m""#)
+}
+
+/// Fills in the port of `url` or of a value of `worker-env`.
+pub(crate) fn with_port(text: &str, port: u16) -> String {
+    let port = port.to_string();
+    text.replace("${PORT}", &port).replace("$PORT", &port)
 }
 
 fn http_error(value: &Field<'_>) -> Result<String, SpecError> {

@@ -111,15 +111,7 @@ fn command(value: Field<'_>) -> Result<String, SpecError> {
 }
 
 fn duration(value: Field<'_>) -> Result<Millis, SpecError> {
-    let parsed = value
-        .node
-        .text()
-        .and_then(|it| fencepost_document::duration::parse_lenient(it).ok());
-    parsed
-        .filter(|it| it.subsec_nanos() % 1_000_000 == 0)
-        .and_then(|it| Millis::try_from(it.as_millis()).ok())
-        .filter(|it| (100..=DAY).contains(it))
-        .ok_or_else(|| value.must_be(r#"a duration from "100ms" to "24h", in whole milliseconds"#))
+    value.millis(100..=DAY, r#"from "100ms" to "24h""#)
 }
 
 fn entries<'a>(fields: &Fields<'a>, key: &str, example: &str) -> Result<&'a [Entry], SpecError> {

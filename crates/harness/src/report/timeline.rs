@@ -12,10 +12,10 @@ pub(super) enum Line<'a> {
 /// Leaves out a request that only repeats one since the last other step, and says how many were left out.
 pub(super) fn lines(steps: &[Step]) -> Vec<Line<'_>> {
     let (mut lines, mut seen, mut omitted) = (Vec::new(), Vec::new(), 0);
-    // The starts and exits of an application repeat too.
+    // The starts and exits of an application repeat too, and go to no server.
     let has_copies = steps
         .iter()
-        .any(|it| it.pattern.is_some() && it.server.is_none() && it.text == "starts");
+        .any(|it| it.pattern.is_some() && it.server.is_none());
     let noun = if has_copies {
         "repeated step"
     } else {

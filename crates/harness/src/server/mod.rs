@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use fencepost_document::wording::truncated;
 pub use nix::sys::signal::Signal;
 use nix::sys::signal::kill;
 use nix::unistd::{Pid, Uid, User};
@@ -199,10 +200,7 @@ pub(crate) fn tail(source: &str, output: &str) -> String {
     let lines = lines
         .iter()
         .rev()
-        .map(|line| match line.char_indices().nth(SHOWN_WIDTH) {
-            Some((end, _)) => format!("\n  | {}…", &line[..end]),
-            None => format!("\n  | {line}"),
-        });
+        .map(|line| format!("\n  | {}", truncated(line, SHOWN_WIDTH)));
     format!(
         "\n  The last output of {source}:{}",
         lines.collect::<String>()

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use fencepost_document::wording::truncated;
+
 use crate::application::{Baseline, Symptom};
 use crate::findings::Action;
 use crate::schedule::{Fault, Kind, worker_name};
@@ -43,8 +45,8 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         .filter(|it| it.action == Action::Fault)
         .filter_map(|it| {
             let (text, copy) = (it.text.strip_prefix("FAULT: ")?, worker_name(it.worker?));
-            let text = match text.char_indices().nth(LONGEST_FAULT) {
-                Some((end, _)) => format!("{}…)", &text[..end]),
+            let text = match text.strip_suffix(')') {
+                Some(open) => truncated(open, LONGEST_FAULT) + ")",
                 None => text.to_owned(),
             };
             Some(match text.split_once(' ') {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::application::Application;
-use crate::server_file::Protocol;
+use crate::server_file::{Protocol, with_port};
 use crate::server_kind::ServerKind;
 use crate::simulation::node::PRIMARY;
 use crate::simulation::nodes::Nodes;
@@ -14,11 +14,7 @@ const HOST: &str = "127.0.0.1";
 fn url(kind: ServerKind, port: u16) -> String {
     let protocol = match kind {
         ServerKind::File(file) => match &file.url {
-            Some(url) => {
-                return url
-                    .replace("${PORT}", "$PORT")
-                    .replace("$PORT", &port.to_string());
-            }
+            Some(url) => return with_port(url, port),
             None => file.protocol,
         },
         ServerKind::Redis => Protocol::Redis,

@@ -6,7 +6,7 @@ use super::{Environment, Keys, LOOPBACK, Profile, Service, Start};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::{Server, Signal};
-use crate::server_file::{Protocol, ServerFile};
+use crate::server_file::{Protocol, ServerFile, with_port};
 use crate::simulation::codec::generic::{Bytes, HTTP};
 use crate::simulation::codec::http::Http;
 
@@ -34,14 +34,11 @@ pub(super) fn profile(file: &'static ServerFile) -> Profile {
 pub(in crate::simulation) fn client_settings(file: &ServerFile, port: u16) -> Environment {
     let mut settings =
         Environment::from(["NO_PROXY", "no_proxy"].map(|it| (it.into(), Some(LOOPBACK.into()))));
-    let port = port.to_string();
     for (name, value) in &file.worker_env {
         if let (Some(prefix), None) = (name.strip_suffix('*'), value) {
             settings.splice(..0, super::replace_variables(prefix, &[]));
         } else {
-            let value = value
-                .as_ref()
-                .map(|it| it.replace("${PORT}", &port).replace("$PORT", &port));
+            let value = value.as_ref().map(|it| with_port(it, port));
             settings.push((name.into(), value.map(Into::into)));
         }
     }
