@@ -99,12 +99,20 @@ pub(crate) struct Baseline {
     pub(crate) pause: Millis,
     /// How long a run goes on after its faults.
     pub(crate) recovery: Millis,
+    /// The requests with which a lone copy does that work, without repetitions.
+    pub(crate) work_requests: Vec<WorkRequest>,
     /// The patterns of a lone copy's requests after its work.
     pub(crate) idle_patterns: BTreeSet<String>,
     /// Whether more than one copy writes within `work`, if they start together.
     pub(crate) has_several_writers: bool,
     /// The checks that fail before any copy has run, and what they see then.
     pub(crate) failing_at_first: BTreeMap<&'static Check, String>,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct WorkRequest {
+    pub(crate) number: u32,
+    pub(crate) is_write: bool,
 }
 
 /// What a failing run shows about its cause.

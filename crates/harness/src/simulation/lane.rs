@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::net::{Ipv4Addr, TcpListener};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
@@ -38,7 +39,7 @@ pub(super) struct Lane<'a> {
     pub(super) is_checking_reset: bool,
     /// Those of the lock server's file that do not match the acquisition.
     pub(super) ignored: IgnoredRequests,
-    stop: &'a AtomicBool,
+    stop: &'a Arc<AtomicBool>,
     directory: PrivateDirectory,
 }
 
@@ -68,6 +69,17 @@ impl<'a> Lane<'a> {
             worker::install(&commands)?;
         }
         Ok(lane)
+    }
+
+    /// A lane like this one, with servers of its own.
+    pub(super) fn another(&self) -> Result<Lane<'a>> {
+        Lane::start(self.options, self.stop)
+    }
+
+    /// Lets this lane's processes see the shared files of another, until the next reset.
+    pub(super) fn share_files_of(&self, other: &Lane<'_>) -> Result<()> {
+        fs::remove_dir_all(self.files(SHARED))?;
+        Ok(symlink(other.files(SHARED), self.files(SHARED))?)
     }
 
     /// Adds workers until there are at least `count`.
@@ -262,7 +274,7 @@ impl<'a> Lane<'a> {
             .chain([SHARED, COMMANDS])
         {
             let directory = self.files(owner);
-            if directory.exists() {
+            if directory.exists() || directory.is_symlink() {
                 fs::remove_dir_all(&directory)?;
             }
             fs::create_dir_all(directory)?;

@@ -232,8 +232,6 @@ pub(super) struct Conduct {
     /// When it began to linger, if its timers show that.
     pub(super) lingers_since: Option<Moment>,
     pub(super) has_dropped: bool,
-    /// Whether a copy of an application has waited for a lock on a file.
-    pub(super) has_waited_for_file: bool,
     pub(super) accepts_threads: bool,
     pub(super) has_second_thread: bool,
     /// Whether it has a support file that reports exceptions. Such a worker never gives up or exits.

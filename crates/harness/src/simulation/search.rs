@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::added_worker::{AddedWorker, warn_under_old_contract};
-use super::application::{self, plan::Plan};
+use super::application::{self, plan::Plan, second_copy};
 use super::calibration::calibrate;
 use super::node::Node;
 use super::order::{Priority, prioritised};
@@ -18,6 +18,7 @@ use super::queue::Queue;
 use super::record::FaultPoint;
 use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
+use crate::application::WorkRequest;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
 use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
@@ -66,10 +67,18 @@ pub(crate) fn search(
             pool,
             findings: &mut findings,
         };
+        // A second copy that cannot even start would spoil the search.
+        let requests = search.findings.traits.baseline.work_requests.clone();
+        let first_write = requests.iter().copied().find(|it| it.is_write);
+        search.require_second_copy(Vec::from_iter(first_write))?;
         match &options.schedule {
-            Some(schedule) => search.repeat(schedule),
-            None => search.explore(),
+            Some(schedule) => search.repeat(schedule)?,
+            None => search.explore()?,
         }
+        if search.rules().failing_names().is_empty() {
+            search.require_second_copy(requests)?;
+        }
+        Ok(())
     });
     findings.was_stopped = result == Err(Error::Interrupted);
     result.or_else(|error| {
@@ -133,6 +142,12 @@ impl Search<'_, '_> {
             expectations: self.expectations,
             findings: self.findings,
         }
+    }
+
+    fn require_second_copy(&mut self, requests: Vec<WorkRequest>) -> Result<()> {
+        self.options.application.map_or(Ok(()), |it| {
+            second_copy::require(self.pool, it, &self.findings.traits.baseline, requests)
+        })
     }
 
     /// Shortens the timeline that a report would show for each check of an application.

@@ -14,8 +14,8 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::AtomicBool;
 
+use fencepost_document::wording::truncated;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
-use nix::libc::{SYS_fcntl, SYS_flock};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
@@ -91,8 +91,6 @@ pub(super) struct Worker<'a> {
     pub(super) is_examined: bool,
     /// Whether it has kept running when it should have come to rest.
     pub(super) is_busy: bool,
-    /// Whether one of its threads waits for a lock on a file.
-    pub(super) waits_for_file: bool,
 }
 
 impl<'a> Worker<'a> {
@@ -133,7 +131,6 @@ impl<'a> Worker<'a> {
             last_timer: None,
             is_examined: false,
             is_busy: false,
-            waits_for_file: false,
         })
     }
 
@@ -199,10 +196,6 @@ impl<'a> Worker<'a> {
             return Ok(());
         };
         let timers = self.clock.timers(&tree.threads)?;
-        self.waits_for_file = tree
-            .calls
-            .iter()
-            .any(|(_, call)| [SYS_flock, SYS_fcntl].contains(&call.number));
         self.last_timer = timers.iter().copied().max();
         if self.status.is_some() {
             return Ok(());
@@ -439,11 +432,7 @@ impl<'a> Worker<'a> {
 
 /// A line of a worker's output, as plain text for a report.
 pub(super) fn shortened(line: &str) -> String {
-    let line = line.replace(char::is_control, " ");
-    match line.char_indices().nth(SHOWN_WIDTH) {
-        Some((end, _)) => format!("{}…", &line[..end]),
-        None => line,
-    }
+    truncated(&line.replace(char::is_control, " "), SHOWN_WIDTH)
 }
 
 /// How a process ended, as a predicate in the past tense.

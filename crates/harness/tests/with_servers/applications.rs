@@ -177,22 +177,6 @@ fn a_pass_needs_evidence() {
             "what an earlier run has left",
         ),
         (
-            job("single-instance unlocked", ONCE),
-            "no server told it of a rival",
-        ),
-        (job("single-instance waits", ONCE), "a lock on a file"),
-        (job("daemon pid-file", ONCE), "copy B cannot start"),
-        (
-            job("daemon listens", ONCE).replace(
-                "PYTHONPATH",
-                &format!(
-                    "PORT={} PYTHONPATH",
-                    fencepost_harness::server::free_ports::<1>().unwrap()[0]
-                ),
-            ),
-            "copy B cannot start",
-        ),
-        (
             job("", ONCE).replace("lease =", "setup = 'exit 4'\nlease ="),
             "`setup` exited with code 4",
         ),
@@ -207,6 +191,69 @@ fn a_pass_needs_evidence() {
             .text()
             .starts_with("Unknown: the program did not repeat")
     );
+}
+
+/// A shell script that must count to 1, with `$get` and `$count` for its requests.
+fn script(setup: &str, lines: &str) -> String {
+    format!(
+        "format = 1\nlease = '5s'\nevery = '10s'\nsetup = '{setup}'\nrun = '''\n\
+         redis=\"redis-cli -u $REDIS_URL\"; get=\"$redis GET n\"; count=\"$redis INCR n\"\n{lines}'''\n\
+         servers.REDIS_URL = 'redis'\nchecks.once = {{ run = 'redis-cli -u $REDIS_URL GET n', expect = '1' }}"
+    )
+}
+
+#[test]
+#[ignore = "needs Redis, Python and pinned libraries"]
+fn a_copy_that_this_machine_shuts_out_never_passes() {
+    let [port] = fencepost_harness::server::free_ports().unwrap();
+    let work = r#"test -n "$($get || echo error)" || $count"#;
+    let lock = "exec 9>$FENCEPOST_DIR/lock; flock";
+    for file in [
+        job("single-instance unlocked", ONCE),
+        job("single-instance waits", ONCE),
+        job("daemon pid-file", ONCE),
+        job("daemon listens", ONCE).replace("PYTHONPATH", &format!("PORT={port} PYTHONPATH")),
+        // B gets another reply than a lone copy, which is not why it stops.
+        script(":", &format!("$redis INCR starts; {lock} -n 9; {work}")),
+        // The lock covers neither the first write nor the last.
+        script(
+            ":",
+            &format!("$redis INCR starts; {lock} 9; {work}; flock -u 9; $redis INCR ends"),
+        ),
+        script(
+            "rm -rf lock",
+            &format!("$redis INCR starts; mkdir lock || exit 0; {work}; rmdir lock"),
+        ),
+    ] {
+        let fork = if file.contains("job.py") {
+            "--fork"
+        } else {
+            ""
+        };
+        let result = run(&format!("{fork} --threads 1 --faults 0 --yields 0"), &file);
+        let error = result.map(|it| it.text()).unwrap_err().to_string();
+        assert!(error.contains("copy B cannot work"), "{file}: {error}");
+    }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
+    for file in [
+        // B cannot finish what A has claimed.
+        script(
+            ":",
+            r#"$redis SET owner $HOSTNAME NX; test "$($redis GET owner)" != $HOSTNAME || $redis SET n 1"#,
+        ),
+        // A shared file says that the work is done.
+        script(
+            "mkdir $FENCEPOST_DIR/state",
+            "cd $FENCEPOST_DIR/state; test -f done || $redis SET n 1; touch done; $redis INCR ends",
+        ),
+    ] {
+        let report = run("--kinds pause", &file).unwrap();
+        assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    }
 }
 
 #[test]

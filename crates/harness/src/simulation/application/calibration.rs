@@ -3,15 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, CheckResult, refusals};
-use super::{run_copies, timing};
+use super::{conduct, plan, run_copies, timing};
 use crate::application::{Application, Baseline, Check};
 use crate::error::{Error, Result};
-use crate::findings::Action;
 use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
-use crate::server_kind::ServerKind;
 use crate::simulation::lane::Lane;
-use crate::simulation::node::PRIMARY;
-use crate::simulation::record::{Exchange, Record};
+use crate::simulation::record::Record;
 use crate::simulation::run::Timing;
 use crate::simulation::worker::ending;
 
@@ -70,21 +67,14 @@ impl LoneRun {
         else {
             return Ok(());
         };
-        let (conduct, output) = match self.record.exits.first() {
-            Some(exit) => (ending(exit.status), exit.output.clone()),
-            None => (
-                "kept running".to_owned(),
-                lane.workers[self.copy].output_tail(),
-            ),
-        };
         Err(Error::new(format!(
             "the check `{}` fails after copy {} has run alone for {}, without a fault\n  Expected:  {}\n  Seen:      {seen}\n  \
-             {advice}\n  The copy {conduct}.{}{output}",
+             {advice}\n  {}",
             check.name,
             worker_name(self.copy),
             shown_duration(self.record.now.next_multiple_of(1000)),
             check.expected(),
-            refusals(&self.record),
+            conduct(lane, self.copy, &self.record),
         )))
     }
 }
@@ -149,13 +139,11 @@ pub(in crate::simulation) fn calibrate(
         .exchanges
         .iter()
         .filter(|it| it.point.at.time >= work);
+    baseline.work_requests = plan::work_requests(&first.record, work);
     baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
 
     let copies = lane.options.most_workers();
     let together = run_copies(lane, application, &Schedule::of_copies(copies), usual, None)?;
-    for copy in 0..copies {
-        require_start(lane, application, copy, &together, [&first, &second], work)?;
-    }
     let writes = together
         .exchanges
         .iter()
@@ -197,79 +185,4 @@ fn time_work(lane: &mut Lane<'_>, application: &'static Application) -> Result<(
             result => return result.map(|()| (work, run)),
         }
     }
-}
-
-/// The exchanges of a copy up to its first exit.
-fn first_exchanges(record: &Record, copy: usize) -> Vec<&Exchange> {
-    let exit = record.exits.iter().find(|it| it.copy == copy);
-    let exchanges = record.exchanges.iter().filter(|it| it.point.worker == copy);
-    exchanges
-        .filter(|it| exit.is_none_or(|exit| it.point.at < exit.at))
-        .collect()
-}
-
-/// A copy may stop because a server says that the lock is taken. One that stops although it has seen only what it sees
-/// alone is stopped by something on this machine.
-fn require_start(
-    lane: &Lane<'_>,
-    application: &Application,
-    copy: usize,
-    together: &Record,
-    alone: [&LoneRun; 2],
-    work: Millis,
-) -> Result<()> {
-    let (lone, exit) = (
-        alone[copy.min(1)],
-        together.exits.iter().find(|it| it.copy == copy),
-    );
-    let (seen, usual) = (
-        first_exchanges(together, copy),
-        first_exchanges(&lone.record, lone.copy),
-    );
-    let is_notified = together
-        .steps
-        .iter()
-        .any(|it| it.worker == Some(copy) && it.action == Action::Notice);
-    let has_news = is_notified
-        || seen
-            .iter()
-            .any(|it| usual.iter().all(|known| known.text != it.text));
-    // Other texts leave out parts of the reply, which may have been news.
-    let is_whole = |it: &Exchange| {
-        let kind = application.servers[it.point.node - PRIMARY].kind;
-        matches!(
-            kind,
-            ServerKind::Redis | ServerKind::Postgres | ServerKind::Recorder
-        ) && !it.text.contains('…')
-    };
-    let stops_early = seen
-        .iter()
-        .zip(&usual)
-        .all(|(it, known)| it.text == known.text && is_whole(it))
-        && usual
-            .get(seen.len())
-            .is_some_and(|it| it.point.at.time < work);
-    let fails_alone = lone.record.exits.iter().any(|it| !it.status.success());
-    let output = exit.map_or_else(|| lane.workers[copy].output_tail(), |it| it.output.clone());
-    let conduct = match exit {
-        _ if output.contains("already in use") && (exit.is_some() || !has_news) => {
-            "found its address in use".to_owned()
-        }
-        _ if together.workers[copy].has_waited_for_file
-            && !lone.record.workers[lone.copy].has_waited_for_file =>
-        {
-            "waited for a lock on a file".to_owned()
-        }
-        _ if has_news => return Ok(()),
-        Some(exit) if !exit.status.success() && !fails_alone => ending(exit.status),
-        _ if stops_early => {
-            "stopped before its work, although no server told it of a rival".to_owned()
-        }
-        _ => return Ok(()),
-    };
-    Err(Error::new(format!(
-        "copy {} cannot start beside another copy: it {conduct}.\n  \
-         The copies share this machine. Let each listen on $PORT, and keep its own files in $TMPDIR.{output}",
-        worker_name(copy)
-    )))
 }

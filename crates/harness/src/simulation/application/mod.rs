@@ -1,17 +1,20 @@
 //! Judges an application by its owner's checks.
 //!
-//! [`calibration`] makes sure that a pass would mean something, and [`plan`] chooses the schedules. For each, the set-up
-//! command, the copies and the [`checks`] are run in turn, all through the proxy. [`diagnosis`] words a failure.
+//! [`calibration`] and [`second_copy`] make sure that a pass would mean something, and [`plan`] chooses the schedules. For
+//! each, the set-up command, the copies and the [`checks`] are run in turn, all through the proxy. [`diagnosis`] words a
+//! failure.
 
 pub(super) mod calibration;
 mod checks;
 mod diagnosis;
 pub(super) mod environment;
 pub(super) mod plan;
+pub(super) mod second_copy;
 
 use super::lane::Lane;
 use super::record::Record;
 use super::run::{Setup, Timing, run_from_here};
+use super::worker::ending;
 use crate::application::{Application, Baseline, Failure};
 use crate::error::Result;
 use crate::findings::{Example, Step, Violation};
@@ -27,6 +30,15 @@ fn timing(application: &Application, baseline: &Baseline, end: Option<Millis>) -
         work: baseline.work,
         end,
     }
+}
+
+/// How a copy that has run alone ended, with its output, for an error message.
+fn conduct(lane: &Lane<'_>, copy: usize, record: &Record) -> String {
+    let (end, output) = match record.exits.first() {
+        Some(exit) => (ending(exit.status), exit.output.clone()),
+        None => ("kept running".to_owned(), lane.workers[copy].output_tail()),
+    };
+    format!("The copy {end}.{}{output}", checks::refusals(record))
 }
 
 /// Runs the set-up command on empty servers, and then the copies.
@@ -71,6 +83,7 @@ pub(super) fn run_and_check(
     if record.early_end.is_some() {
         return Ok((record, violations));
     }
+    let steps = diagnosis::busy_steps(&record, baseline);
     for result in checks::run_all(lane, application, record.now)? {
         if result.has_passed {
             result.require_evidence(baseline)?;
@@ -82,7 +95,7 @@ pub(super) fn run_and_check(
             cause: Cause::Unknown,
             evidence: Vec::new(),
             message: format!("expected {}, but saw {seen}", result.check.expected()),
-            steps: diagnosis::busy_steps(&record, baseline),
+            steps,
         });
         // An exit code is the same for too little work and too much.
         let is_untouched = result.check.expect.is_some()

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use crate::application::{Application, Baseline};
+use crate::application::{Application, Baseline, WorkRequest};
 use crate::options::Options;
 use crate::schedule::{Kind, Millis, Schedule, Trigger};
 use crate::simulation::node::PRIMARY;
@@ -66,6 +66,19 @@ fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
         seen.len() < most && seen.insert((previous.map(|it| &it.text), &exchange.text))
     };
     (0..exchanges.len()).filter(is_distinct).collect()
+}
+
+/// The distinct requests of a lone run.
+pub(super) fn work_requests(record: &Record, work: Millis) -> Vec<WorkRequest> {
+    let exchanges = Vec::from_iter(&record.exchanges);
+    let request = |index: usize| WorkRequest {
+        number: exchanges[index].point.request,
+        is_write: exchanges[index].is_write,
+    };
+    distinct(&exchanges, work)
+        .into_iter()
+        .map(request)
+        .collect()
 }
 
 /// The requests of rivals after which the last fault, if it is a whole pause, could have ended.

@@ -144,7 +144,6 @@ impl Run<'_, '_> {
             self.add_repeatable_step(copy, Action::Other, text);
         }
         let process = &self.lane.workers[copy];
-        self.record.workers[copy].has_waited_for_file |= process.waits_for_file;
         if let (Some(status), None) = (process.status, self.record.workers[copy].exit) {
             let has_failed = status.code().is_some_and(|it| it != 0);
             let error = process.logged_error().filter(|_| has_failed);

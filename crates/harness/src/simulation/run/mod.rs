@@ -127,42 +127,8 @@ pub(super) fn run_from_here(
     schedule: &Schedule,
     setup: Setup<'_>,
 ) -> Result<Record> {
-    let all = 0..schedule.workload.0.len();
-    let mut run = Run {
-        schedule,
-        workers: all
-            .filter(|it| setup.alone.is_none_or(|alone| alone == *it))
-            .collect(),
-        setup,
-        horizon: 0,
-        connections: Vec::new(),
-        counter: 0,
-        traffic: [Traffic {
-            longest_burst: setup.timing.map_or(BURST, |_| APPLICATION_BURST),
-            ..Traffic::default()
-        }; MOST_WORKERS],
-        copies: Copies::default(),
-        yielded: Vec::new(),
-        store_user: 0,
-        situations: HashMap::new(),
-        faults: Faults::new(setup.timing.is_some()),
-        unreplicated: Vec::new(),
-        ledger: Ledger::new(
-            setup.lock_key.map(Vec::from),
-            lane.options.nodes.into(),
-            lane.options.lease,
-        ),
-        record: Record::default(),
-        lane,
-    };
-    run.record.now = setup.timing.map_or(0, |it| it.start);
-    run.wait_for_start()?;
-    run.inject_at_start()?;
-    match setup.timing {
-        Some(_) => run.start_copies()?,
-        None => run.start_workers()?,
-    }
-    match run.take_steps() {
+    let mut run = Run::start(lane, schedule, setup)?;
+    match run.take_steps(|_| false) {
         // One fault must not keep a search from trying the others.
         Err(_) if run.is_busy_after_fault() && run.lane.options.schedule.is_none() => {
             run.record.early_end = Some(EarlyEnd::BusyWait);
@@ -181,7 +147,66 @@ pub(super) fn run_from_here(
     Ok(run.record)
 }
 
-impl Run<'_, '_> {
+/// A copy whose process lives on, but gets no message and no time. The lane's next run kills it.
+pub(super) struct Frozen {
+    pub(super) time: Millis,
+    pub(super) has_reached_fault: bool,
+    /// Only the servers have seen them close.
+    _connections: Vec<Connection>,
+}
+
+/// Runs on the data that the servers have now, up to the first fault.
+pub(super) fn freeze(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) -> Result<Frozen> {
+    let mut run = Run::start(lane, schedule, setup)?;
+    run.take_steps(|it| !it.applied.is_empty())?;
+    run.connections.iter_mut().for_each(Connection::sever);
+    Ok(Frozen {
+        time: run.record.now,
+        has_reached_fault: !run.record.applied.is_empty(),
+        _connections: run.connections,
+    })
+}
+
+impl<'a, 'b> Run<'a, 'b> {
+    fn start(lane: &'a mut Lane<'b>, schedule: &'a Schedule, setup: Setup<'a>) -> Result<Self> {
+        let all = 0..schedule.workload.0.len();
+        let mut run = Run {
+            schedule,
+            workers: all
+                .filter(|it| setup.alone.is_none_or(|alone| alone == *it))
+                .collect(),
+            setup,
+            horizon: 0,
+            connections: Vec::new(),
+            counter: 0,
+            traffic: [Traffic {
+                longest_burst: setup.timing.map_or(BURST, |_| APPLICATION_BURST),
+                ..Traffic::default()
+            }; MOST_WORKERS],
+            copies: Copies::default(),
+            yielded: Vec::new(),
+            store_user: 0,
+            situations: HashMap::new(),
+            faults: Faults::new(setup.timing.is_some()),
+            unreplicated: Vec::new(),
+            ledger: Ledger::new(
+                setup.lock_key.map(Vec::from),
+                lane.options.nodes.into(),
+                lane.options.lease,
+            ),
+            record: Record::default(),
+            lane,
+        };
+        run.record.now = setup.timing.map_or(0, |it| it.start);
+        run.wait_for_start()?;
+        run.inject_at_start()?;
+        match setup.timing {
+            Some(_) => run.start_copies()?,
+            None => run.start_workers()?,
+        }
+        Ok(run)
+    }
+
     fn start_workers(&mut self) -> Result<()> {
         let lease = self.lane.options.lease;
         for &worker in &self.workers {
@@ -208,7 +233,7 @@ impl Run<'_, '_> {
             .try_for_each(|it| self.observe_worker(it))
     }
 
-    fn take_steps(&mut self) -> Result<()> {
+    fn take_steps(&mut self, is_over: fn(&Record) -> bool) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
             while let Some(lag) = self.faults.end_lag(&mut self.record) {
@@ -220,6 +245,7 @@ impl Run<'_, '_> {
             }
             self.record.early_end = (steps == MOST_STEPS).then_some(EarlyEnd::StepLimit);
             if self.record.early_end.is_some()
+                || is_over(&self.record)
                 || !(self.deliver()?
                     || self.expire_timer()?
                     || self.start_due_copy()?
