@@ -7,7 +7,9 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use fencepost_audit::{Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Unit, Zone};
+use fencepost_audit::{
+    Alias, Dialect, Error, FOREVER, Nanos, Profile, Property, Restart, Unit, Zone,
+};
 use fencepost_trace::escape::printable;
 
 use super::output::{emit_stderr, wants_color};
@@ -61,9 +63,12 @@ pub(super) struct Audit {
     /// The unit of leases that are plain numbers [default: that of --time-unit]
     #[arg(long, value_name = "UNIT")]
     ttl_unit: Option<Unit>,
-    /// The zone of times that have none: UTC, or an offset such as +01:00
-    #[arg(long, value_name = "ZONE", allow_hyphen_values = true)]
-    time_zone: Option<Zone>,
+    /// The zone of times that have none: UTC, or an offset such as +01:00; FILE=ZONE for one file (repeatable)
+    #[arg(long, value_name = "ZONE", allow_hyphen_values = true, value_parser = zone)]
+    time_zone: Vec<(Option<String>, Zone)>,
+    /// A regular expression for a line that the program logs only when it starts (repeatable)
+    #[arg(long, value_name = "PATTERN")]
+    restart: Vec<Restart>,
     /// The log's names for fields, events and results, such as client=pod.name,acquire=locked,ok=true (repeatable)
     #[arg(long, value_name = "OURS=THEIRS", value_delimiter = ',')]
     map: Vec<Alias>,
@@ -97,6 +102,13 @@ fn property() -> impl TypedValueParser<Value = Property> {
     names.try_map(|name| Property::named(&name).ok_or("not a property"))
 }
 
+fn zone(text: &str) -> Result<(Option<String>, Zone), String> {
+    match text.rsplit_once('=') {
+        Some((file, zone)) => Ok((Some(file.to_owned()), zone.parse()?)),
+        None => Ok((None, text.parse()?)),
+    }
+}
+
 fn precision(text: &str) -> Result<Nanos, &'static str> {
     // A number without a unit depends on the one that is assumed.
     match [Unit::Seconds, Unit::Milliseconds].map(|it| it.duration(text)) {
@@ -120,7 +132,10 @@ impl Audit {
         let mut dialect = Dialect::default();
         dialect.aliases.clone_from(&self.map);
         dialect.ttl_unit = self.ttl_unit;
-        dialect.zone = self.time_zone;
+        self.set_zones(&mut dialect).map_err(|why| {
+            self.reported(&Error::new(&why), format!("error: {}\n", printable(&why)))
+        })?;
+        dialect.restarts.clone_from(&self.restart);
         dialect.precision = self.precision;
         dialect.max_memory = self.max_memory.map(|it| it.get().saturating_mul(1 << 20));
         let profile = self
@@ -153,6 +168,26 @@ impl Audit {
             }))
         })?;
         Ok(audit.conclusion().exit_code())
+    }
+
+    fn set_zones(&self, dialect: &mut Dialect) -> Result<(), String> {
+        for (file, zone) in &self.time_zone {
+            let earlier = match file {
+                None => dialect.zone.replace(*zone),
+                Some(file) if self.files.iter().any(|it| it.as_os_str() == file.as_str()) => {
+                    dialect.file_zones.insert(file.clone(), *zone)
+                }
+                Some(file) => {
+                    return Err(format!(
+                        "`--time-zone` names {file}, which is not audited; write it as in the list of files"
+                    ));
+                }
+            };
+            if earlier.is_some() {
+                return Err("`--time-zone` is given twice for the same files; write FILE=ZONE for each that differs".to_owned());
+            }
+        }
+        Ok(())
     }
 
     /// Writes an error to the reports that have a form for it, and returns it. `message` is its form for people.

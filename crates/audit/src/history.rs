@@ -40,6 +40,10 @@ pub(crate) enum Begins {
 pub(crate) struct Extent {
     pub(crate) from: Option<Bound>,
     pub(crate) until: Option<Bound>,
+    /// The likeliest start of a restart before `until`, and a pattern for its line.
+    pub(crate) restart: Option<(Place, Name)>,
+    /// When its lease expires, if its first line states that with a zone.
+    pub(crate) expiry: Option<Nanos>,
 }
 
 /// The line that limits an [`Extent`].
@@ -118,6 +122,10 @@ pub struct History {
     pub(crate) is_server_log: bool,
     /// Whether the other lines of its logs have been searched for `extents`.
     pub(crate) has_possible_extents: bool,
+    /// Whether its locks should always have a holder, which alone logs an end.
+    pub(crate) is_election: bool,
+    /// For each client whose times have no zone, the time of its first line.
+    pub(crate) first_lines_without_zone: BTreeMap<Name, Nanos>,
     /// The possible extents of holds, by the index of their first event.
     pub(crate) extents: BTreeMap<usize, Extent>,
     /// Whether a profile has assigned all lines of such logs to one client.
@@ -266,6 +274,12 @@ impl History {
         self.begin_file(&self.place(original).file.unwrap_or_default());
         self.records.push(copy);
         self.len() - 1
+    }
+
+    pub(crate) fn assume(&mut self, assumption: &str) {
+        if !self.assumptions.iter().any(|it| it == assumption) {
+            self.assumptions.push(assumption.to_owned());
+        }
     }
 
     /// Warns of the events with these indexes, if there are any.

@@ -50,7 +50,7 @@ pub use event::{Event, Op, Outcome};
 pub use history::History;
 pub use place::Place;
 pub use property::Property;
-pub use read::{Alias, Dialect, Profile, Reader};
+pub use read::{Alias, Dialect, Profile, Reader, Restart};
 pub use report::{Finding, NearMiss, NearMissKind, PropertyResult, Report, Term, Verdict};
 pub use summary::Summary;
 pub use time::{FOREVER, Nanos, Unit, show as show_duration};

@@ -16,6 +16,7 @@ mod renewals;
 mod stale_overwrite;
 mod ties;
 mod versions;
+mod zones;
 
 use crate::error::Error;
 use crate::event::{Op, Outcome};
@@ -91,6 +92,7 @@ pub fn check_with_terms(
         }
         overlap::grants(&lock, &mut found);
         overlap::beliefs(&lock, &mut found);
+        zones::find(&lock, &mut found);
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);

@@ -108,9 +108,10 @@ pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
         );
     }
     if timeline.history.logs_only_holds {
-        spans
-            .windows(2)
-            .for_each(|it| compare_unbounded(&it[0], &it[1], found));
+        for pair in spans.windows(2) {
+            compare_unbounded(&pair[0], &pair[1], found);
+            compare_tasks(&pair[0], &pair[1], found);
+        }
     }
 }
 
@@ -124,6 +125,44 @@ fn compare_unbounded(old: &Span, new: &Span, found: &mut Collector<'_>) {
             events: [old.first].into_iter().chain(new.last).collect(),
             skew: None,
         });
+    }
+}
+
+/// A task without a logged end may still run when its own process starts the next.
+fn compare_tasks(old: &Span, new: &Span, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    let extent = timeline.history.extents.get(&(old.first as usize));
+    let until = extent.and_then(|it| it.until.as_ref());
+    if timeline.client_name(old.first) == timeline.client_name(new.first)
+        && !timeline.history.is_election
+        && until.is_some_and(|it| it.time >= new.from.time)
+    {
+        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
+            message: format!(
+                "{} may run two tasks at once: it starts one, and logs no end of the one before{}",
+                timeline.client(old.first),
+                restart_advice(timeline, old)
+            ),
+            events: vec![old.first],
+            skew: None,
+        });
+    }
+}
+
+/// How to state that the lines which extend a hold are from a new process.
+fn restart_advice(timeline: &Timeline<'_>, hold: &Span) -> String {
+    let history = timeline.history;
+    let extent = history.extents.get(&(hold.first as usize));
+    match extent.and_then(|it| it.restart.as_ref()) {
+        Some((place, pattern)) => format!(
+            ". If only a restart logs a line like {place}, pass `--restart={}`",
+            history.text(*pattern)
+        ),
+        None if hold.has_end(timeline) => String::new(),
+        None => {
+            ". If it had restarted, name the first line that a start logs with `--restart=PATTERN`"
+                .to_owned()
+        }
     }
 }
 
@@ -212,13 +251,11 @@ fn possible_evidence(timeline: &Timeline<'_>, old: &Span, new: &Span) -> Evidenc
     let extent = |it: &Span| history.extents.get(&(it.first as usize));
     if let Some(bound) = extent(old).and_then(|it| it.until.as_ref()) {
         let reason = match old.has_end(timeline) {
-            true => "is still stepping down",
+            true => "may still be stepping down",
             false => "logs no end of its hold, and is still running",
         };
         message += &format!(". {first} {reason} at {}", bound.place);
-        if !old.has_end(timeline) {
-            message += ". If it had restarted by then, leave out the lines of its startup";
-        }
+        message += &restart_advice(timeline, old);
     }
     if let Some(bound) = extent(new).and_then(|it| it.from.as_ref()) {
         message += &format!(

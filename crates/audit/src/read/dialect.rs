@@ -1,9 +1,10 @@
 //! How a log differs from Fencepost's own format.
 
+use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use super::names::{NAMES, OP, index_of};
-use super::profile::Profile;
+use super::profile::{Profile, Restart};
 use crate::date::Zone;
 use crate::event::{Op, Outcome};
 use crate::time::{Nanos, Unit};
@@ -18,6 +19,10 @@ pub struct Dialect {
     pub ttl_unit: Option<Unit>,
     /// The zone of times that have none.
     pub zone: Option<Zone>,
+    /// The same for single files, by their names. It overrides `zone`.
+    pub file_zones: BTreeMap<String, Zone>,
+    /// Lines that show a restart, beside those that the profile knows.
+    pub restarts: Vec<Restart>,
     /// The profile that reads them. By default, a built-in one reads the files that have no events with an `op`.
     pub profile: Option<Profile>,
     /// The step to which their times are rounded. By default, it is inferred.

@@ -195,7 +195,8 @@ impl Events {
         let has_events = self.has_lines() || is_jepsen;
         (self.has_events, self.is_lossy) = (false, false);
         let is_recognised = self.import.has_lines() && dialect.profile.is_none();
-        self.import.end_file(name, &mut self.history)?;
+        self.import
+            .end_file(name, &mut self.history, dialect.zone)?;
         let other = std::mem::take(&mut self.other);
         let broken =
             |line| format!("lines that are not valid JSON are skipped, first at {name}:{line}");
@@ -274,6 +275,8 @@ None => {}
                 .ttl_unit
                 .map(|it| format!("leases are in {}", it.name())),
         );
+        let file_zones = dialect.file_zones.iter();
+        assumptions.extend(file_zones.map(|(file, zone)| format!("{file} is in {zone}")));
         assumptions.extend(
             dialect
                 .zone

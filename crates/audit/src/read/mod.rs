@@ -29,7 +29,7 @@ pub use dialect::{Alias, Dialect};
 use events::{Events, OtherLines};
 use jepsen::Import;
 use lines::Lines;
-pub use profile::Profile;
+pub use profile::{Profile, Restart};
 use syntax::Values;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
@@ -96,10 +96,13 @@ impl Reader {
         self.events.history.begin_file(name);
         let input = encoding::decoded(input, &mut self.events.history.memory);
         let input = input.map_err(|why| Error::new(format!("cannot read {name}: {why}")))?;
+        let default_zone = self.dialect.zone;
+        self.dialect.zone = self.dialect.file_zones.get(name).copied().or(default_zone);
         let read = self.read_text(name, input);
         let ended = self
             .events
             .end_file(name, self.jepsen.is_some(), &self.dialect);
+        self.dialect.zone = default_zone;
         let file = Some(name.to_owned());
         read.and(ended)
             .map_err(|(line, message)| Error::at(Place { file, line }, message))?;

@@ -19,7 +19,8 @@ fn sample_logs_get_their_verdicts() {
         ("lease-release.jsonl", NotSeen),
         ("lease-stolen.jsonl", Violated),
         ("merged.log", Violated),
-        ("patroni-not-promoting.log", NotSeen),
+        // Its demotion may have lasted until `not promoting` shows a replica.
+        ("patroni-not-promoting.log", Possible),
         ("patroni-promoted.log", Violated),
         ("patroni-retake.log", Violated),
         ("patroni-slow-demotion.log", Possible),
@@ -45,7 +46,11 @@ fn other_lines_extend_a_hold_unless_they_are_from_a_restart() {
         (at_minute(20, 7, "work"), Possible),
         (json.to_owned(), Possible),
         (json.replace("10:20", "10:05"), NotSeen),
-        (at_minute(20, 8, "starting"), NotSeen),
+        (at_minute(20, 8, "work of a child"), Possible),
+        (
+            at_minute(20, 8, "starting") + &at_minute(21, 8, ATTEMPT),
+            NotSeen,
+        ),
         (
             at_minute(20, 7, "starting") + &at_minute(21, 7, ATTEMPT),
             Possible,
@@ -81,70 +86,6 @@ fn other_lines_extend_a_hold_unless_they_are_from_a_restart() {
             klog(30, "work")
         );
         assert_eq!(verdict(&read(log).unwrap()), expected);
-    }
-}
-
-#[test]
-fn a_restart_with_the_same_process_id_needs_a_repeated_first_line() {
-    let cases: [(Log<'_>, _); 6] = [
-        (
-            &[
-                (30, "version 2"),
-                (30, "flags"),
-                (30, "cache"),
-                (40, "ready"),
-            ],
-            NotSeen,
-        ),
-        (&[(10, "work"), (30, "version 1")], NotSeen),
-        (&[(30, "work")], Possible),
-        (&[(25, "work"), (30, "version 1")], Possible),
-        (&[(10, "version 1"), (30, "version 1")], Possible),
-        (
-            &[
-                (10, "version 1"),
-                (11, "successfully renewed lease ns/job"),
-                (30, "work"),
-            ],
-            Possible,
-        ),
-    ];
-    for (lines, expected) in cases {
-        let log = [
-            &[(0, "version 1"), (1, ATTEMPT), (2, ACQUIRED)],
-            lines,
-            &[(50, ATTEMPT)],
-        ]
-        .concat();
-        assert_eq!(
-            verdict(&two_logs(klog, &log, &[(20, ACQUIRED)])),
-            expected,
-            "{lines:?}"
-        );
-    }
-    let cut = [(0, "work"), (2, ACQUIRED), (30, "work"), (50, ATTEMPT)];
-    assert_eq!(verdict(&two_logs(klog, &cut, &[(20, ACQUIRED)])), Possible);
-}
-
-#[test]
-fn a_profile_states_how_long_a_startup_takes() {
-    let leads = "no action.  i am the leader with the lock";
-    for (line, expected) in [
-        ((35, "Error communicating with DCS"), Possible),
-        ((45, "Selected new etcd server"), NotSeen),
-    ] {
-        let history = two_logs(
-            python,
-            &[(0, leads), line, (50, "starting as a secondary")],
-            &[(20, leads)],
-        );
-        assert_eq!(verdict(&history), expected);
-        assert!(
-            report(&history)
-                .assumptions
-                .concat()
-                .contains("the last 10s")
-        );
     }
 }
 
@@ -261,7 +202,7 @@ fn two_tasks_of_one_process_can_overlap() {
         (&[(0, start), (10, start), (10, end), (20, end)], NotSeen),
         (
             &[(0, start), (10, start), (15, end), (20, start), (25, end)],
-            NotSeen,
+            Possible,
         ),
         (&[(0, start), (0, start), (15, end), (15, end)], NotSeen),
     ];

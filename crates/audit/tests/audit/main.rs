@@ -9,9 +9,11 @@ mod leases;
 mod profiles;
 mod random;
 mod reading;
+mod restarts;
 mod rounding;
 mod rules;
 mod search;
+mod zones;
 
 use fencepost_audit::{Dialect, Error, History, Nanos, Options, Reader, Report, check};
 

@@ -12,7 +12,7 @@ pub(crate) const FAILED: &str = "failed to renew lease ns/job: timed out waiting
 
 /// Messages, each with its second.
 pub(crate) type Log<'a> = &'a [(u8, &'a str)];
-type Layout = fn(u8, &str) -> String;
+pub(crate) type Layout = fn(u8, &str) -> String;
 
 pub(crate) fn klog(second: u8, message: &str) -> String {
     format!("I0304 10:00:{second:02}.000000       1 leaderelection.go:258] {message}")
@@ -265,7 +265,14 @@ fn patroni_leads_until_its_demotion() {
             ),
             (&[(30, leads)], true),
             (&[(30, "updated leader lock during restart")], true),
-            (&[(30, "starting as a secondary"), (50, leads)], false),
+            (
+                &[
+                    (28, "Patroni global thread_pool_size = 5"),
+                    (30, "starting as a secondary"),
+                    (50, leads),
+                ],
+                false,
+            ),
             (
                 &[
                     (15, "Demoting self (graceful)"),
@@ -322,7 +329,7 @@ fn shedlock_shows_a_task_that_outlasts_its_lock() {
             Violated
         );
         assert_eq!(with(&[(0, locked), (20, finished)]), NotSeen);
-        assert_eq!(with(&[(0, locked), (30, locked), (35, finished)]), NotSeen);
+        assert_eq!(with(&[(0, locked), (30, locked), (35, finished)]), Possible);
         let late = [
             spring(0, locked),
             spring(20, finished).replace(".000", ".004"),

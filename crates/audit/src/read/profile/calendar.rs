@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Datelike, Months};
 
-use super::log::{Activity, Log, Mark};
+use super::log::{Activity, Log, Mark, Shows};
 use super::stamp::Stamp;
 use crate::date::{Calendar, Missing, Zone};
 use crate::history::History;
@@ -89,9 +89,9 @@ pub(super) fn is_newest_first(marks: &[Mark]) -> bool {
 }
 
 /// Completes the times of the records. Each log runs forwards, and all end as close to each other as possible.
-pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone: Option<Zone>) {
+pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log]) {
     let stamps = || marks.iter().filter_map(|it| Some((it, it.stamp?)));
-    let known_zone = |(mark, _): (&Mark, Stamp)| zone_of(mark, &logs[mark.log], zone);
+    let known_zone = |(mark, _): (&Mark, Stamp)| zone_of(mark, &logs[mark.log]);
     let Some(last) = stamps().rev().map(|it| it.1).min_by_key(|it| it.missing) else {
         return;
     };
@@ -122,7 +122,7 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone
             "only some times have a zone; the others are read as UTC, first at {}. If that is wrong, pass `--time-zone`",
             history.place(mark.record)
         )),
-        (Some(_), None) => history.assumptions.push("the times have no zone, so all logs use the same offset from UTC".to_owned()),
+        (Some(_), None) => history.assumptions.push("the times have no zone, so all logs use the same offset from UTC (or pass `--time-zone=FILE=+01:00`)".to_owned()),
         (None, _) => {}
     }
     match stamps().map(|it| it.1.missing).max() {
@@ -139,17 +139,16 @@ pub(super) fn complete(history: &mut History, marks: &[Mark], logs: &[Log], zone
     });
 }
 
-fn zone_of(mark: &Mark, log: &Log, given: Option<Zone>) -> Option<Zone> {
-    mark.stamp?.zone.or(given).or(mark.zone).or(log.zone)
+pub(super) fn zone_of(mark: &Mark, log: &Log) -> Option<Zone> {
+    mark.stamp?
+        .zone
+        .or(log.given_zone)
+        .or(mark.zone)
+        .or(log.zone)
 }
 
 /// Fills in the activity of each log. Its other lines take what their times lack from its last event, and never move an event.
-pub(super) fn date_activity(
-    history: &History,
-    marks: &[Mark],
-    logs: &mut [Log],
-    zone: Option<Zone>,
-) {
+pub(super) fn date_activity(history: &History, marks: &[Mark], logs: &mut [Log]) {
     let mut last_events = vec![None; logs.len()];
     for mark in marks {
         let (record, log) = (&history.records[mark.record], &mut logs[mark.log]);
@@ -157,9 +156,9 @@ pub(super) fn date_activity(
             time: record.start,
             pid: mark.pid,
             line: record.line,
-            wording: None,
+            shows: Shows::LockUse,
         });
-        last_events[mark.log] = Some((record.start, zone_of(mark, log, zone)));
+        last_events[mark.log] = Some((record.start, zone_of(mark, log)));
     }
     let last_of_all = last_events
         .iter()
@@ -170,12 +169,12 @@ pub(super) fn date_activity(
         return;
     };
     for (log, last) in logs.iter_mut().zip(last_events) {
-        let (near, zone) = last.unwrap_or(last_of_all);
+        let (near, zone) = last.unwrap_or((last_of_all.0, log.given_zone.or(last_of_all.1)));
         for Activity {
             time: mut stamp,
             pid,
             line,
-            wording,
+            shows,
         } in std::mem::take(&mut log.other_lines)
         {
             // Among lines with dates, a time of day alone is part of a message.
@@ -189,7 +188,7 @@ pub(super) fn date_activity(
                 time,
                 pid,
                 line,
-                wording,
+                shows,
             });
         }
     }

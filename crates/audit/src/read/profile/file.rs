@@ -8,7 +8,7 @@ use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{SourceText, SpecError, toml};
 use regex::Regex;
 
-use super::{Definition, Kind, Meaning, Profile, Rule, Template};
+use super::{Definition, EXPIRY, Kind, Meaning, Profile, Rule, Template};
 use crate::event::Op;
 use crate::read::names::{NAMES, OP, index_of};
 use crate::time::{FOREVER, Nanos, Unit};
@@ -16,7 +16,7 @@ use crate::time::{FOREVER, Nanos, Unit};
 type Parsed<T> = Result<T, SpecError>;
 
 const PROFILE_KEYS: &[&str] = &[
-    "name", "assumes", "skew", "writer", "kind", "startup", "rule", "when",
+    "name", "assumes", "skew", "writer", "kind", "restart", "rule", "when",
 ];
 const RULE_KEYS: &[&str] = &["match", "op", "error", "when"];
 const FIELDS: &[&str] = NAMES.split_at(OP + 1).1;
@@ -34,7 +34,10 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
             "name" => profile.name = string(node)?.to_owned(),
             "assumes" => profile.assumes = Some(string(node)?.to_owned()),
             "skew" => profile.skew = Some(duration(&value)?),
-            "startup" => profile.startup = duration(&value)?,
+            "restart" => {
+                let restart = string(node)?.parse();
+                profile.restart = Some(restart.map_err(|why: String| error(node, &why))?);
+            }
             "writer" => profile.is_server = value.choice(&[("client", false), ("server", true)])?,
             "kind" => {
                 profile.kind =
@@ -82,7 +85,7 @@ fn rule(table: &Node) -> Parsed<Rule> {
             Some(field) => rule
                 .templates
                 .push((field, Template(vec![String::new(), group.to_owned()]))),
-            None if is_used => {}
+            None if is_used || group == EXPIRY => {}
             None => {
                 let title = format!("the rule does not use its group `{group}`");
                 let fields = listed(FIELDS, "or");
@@ -153,9 +156,14 @@ fn meaning(value: &Node) -> Parsed<Meaning> {
         (["idle"], _) => Ok(Meaning::Idle),
         (["idle", "hold"], _) => Ok(Meaning::NewHold),
         (["alive"], _) => Ok(Meaning::Alive),
+        (["demoting"], _) => Ok(Meaning::Demoting),
         (["skip"], _) => Ok(Meaning::Skip),
         _ => {
-            let names = [&Op::ALL.map(Op::name)[..], &["idle", "alive", "skip"]].concat();
+            let names = [
+                &Op::ALL.map(Op::name)[..],
+                &["idle", "alive", "demoting", "skip"],
+            ]
+            .concat();
             let title = format!("`op` must be {} or [\"idle\", \"hold\"]", names.join(", "));
             Err(error(value, &title).help(value.text().and_then(|it| did_you_mean(it, names))))
         }
@@ -163,6 +171,10 @@ fn meaning(value: &Node) -> Parsed<Meaning> {
 }
 
 fn pattern(value: &Node, text: &str) -> Parsed<Regex> {
+    regex(text).map_err(|why| error(value, &why))
+}
+
+pub(super) fn regex(text: &str) -> Result<Regex, String> {
     Regex::new(text).map_err(|cause| {
         // The lines before the last repeat the pattern.
         let cause = cause.to_string();
@@ -171,7 +183,7 @@ fn pattern(value: &Node, text: &str) -> Parsed<Regex> {
             .last()
             .unwrap_or_default()
             .trim_start_matches("error: ");
-        error(value, &format!("not a valid regular expression: {why}"))
+        format!("not a valid regular expression: {why}")
     })
 }
 

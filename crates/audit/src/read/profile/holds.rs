@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use super::log::{Activity, Log, Mark};
+use super::log::{Activity, Log, Mark, Shows};
 use super::processes::grouped;
-use super::{Definition, Kind, Meaning, threads};
+use super::restart::{self, Logged};
+use super::{Kind, Meaning, calendar, threads};
 use crate::event::Op;
-use crate::history::{Begins, Bound, History, Name};
+use crate::history::{Begins, Bound, Extent, History, Name};
 use crate::place::Place;
-use crate::time::{Nanos, show};
+use crate::time::Nanos;
 
 const HOLD: Meaning = Meaning::Event(Op::Hold);
 
@@ -21,10 +22,11 @@ enum State {
         first: usize,
         last: usize,
     },
-    /// It has logged the end of its hold, and nothing since that shows it idle.
+    /// It has logged the end of its hold, or the start of its demotion, and nothing since that shows it idle.
     Ended {
         first: usize,
         last: usize,
+        is_complete: bool,
     },
     Idle {
         last: usize,
@@ -46,13 +48,13 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
 pub(super) fn follow(
     history: &mut History,
     marks: &mut [Mark],
-    profile: &Definition,
+    kind: Option<Kind>,
     logs: &[Log],
     clients: &[Option<Name>],
 ) {
-    let kind = profile.kind;
     history.logs_only_holds = true;
-    history.has_possible_extents = kind == Some(Kind::Election);
+    history.has_possible_extents = kind.is_some();
+    history.is_election = kind == Some(Kind::Election);
     if kind == Some(Kind::Task) {
         for_each_holder(history, marks, threads::separate);
     }
@@ -66,7 +68,15 @@ pub(super) fn follow(
         }
     }
     for lines in activity.values_mut() {
-        lines.sort_by_key(|(line, _)| line.time);
+        lines.sort_by_key(|(line, _)| (line.time, line.line));
+    }
+    for mark in marks.iter().filter(|it| it.stamp.is_some()) {
+        let client = history.records[mark.record].client;
+        if calendar::zone_of(mark, &logs[mark.log]).is_none()
+            && let Some((first, _)) = activity.get(&client).and_then(|it| it.first())
+        {
+            history.first_lines_without_zone.insert(client, first.time);
+        }
     }
     let mut contradictions = Vec::new();
     for_each_holder(history, marks, |history, marks| {
@@ -75,7 +85,6 @@ pub(super) fn follow(
             history,
             marks,
             activity: activity.map_or(&[], Vec::as_slice),
-            startup: profile.startup,
             contradictions: &mut contradictions,
         };
         holder.follow();
@@ -117,21 +126,40 @@ fn bound_at(line: &Activity, log: &Log) -> Bound {
     }
 }
 
+/// The place and the pattern of the line that is the likeliest to be the first of a restart.
+fn after_longest_silence(from: Nanos, lines: &[Logged<'_>]) -> Option<(Place, Name)> {
+    let previous = [from]
+        .into_iter()
+        .chain(lines.iter().map(|(line, _)| line.time));
+    let ((line, log), _) = lines
+        .iter()
+        .zip(previous)
+        .max_by_key(|((line, _), previous)| line.time - previous)?;
+    match line.shows {
+        Shows::Silence(pattern) => Some((bound_at(line, log).place, pattern)),
+        _ => None,
+    }
+}
+
 /// One client and one lock.
 struct Holder<'a> {
     history: &'a mut History,
     marks: &'a mut [Mark],
     /// All lines of the client, sorted by time.
-    activity: &'a [(&'a Activity, &'a Log)],
-    startup: Nanos,
+    activity: &'a [Logged<'a>],
     contradictions: &'a mut Vec<usize>,
 }
 
-impl Holder<'_> {
+impl<'a> Holder<'a> {
     fn follow(mut self) {
         let state =
             (0..self.marks.len()).fold(State::Unknown, |state, index| self.step(state, index));
         self.abandon(state, None);
+        // One is enough to compare the zones of two clients.
+        let has_expiry = |it: &Mark| it.meaning == HOLD && it.expiry.is_some();
+        if let Some(last) = self.marks.iter().rposition(has_expiry) {
+            self.extent(last).expiry = self.marks[last].expiry;
+        }
     }
 
     fn step(&mut self, state: State, index: usize) -> State {
@@ -155,12 +183,16 @@ impl Holder<'_> {
                 self.abandon(state, Some(index));
                 State::Idle { last: index }
             }
-            (Meaning::Event(Op::Drop | Op::Lost), _) => self.end(state, index),
+            (Meaning::Event(Op::Drop | Op::Lost), _) => self.end(state, index, true),
+            (Meaning::Demoting, _) => {
+                self.marks[index].meaning = Meaning::Event(Op::Drop);
+                self.end(state, index, false)
+            }
             _ => state,
         }
     }
 
-    fn end(&mut self, state: State, index: usize) -> State {
+    fn end(&mut self, state: State, index: usize, is_complete: bool) -> State {
         let first = match state {
             State::Holding { first, .. } => first,
             State::Unknown => {
@@ -169,7 +201,7 @@ impl Holder<'_> {
                 0
             }
             // Such a profile does not promise that only a holder logs an end.
-            _ if !self.history.has_possible_extents => {
+            _ if !self.history.is_election => {
                 self.contradictions.push(self.marks[index].record);
                 self.marks[index].meaning = Meaning::Skip;
                 return state;
@@ -177,7 +209,7 @@ impl Holder<'_> {
             // The hold ends at some time between `demoting` and `demoted`.
             State::Ended { first, .. } => {
                 self.marks[index].meaning = Meaning::Skip;
-                self.may_last_until(first, self.bound(index));
+                self.extent(first).until = Some(self.bound(index));
                 first
             }
             State::Idle { .. } => {
@@ -187,7 +219,11 @@ impl Holder<'_> {
                 index
             }
         };
-        State::Ended { first, last: index }
+        State::Ended {
+            first,
+            last: index,
+            is_complete,
+        }
     }
 
     fn begin(&mut self, index: usize, begins: Begins) {
@@ -196,67 +232,50 @@ impl Holder<'_> {
         self.marks[index].meaning = Meaning::Event(record.op);
     }
 
-    /// A hold without a logged end may last until the last line of its process. `next` is the mark that shows it over.
+    /// A hold without a complete end may last until the last line before a restart. `next` is the client's next mark.
     fn abandon(&mut self, state: State, next: Option<usize>) {
-        let State::Holding { first, last } = state else {
+        let (State::Holding { first, last }
+        | State::Ended {
+            first,
+            last,
+            is_complete: false,
+        }) = state
+        else {
             return;
         };
-        let pid = self.marks[last].pid;
-        let has_new_pid = next.is_some_and(|it| self.marks[it].pid != pid);
-        let rejoin = next.map_or(Nanos::MAX, |it| self.time(it));
-        let restart = next.and_then(|it| self.restart(first, last, it));
-        let is_own = |line: &Activity| match pid.zip(line.pid) {
-            Some((own, other)) if own != other => false,
-            Some(_) if has_new_pid => true,
-            _ => restart.is_none_or(|it| line.time < it),
-        };
-        let lines = self.lines_between(self.time(last), rejoin);
-        if let Some((line, log)) = lines.iter().rfind(|(line, _)| is_own(line)) {
-            self.may_last_until(first, bound_at(line, log));
+        if !self.history.has_possible_extents {
+            return;
         }
-    }
-
-    /// When the process started again after a hold, if its log or its profile tells. The report states the reason.
-    fn restart(&mut self, first: usize, last: usize, rejoin: usize) -> Option<Nanos> {
-        let stated = (self.startup > 0).then(|| {
-            let reason = format!(
-                "the last {} of lines before a former leader rejoins are from its restart",
-                show(self.startup)
-            );
-            (self.time(rejoin).saturating_sub(self.startup), reason)
+        self.history
+            .assume("a hold without a logged end is over after the last line of its process");
+        let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
+        let lines = self.lines_in(from.saturating_add(1), until);
+        let restart = restart::find(lines, self.marks[last].pid);
+        let (before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        let older = after.first().map(|(new, _)| {
+            restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });
-        let logged = self
-            .repeated_banner(first, rejoin)
-            .filter(|it| *it > self.time(last))
-            .map(|time| {
-                (
-                    time,
-                    "a process that repeats the first line of its log has restarted".to_owned(),
-                )
-            });
-        let (time, reason) = stated.into_iter().chain(logged).min()?;
-        if !self.history.assumptions.contains(&reason) {
-            self.history.assumptions.push(reason);
+        let outliving = after.iter().filter(|(line, _)| {
+            older
+                .as_ref()
+                .zip(line.pid)
+                .is_some_and(|(older, pid)| older.contains(&pid))
+        });
+        // The next mark shows the hold over, unless it starts a task, which can run in another thread.
+        let may_go_on = !self.history.is_election
+            && next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
+        let mut own = before.iter().chain(outliving);
+        if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
+            let extent = self.extent(first);
+            extent.until = Some(bound_at(line, log));
+            extent.restart = after_longest_silence(from, before);
         }
-        Some(time)
     }
 
-    /// The time between two marks at which the client repeats its first line, from before it joined the election.
-    /// A line that it repeats more often may be ordinary work.
-    fn repeated_banner(&self, first: usize, rejoin: usize) -> Option<Nanos> {
-        let banner = self.activity.first()?.0.wording?;
-        let lines = self.lines_between(self.time(first), self.time(rejoin));
-        let mut repeats = lines
-            .iter()
-            .filter(|(line, _)| line.wording == Some(banner));
-        let (line, _) = repeats.next()?;
-        (self.marks[0].meaning == Meaning::Idle && repeats.next().is_none()).then_some(line.time)
-    }
-
-    /// Excludes both ends.
-    fn lines_between(&self, from: Nanos, until: Nanos) -> &[(&Activity, &Log)] {
-        let later = &self.activity[self.activity.partition_point(|(line, _)| line.time <= from)..];
-        &later[..later.partition_point(|(line, _)| line.time < until)]
+    /// Includes both ends.
+    fn lines_in(&self, from: Nanos, until: Nanos) -> &'a [Logged<'a>] {
+        let later = &self.activity[self.activity.partition_point(|(line, _)| line.time < from)..];
+        &later[..later.partition_point(|(line, _)| line.time <= until)]
     }
 
     /// A hold without a logged start may reach back to the last known role, or else to the first line of its process.
@@ -265,26 +284,21 @@ impl Holder<'_> {
             Some(self.bound(last))
         } else {
             let pid = self.marks[first].pid;
-            self.lines_between(Nanos::MIN, self.time(first))
+            self.lines_in(Nanos::MIN, self.time(first).saturating_sub(1))
                 .iter()
                 .find(|(line, _)| pid.zip(line.pid).is_none_or(|(own, other)| own == other))
                 .map(|(line, log)| bound_at(line, log))
         };
         if self.history.has_possible_extents && bound.is_some() {
-            self.history
-                .extents
-                .entry(self.marks[first].record)
-                .or_default()
-                .from = bound;
+            self.extent(first).from = bound;
         }
     }
 
-    fn may_last_until(&mut self, first: usize, bound: Bound) {
+    fn extent(&mut self, first: usize) -> &mut Extent {
         self.history
             .extents
             .entry(self.marks[first].record)
             .or_default()
-            .until = Some(bound);
     }
 
     fn time(&self, index: usize) -> Nanos {

@@ -3,10 +3,14 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
-use super::log::{Activity, Log, Mark, StoredTtl};
-use super::source::{Source, klog_pid};
+use super::log::{Activity, Log, Mark, Shows, StoredTtl};
+use super::source::{Source, header_pid};
 use super::stamp::{Stamp, Stamps};
-use super::{Kind, Line, Match, Meaning, Profile, calendar, grants, holds, processes};
+use super::{
+    EXPIRY, Kind, Line, Match, Meaning, Profile, builtin, calendar, grants, holds, processes,
+    restart,
+};
+use crate::date::Zone;
 use crate::event::{Event, Op, Outcome};
 use crate::history::{History, Name};
 use crate::read::BadLine;
@@ -70,7 +74,7 @@ impl Import {
         if self.file.error.is_none() {
             let pushed = match &found {
                 Some((profile, found)) => self.push(profile, found, number, history, dialect),
-                None => self.push_other(line, number, history, dialect),
+                None => self.push_other(line, number, false, history, dialect),
             };
             self.file.error = pushed.err().map(|it| (number, it));
         }
@@ -116,23 +120,20 @@ impl Import {
         }
         let pid = source
             .and_then(|it| it.pid)
-            .or_else(|| line.messages().find_map(klog_pid));
+            .or_else(|| line.messages().find_map(header_pid));
         Ok((log, pid))
     }
 
-    /// Keeps the time of a line that is no event, if the log may be that of an election.
+    /// Keeps the time of a line that is no event, if its profile may have a `kind`.
     fn push_other(
         &mut self,
         line: &Line<'_>,
         number: u32,
+        has_rule: bool,
         history: &mut History,
         dialect: &Dialect,
     ) -> Result<(), String> {
-        if self
-            .profile
-            .as_ref()
-            .is_some_and(|it| it.0.kind != Some(Kind::Election))
-        {
+        if self.profile.as_ref().is_some_and(|it| it.0.kind.is_none()) {
             return Ok(());
         }
         let mapped = dialect
@@ -148,15 +149,38 @@ impl Import {
             return Ok(());
         };
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
+        let shows = if self.is_restart(line, dialect) {
+            Shows::Restart
+        } else if has_rule {
+            Shows::LockUse
+        } else if self.logs[log].is_silent_before(time)
+            && let Some(pattern) = line.messages().next().and_then(restart::suggested_pattern)
+        {
+            Shows::Silence(history.intern(&pattern)?)
+        } else {
+            Shows::Nothing
+        };
         if self.logs[log].add_other_line(Activity {
             time,
             pid,
             line: number,
-            wording: line.wording(),
+            shows,
         }) {
             history.memory.charge(3 * size_of::<Activity<Stamp>>())?;
         }
         Ok(())
+    }
+
+    /// A file can begin with a restart, before any line has selected the profile.
+    fn is_restart(&self, line: &Line<'_>, dialect: &Dialect) -> bool {
+        let profiles = match &self.profile {
+            Some(profile) => std::slice::from_ref(profile),
+            None => &builtin::PROFILES[..],
+        };
+        let known = profiles.iter().filter_map(|it| it.0.restart.as_ref());
+        known
+            .chain(&dialect.restarts)
+            .any(|restart| line.messages().any(|it| restart.0.is_match(it)))
     }
 
     fn push<'a>(
@@ -176,9 +200,10 @@ impl Import {
         let has_client = fields.values[CLIENT].is_present();
         let op = match meaning {
             Meaning::Skip if !has_client => {
-                return self.push_other(found.line, line, history, dialect);
+                return self.push_other(found.line, line, true, history, dialect);
             }
             Meaning::Event(op) => op,
+            Meaning::Demoting => Op::Drop,
             _ => Op::Hold,
         };
         if profile.0.is_server && !has_client && !matches!(op, Op::Release | Op::Renew) {
@@ -216,6 +241,8 @@ impl Import {
             ..fields.event(history.unit, dialect)?
         };
         history.push(&event, line)?;
+        let expiry = found.captures.as_ref().and_then(|it| it.name(EXPIRY));
+        let expiry = expiry.and_then(|it| self.stamps.leading(it.as_str())?.absolute());
         self.marks.push(Mark {
             record: history.len() - 1,
             log,
@@ -225,6 +252,7 @@ impl Import {
             zone: self.logs[log].zone,
             pid,
             ttl,
+            expiry,
         });
         self.file.marks += 1;
         Ok(())
@@ -288,10 +316,12 @@ impl Import {
         &mut self,
         name: &str,
         history: &mut History,
+        zone: Option<Zone>,
     ) -> Result<(), BadLine> {
         let file = std::mem::take(&mut self.file);
         for log in file.logs.into_values() {
             name.clone_into(&mut self.logs[log].file);
+            self.logs[log].given_zone = zone;
         }
         let (first_mark, first_record) =
             (self.marks.len() - file.marks, history.len() - file.marks);
@@ -323,8 +353,16 @@ impl Import {
             .assumptions
             .push(format!("the logs follow the profile `{}`", profile.name));
         history.assumptions.extend(profile.assumes.clone());
+        for restart in &dialect.restarts {
+            match profile.kind {
+                Some(_) => history.assume(&format!("only a start logs `{}`", restart.0)),
+                None => history.warnings.push(
+                    "`--restart` has no effect, because the profile has no `kind`".to_owned(),
+                ),
+            }
+        }
         history.default_skew = profile.skew;
-        calendar::complete(history, &self.marks, &self.logs, dialect.zone);
+        calendar::complete(history, &self.marks, &self.logs);
         let has_holds = profile
             .rules
             .iter()
@@ -335,10 +373,10 @@ impl Import {
             if profile.kind == Some(Kind::Election) {
                 holds::skip_ambiguous_locks(history, &mut self.marks);
             }
-            calendar::date_activity(history, &self.marks, &mut self.logs, dialect.zone);
+            calendar::date_activity(history, &self.marks, &mut self.logs);
             let clients = processes::name(history, &self.marks, &self.logs);
             if has_holds {
-                holds::follow(history, &mut self.marks, &profile, &self.logs, &clients);
+                holds::follow(history, &mut self.marks, profile.kind, &self.logs, &clients);
             }
         }
         let others = self

@@ -1,7 +1,6 @@
 //! An unwrapped line, as a profile sees it.
 
 use std::borrow::Cow;
-use std::hash::{DefaultHasher, Hasher};
 
 use super::source::{self, Source};
 use crate::read::entries::{Entries, Scalar};
@@ -60,18 +59,6 @@ impl<'a> Line<'a> {
 
     pub(super) fn messages(&self) -> impl Iterator<Item = &'a str> {
         self.wrapped.iter().copied().chain([self.text])
-    }
-
-    /// A hash of the message's letters, so that times and other numbers do not count.
-    pub(super) fn wording(&self) -> Option<u64> {
-        let message = self.messages().find(|it| !it.is_empty())?;
-        let mut hasher = DefaultHasher::new();
-        hasher.write(
-            message
-                .replace(|it: char| !it.is_alphabetic(), "")
-                .as_bytes(),
-        );
-        Some(hasher.finish())
     }
 
     /// The outermost field whose path ends with this one.

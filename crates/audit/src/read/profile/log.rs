@@ -20,6 +20,8 @@ pub(super) struct Mark {
     pub(super) zone: Option<Zone>,
     pub(super) pid: Option<u32>,
     pub(super) ttl: StoredTtl,
+    /// When its lease expires, if the line states that with a zone.
+    pub(super) expiry: Option<Nanos>,
 }
 
 /// What a request does to the duration that the server stores with a lock.
@@ -35,8 +37,18 @@ pub(super) struct Activity<Time = Nanos> {
     pub(super) time: Time,
     pub(super) pid: Option<u32>,
     pub(super) line: u32,
-    /// Equal for lines with the same words. A mark has none.
-    pub(super) wording: Option<u64>,
+    pub(super) shows: Shows,
+}
+
+/// What else a line shows about its process.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Shows {
+    Nothing,
+    /// A rule fits the line.
+    LockUse,
+    Restart,
+    /// It has been silent for a second or more, as before a restart. The name is a pattern for the line.
+    Silence(Name),
 }
 
 /// The lines of one process in one file.
@@ -46,6 +58,8 @@ pub(super) struct Log {
     pub(super) source: Option<Source<Name>>,
     /// Whether a rule fits any of its lines.
     pub(super) has_matches: bool,
+    /// The zone that the user has given for its file.
+    pub(super) given_zone: Option<Zone>,
     /// The latest zone that follows from the collector's times, and the latest of those times.
     pub(super) zone: Option<Zone>,
     pub(super) last_collected: Option<Nanos>,
@@ -58,7 +72,7 @@ pub(super) struct Log {
 impl Log {
     /// Returns whether it needs more memory.
     pub(super) fn add_other_line(&mut self, new: Activity<Stamp>) -> bool {
-        let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid);
+        let key = |it: &Activity<Stamp>| (it.time.local / SECOND, it.pid, it.shows);
         if let [.., first, last] = &mut self.other_lines[..]
             && key(first) == key(&new)
             && key(last) == key(&new)
@@ -70,6 +84,11 @@ impl Log {
         }
         self.other_lines.push(new);
         true
+    }
+
+    pub(super) fn is_silent_before(&self, time: Stamp) -> bool {
+        let last = self.other_lines.last();
+        last.is_none_or(|it| time.local - it.time.local >= SECOND)
     }
 
     /// The times of its first and last line.

@@ -9,6 +9,7 @@ mod import;
 mod line;
 mod log;
 mod processes;
+mod restart;
 mod source;
 mod stamp;
 mod threads;
@@ -29,7 +30,10 @@ use crate::time::Nanos;
 
 pub(super) use import::Import;
 pub(super) use line::Line;
+pub use restart::Restart;
 
+/// The group of a pattern that has the time at which a lease expires.
+const EXPIRY: &str = "expiry";
 const LARGEST_FILE: u64 = 1 << 20;
 
 /// How to read the log of one library. `docs/reference/audit.md` gives the format of its file.
@@ -44,8 +48,7 @@ struct Definition {
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
     kind: Option<Kind>,
-    /// How long a restarted process logs other things before its role.
-    startup: Nanos,
+    restart: Option<Restart>,
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,
@@ -81,6 +84,8 @@ enum Meaning {
     NewHold,
     /// If it was a holder, it still is.
     Alive,
+    /// It has held until now, and may go on until a line shows the end.
+    Demoting,
     #[default]
     Skip,
 }

@@ -52,8 +52,9 @@ pub(super) fn of_prefix(text: &str) -> Option<Source<Cow<'_, str>>> {
     })
 }
 
-/// The process id in a header such as `I0304 10:00:00.100000 7 main.go:10]`.
-pub(super) fn klog_pid(text: &str) -> Option<u32> {
-    let header = text.split_once(".go:")?.0;
-    header.rsplit(' ').nth(1)?.parse().ok()
+/// The process id in a header of klog or Spring Boot: `7 main.go:10]` or `7 --- [main]`.
+pub(super) fn header_pid(text: &str) -> Option<u32> {
+    let klog = || text.split_once(".go:")?.0.rsplit(' ').nth(1);
+    let spring = || text.split_once(" --- [")?.0.rsplit(' ').next();
+    klog().or_else(spring)?.parse().ok()
 }

@@ -18,7 +18,7 @@ pub(super) fn separate(history: &mut History, marks: &mut [Mark]) {
             _ if is_copy => mark.meaning = Meaning::Skip,
             Meaning::NewHold => starts.push(index),
             Meaning::Idle => starts.clear(),
-            Meaning::Event(Op::Drop | Op::Lost) => {
+            Meaning::Event(Op::Drop | Op::Lost) | Meaning::Demoting => {
                 paired.extend(starts.pop().into_iter().flat_map(|it| [it, index]));
             }
             _ => {}

@@ -1,0 +1,61 @@
+//! Tells the lines of a former holder from those of its restart.
+
+use std::collections::BTreeSet;
+use std::str::FromStr;
+
+use regex::Regex;
+
+use super::log::{Activity, Log, Shows};
+
+/// A line, and the log that has it.
+pub(super) type Logged<'a> = (&'a Activity, &'a Log);
+
+/// A regular expression for lines that a program logs only when it starts.
+#[derive(Clone, Debug)]
+pub struct Restart(pub(super) Regex);
+
+impl FromStr for Restart {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Restart, String> {
+        let pattern = super::file::regex(text)?;
+        if pattern.is_match("") {
+            return Err("it matches an empty line; give words that only a start logs".to_owned());
+        }
+        Ok(Restart(pattern))
+    }
+}
+
+/// The index of the first line of a new process: one that only a start logs, or one with the id of another process
+/// that uses the lock. Any other new id may be a child of the holder.
+pub(super) fn find(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
+    let successor = lines
+        .iter()
+        .filter(|(line, _)| line.shows == Shows::LockUse)
+        .find_map(|(line, _)| line.pid.filter(|pid| holder.is_some_and(|it| it != *pid)));
+    lines.iter().position(|(line, _)| {
+        line.shows == Shows::Restart || successor.is_some() && line.pid == successor
+    })
+}
+
+/// The ids of the processes that logged before a new one started, and may have outlived its start.
+pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSet<u32> {
+    let pids = earlier.iter().filter_map(|(line, _)| line.pid);
+    pids.filter(|pid| new.pid.is_some_and(|it| it != *pid))
+        .collect()
+}
+
+/// The longest run of plain words after a line's header, as a pattern that needs no quotes in a shell.
+pub(super) fn suggested_pattern(line: &str) -> Option<String> {
+    const MOST_WORDS: usize = 4;
+    let header = ["] ", ": "].iter().filter_map(|it| line.find(it)).min();
+    let words = Vec::from_iter(line[header.unwrap_or(0)..].split(' ').take(32));
+    let is_plain = |word: &str| {
+        let word = word.trim_matches('"');
+        !word.is_empty() && word.bytes().all(|it| it.is_ascii_alphabetic())
+    };
+    let run = words.split(|it| !is_plain(it)).max_by_key(|it| it.len())?;
+    let text = run[..run.len().min(MOST_WORDS)].join(".");
+    let pattern = text.trim_matches('"').replace('"', ".");
+    (!pattern.is_empty()).then_some(pattern)
+}

@@ -1,0 +1,195 @@
+//! What shows that a hold without a logged end is over.
+
+use fencepost_audit::Verdict::{NotSeen, Possible, Violated};
+use fencepost_audit::{Dialect, History, Profile, Reader, Restart};
+
+use crate::profiles::{
+    ACQUIRED, ATTEMPT, Layout, Log, files, finding, klog, python, spring, two_logs, verdict,
+};
+use crate::report;
+
+const LEADS: &str = "no action.  i am the leader with the lock";
+const STARTS: &str = "Patroni global thread_pool_size = 5";
+const REJOINS: &str = "starting as a secondary";
+const NO_DCS: &str = "Error communicating with DCS";
+
+fn with_restart(pattern: &str, layout: Layout, a: Log<'_>, b: Log<'_>) -> History {
+    let mut dialect = Dialect::default();
+    dialect.restarts.push(pattern.parse().unwrap());
+    let mut reader = Reader::with_dialect(None, dialect);
+    for (name, log) in [("a.log", a), ("b.log", b)] {
+        let text = String::from_iter(log.iter().map(|it| layout(it.0, it.1) + "\n"));
+        reader.read(name, text.as_bytes()).unwrap();
+    }
+    reader.finish()
+}
+
+#[test]
+fn only_a_start_excuses_the_lines_before_patroni_rejoins() {
+    let demoted = "demoting self because I do not have the lock and I was a leader";
+    let cases: [(Log<'_>, _); 6] = [
+        (&[(45, NO_DCS), (50, REJOINS)], Possible),
+        (&[(25, STARTS), (30, NO_DCS), (50, REJOINS)], NotSeen),
+        (&[(25, STARTS), (30, NO_DCS)], NotSeen),
+        (&[(25, NO_DCS), (25, STARTS), (50, REJOINS)], Possible),
+        (&[(30, "Postgresql is not running."), (31, NO_DCS)], NotSeen),
+        // PostgreSQL has outlived Patroni.
+        (&[(25, STARTS), (30, demoted)], Violated),
+    ];
+    for (rest, expected) in cases {
+        let history = two_logs(python, &[&[(0, LEADS)], rest].concat(), &[(20, LEADS)]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+    }
+}
+
+#[test]
+fn a_demotion_may_last_until_a_line_shows_its_end() {
+    let demoted = "demoted self because DCS is not accessible and I was a leader";
+    let cases: [(Log<'_>, _); 7] = [
+        (&[(30, NO_DCS)], Possible),
+        (&[(30, NO_DCS), (40, REJOINS)], Possible),
+        (&[(30, demoted)], Possible),
+        (&[(15, demoted), (30, NO_DCS)], NotSeen),
+        (&[(15, "Leader key released"), (30, NO_DCS)], NotSeen),
+        (&[(15, NO_DCS)], NotSeen),
+        (&[(30, STARTS), (31, NO_DCS)], NotSeen),
+    ];
+    for begins in [
+        "Demoting self (offline)",
+        "Demoting self (graceful)",
+        "demoting self because DCS is not accessible and I was a leader",
+    ] {
+        for (rest, expected) in cases {
+            let log = [&[(0, LEADS), (10, begins)], rest].concat();
+            let history = two_logs(python, &log, &[(20, LEADS)]);
+            assert_eq!(verdict(&history), expected, "{log:?}");
+        }
+    }
+}
+
+#[test]
+fn a_repeated_first_line_is_a_restart_only_if_the_user_says_so() {
+    let banner = "loading the configuration from /etc/app";
+    let log = [
+        (0, banner),
+        (1, ATTEMPT),
+        (2, ACQUIRED),
+        (5, "work"),
+        (30, banner),
+        (31, "ready"),
+        (50, ATTEMPT),
+    ];
+    let rival = [(20, ACQUIRED)];
+    let history = two_logs(klog, &log, &rival);
+    assert_eq!(verdict(&history), Possible);
+    let (message, pattern) = (finding(&history), "loading.the.configuration.from");
+    assert!(
+        message.ends_with(&format!("like logs/a.log:5, pass `--restart={pattern}`")),
+        "{message}"
+    );
+    let stated = with_restart(pattern, klog, &log, &rival);
+    assert_eq!(verdict(&stated), NotSeen);
+    assert!(report(&stated).assumptions.concat().contains(pattern));
+    assert_eq!(
+        verdict(&with_restart("ready", klog, &log, &rival)),
+        Possible
+    );
+}
+
+#[test]
+fn a_file_can_begin_with_the_restart_of_a_known_program() {
+    for (line, expected) in [
+        ("Generated self-signed cert in-memory", NotSeen),
+        (r#"FLAG: --v="5""#, NotSeen),
+        (r#""starting manager" logger="setup""#, NotSeen),
+        ("starting manager for a new tenant", Possible),
+    ] {
+        let history = files(&[
+            ("a.log", &[klog(30, line), klog(31, ATTEMPT)].join("\n")),
+            ("a.log.1", &klog(0, ACQUIRED)),
+            ("b.log", &klog(20, ACQUIRED)),
+        ]);
+        assert_eq!(verdict(&history), expected, "{line}");
+    }
+}
+
+#[test]
+fn a_new_process_id_is_a_restart_only_if_it_uses_the_lock() {
+    let cases: [(&[(u8, u32, &str)], _); 6] = [
+        (&[(30, 8, "work")], Possible),
+        (&[(30, 8, "work"), (40, 9, ATTEMPT)], Possible),
+        (&[(30, 8, "work"), (40, 8, ATTEMPT)], NotSeen),
+        (&[(10, 8, "Golang settings"), (30, 7, "work")], Possible),
+        (
+            &[
+                (5, 8, "work"),
+                (10, 9, "work"),
+                (30, 8, "work"),
+                (40, 9, ATTEMPT),
+            ],
+            Possible,
+        ),
+        (
+            &[(10, 9, "work"), (30, 10, "work"), (40, 9, ATTEMPT)],
+            NotSeen,
+        ),
+    ];
+    for layout in [
+        "I0304 10:00:SS.000000 PID main.go:9] ",
+        "Mar  4 10:00:SS h app[PID]: ",
+    ] {
+        for (rest, expected) in cases {
+            let lines = [(0, 7, ACQUIRED)].iter().chain(rest).map(|(at, pid, it)| {
+                let header = layout.replace("SS", &format!("{at:02}"));
+                header.replace("PID", &pid.to_string()) + it + "\n"
+            });
+            let log = String::from_iter(lines);
+            let history = files(&[("a", &log), ("b", &klog(20, ACQUIRED))]);
+            assert_eq!(verdict(&history), expected, "{log}");
+        }
+    }
+}
+
+#[test]
+fn a_task_without_an_end_may_run_while_its_process_logs() {
+    let locked = "Locked 'job', lock will be held at most until 2026-03-04T09:00:10Z";
+    let (finished, refused) = (
+        "Task finished, lock 'job' released",
+        "Not executing 'job'. It's locked.",
+    );
+    let starts = "Starting Shop v1.0 using Java 21 with PID 1";
+    let cases: [(Log<'_>, _); 6] = [
+        (&[(30, "billed 7 orders")], Possible),
+        (&[(22, refused)], Possible),
+        (&[(12, locked), (13, finished)], Possible),
+        (&[(5, "billed 7 orders")], NotSeen),
+        (&[(10, starts), (22, refused)], NotSeen),
+        (&[(30, starts), (40, locked), (41, finished)], NotSeen),
+    ];
+    for (rest, expected) in cases {
+        let log = [&[(0, locked)], rest].concat();
+        let history = two_logs(spring, &log, &[(20, locked), (25, finished)]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+        let assumptions = report(&history).assumptions.concat();
+        assert!(assumptions.contains("over after the last line of its process"));
+    }
+    let new_process = spring(22, refused).replace("DEBUG 1", "DEBUG 2");
+    let log = [spring(0, locked), new_process].join("\n");
+    assert_eq!(
+        verdict(&files(&[("a", &log), ("b", &spring(20, locked))])),
+        NotSeen
+    );
+}
+
+#[test]
+fn a_pattern_that_is_invalid_or_excuses_every_line_is_refused() {
+    for (pattern, message) in [("(", "unclosed group"), (".*", "matches an empty line")] {
+        assert!(pattern.parse::<Restart>().unwrap_err().contains(message));
+        let text = format!("restart = '{pattern}'\n[[rule]]\nop = 'skip'");
+        let error = Profile::parse("own.toml", &text).unwrap_err().to_string();
+        assert!(
+            error.starts_with("own.toml:1:") && error.contains(message),
+            "{error}"
+        );
+    }
+}
