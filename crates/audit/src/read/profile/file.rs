@@ -6,7 +6,7 @@ use fencepost_document::fields::Field;
 use fencepost_document::node::{Entry, Node, Table};
 use fencepost_document::wording::{did_you_mean, listed, quoted};
 use fencepost_document::{SourceText, SpecError, toml};
-use regex::Regex;
+use regex::{Regex, RegexSet};
 
 use super::{Definition, EXPIRY, Kind, Meaning, Profile, Rule, Template};
 use crate::event::Op;
@@ -51,6 +51,13 @@ pub(super) fn parse(file: &str, text: &str) -> Parsed<Profile> {
         let help = "add a `[[rule]]` with `match` and `op`";
         return Err(error(&root, "the profile has no rule").help([help]));
     }
+    let patterns = profile
+        .rules
+        .iter()
+        .map(|it| it.pattern.as_ref().map(Regex::as_str));
+    profile.patterns = patterns
+        .collect::<Option<Vec<_>>>()
+        .and_then(|it| RegexSet::new(it).ok());
     Ok(Profile(Arc::new(profile)))
 }
 

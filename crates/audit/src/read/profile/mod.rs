@@ -20,7 +20,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use regex::{Captures, Regex};
+use regex::{Captures, Regex, RegexSet};
 
 use super::encoding;
 use crate::error::Error;
@@ -52,6 +52,8 @@ struct Definition {
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,
+    /// The patterns of the rules, if each has one. Most lines fit none, and one search shows that.
+    patterns: Option<RegexSet>,
 }
 
 #[derive(Debug, Default)]
@@ -161,6 +163,9 @@ impl Profile {
 
     fn find<'a>(&'a self, line: &'a Line<'a>) -> Option<Match<'a>> {
         self.0.common.apply(line)?;
+        if let Some(patterns) = &self.0.patterns {
+            line.messages().find(|it| patterns.is_match(it))?;
+        }
         self.0.rules.iter().find_map(|it| it.apply(line))
     }
 }
