@@ -89,7 +89,9 @@ impl Margin {
         if let Some(target) = target {
             found.tolerate(target, check)?;
         }
-        found.explain(&mut |plan, zones| session.check_within(plan, zones))?;
+        found.explain(self.search.max_states(), &mut |plan, zones| {
+            session.check_within(plan, zones)
+        })?;
         let options = |color| ReportOptions {
             color,
             invocation: invocation(),

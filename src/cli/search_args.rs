@@ -211,6 +211,10 @@ impl SearchArgs {
             .map_err(|failure| invalid(failure.message))
     }
 
+    pub(super) fn max_states(&self) -> Option<usize> {
+        self.max_states.and_then(|it| usize::try_from(it).ok())
+    }
+
     fn limits(&self, interrupt: &Arc<AtomicBool>) -> Limits {
         if self.max_memory.is_some() && fencepost_search::memory::resident().is_none() {
             emit_stderr(
@@ -218,10 +222,10 @@ impl SearchArgs {
                  mount /proc, or add --max-states",
             );
         }
-        let max = |max: Option<u64>| max.and_then(|max| usize::try_from(max).ok());
+        let memory = self.max_memory.and_then(|it| usize::try_from(it).ok());
         Limits {
-            states: max(self.max_states),
-            memory: max(self.max_memory).map(|mib| mib.saturating_mul(1 << 20)),
+            states: self.max_states(),
+            memory: memory.map(|mib| mib.saturating_mul(1 << 20)),
             time: self.timeout,
             interrupt: Some(Arc::clone(interrupt)),
             watch: Some(Arc::default()),

@@ -1,6 +1,7 @@
 //! Explains the violation that a timed margin shows: its inequality, its faults, its remedies, and the margin of the data.
 
 use fencepost_loader::{Model, Tunable};
+use fencepost_search::Limit;
 use fencepost_semantics::property::{Property, PropertyId};
 
 use super::effort;
@@ -50,8 +51,26 @@ impl<'a> Margin<'a> {
         )
     }
 
-    /// Adds what takes further checks. These change no verdict and no exit code.
-    pub(crate) fn explain<E>(&mut self, search: &mut Searcher<E>) -> Result<(), E> {
+    /// Adds what takes further checks. These change no verdict and no exit code. `max_states` is the limit of the command.
+    pub(crate) fn explain<E>(
+        &mut self,
+        max_states: Option<usize>,
+        search: &mut Searcher<E>,
+    ) -> Result<(), E> {
+        // Any other limit on states is the effort for one question.
+        let is_of_command =
+            |it: &Limit| !matches!(it, Limit::States(most) if Some(*most) != max_states);
+        let mut cut_off = None;
+        self.explain_violation(&mut |plan, zones| {
+            let check = search(plan, zones)?;
+            cut_off = cut_off.or(check.cut_off().filter(is_of_command));
+            Ok(check)
+        })?;
+        self.explanation_cut_off = cut_off;
+        Ok(())
+    }
+
+    fn explain_violation<E>(&mut self, search: &mut Searcher<E>) -> Result<(), E> {
         let is_complete = self.cut_off().is_none() && !self.has_model_error();
         let is_timed_failure = |it: &&CheckResult| {
             it.plan.model.program.timing.is_some() && first_failure(it).is_some()
@@ -182,7 +201,7 @@ impl<'a> Margin<'a> {
             zones = zones.saturating_sub(check.statistics().states);
             Ok(Some(check))
         })?;
-        data.explain(search)?;
+        data.explain_violation(search)?;
         Ok(Some(data))
     }
 }

@@ -75,6 +75,7 @@ fn report(margin: &Margin, invocation: &Invocation) -> serde_json::Result<Value>
         "monotone": plan.is_monotone,
         "summary": margin.summary(),
         "cut_off": margin.cut_off().map(|limit| limit.to_string()),
+        "explanation_cut_off": margin.explanation_cut_off.map(|limit| limit.to_string()),
         "intervals": Value::from_iter(intervals),
         "points": Value::from_iter(points),
         "edge": edge,

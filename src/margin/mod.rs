@@ -63,6 +63,8 @@ pub struct Margin<'a> {
     /// The margin for harm to the data alone, if the reported violation says nothing about that.
     data: Option<Box<Margin<'a>>>,
     tolerance: Option<Tolerance>,
+    /// The limit of the command that has stopped a check for `reason`, `cause` or `data`.
+    explanation_cut_off: Option<Limit>,
 }
 
 /// Consecutive checked values with the same verdict.
@@ -114,6 +116,7 @@ impl<'a> Plan<'a> {
             cause: None,
             data: None,
             tolerance: None,
+            explanation_cut_off: None,
         };
         margin.reason = margin.reason_at_edge();
         Ok(margin)

@@ -9,7 +9,7 @@ use indexmap::IndexSet;
 use super::advice::{Advice, harm};
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure, limit_warning};
-use crate::check::{CheckResult, Conclusion};
+use crate::check::{CheckResult, Conclusion, Status};
 use crate::report::block::{Block, MEASURED};
 use crate::report::{Paint, ReportOptions, brief, explanation, ruled, warning, wrapped};
 
@@ -106,6 +106,21 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     };
     if block.conclusion == Conclusion::Holds {
         block.label = MEASURED;
+    }
+    block.scope.extend(margin.explanation_cut_off.map(|limit| {
+        format!("The margin is complete, but {limit} stopped its explanation: the inequality or a remedy may be missing.")
+    }));
+    let further = margin.tolerance.iter().flat_map(|it| it.checks());
+    let mut rows = margin
+        .all_checks()
+        .chain(further)
+        .flat_map(CheckResult::rows);
+    if block.conclusion == Conclusion::Unknown
+        && let Some(row) = rows.find(|it| it.status == Status::Unknown)
+    {
+        block
+            .next
+            .push(options.invocation.recheck(&row.plan, row.id));
     }
     let Some(check) = margin.shown_check() else {
         return block;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::process::{fencepost, stderr, stdout};
+use crate::process::{fencepost, field, stderr, stdout};
 
 /// B holds the lock from `ttl` after A's grant, and A holds it for up to `work` and one step. So beliefs overlap
 /// exactly if `work + step + pause >= ttl`.
@@ -368,4 +368,19 @@ fn the_summary_names_a_model_error() {
         text.contains("stopped by a model error; safe at 2"),
         "{text}"
     );
+}
+
+#[test]
+fn a_limit_that_stops_only_the_explanation_is_reported() {
+    let line = r#"margin MODEL ttl --set adversary.pauses={count=1,length="5s"} --to 4s"#;
+    let within = |states: usize| run(&format!("{line} --max-states {states}"));
+    let (code, text) = within(5);
+    assert_eq!(code, 3);
+    assert!(text.contains("\nNext "), "{text}");
+    // The least limit that completes the bisection leaves too little for the explanation.
+    let mut results = (100..1000).step_by(10).map(within);
+    let (_, text) = results.find(|(code, _)| *code == 0).unwrap();
+    let note = "stopped its explanation";
+    assert!(field(&text, "Scope").unwrap().contains(note), "{text}");
+    assert!(!field(&run(line).1, "Scope").unwrap().contains(note));
 }
