@@ -12,6 +12,7 @@ use fencepost_audit::{
 };
 use fencepost_trace::escape::printable;
 
+use super::invocation::without_option;
 use super::output::{emit_stderr, wants_color};
 use super::outputs::{Format, Outputs, base, junit_xml};
 use super::search_args::time_limit;
@@ -204,7 +205,10 @@ impl Audit {
     fn report_timeout(&self) -> CliResult {
         let reason =
             "The time ran out before any verdict; raise --timeout, or audit a shorter period";
-        let block = Block::new(Conclusion::Unknown, reason);
+        let block = Block {
+            next: vec![without_option("--timeout")],
+            ..Block::new(Conclusion::Unknown, reason)
+        };
         match self.reported(&Error::new(reason), block.text(false, false)) {
             CliError::InvalidInput(message) => emit_stderr(Sanitised::plain(&message)),
             error => return Err(error),

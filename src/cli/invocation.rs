@@ -15,6 +15,21 @@ pub(super) fn invocation() -> Invocation {
     }
 }
 
+/// The command that is running, without an option that takes a value.
+pub(super) fn without_option(option: &str) -> String {
+    let mut arguments = std::env::args_os().skip(1);
+    let mut command = program();
+    while let Some(argument) = arguments.next() {
+        let argument = argument.to_string_lossy();
+        if argument == option {
+            arguments.next();
+        } else if argument.split_once('=').is_none_or(|it| it.0 != option) {
+            command += &format!(" {}", shlex::try_quote(&argument).unwrap_or_default());
+        }
+    }
+    command
+}
+
 /// Under `cargo run` the binary is usually not on the `PATH`.
 fn program() -> String {
     let by_cargo = std::env::var_os("CARGO_MANIFEST_DIR").is_some();

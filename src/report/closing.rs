@@ -67,6 +67,21 @@ pub(super) fn of_configuration(
             .next
             .extend(other.map(|it| invocation.recheck(&it.plan, it.id)));
     }
+    // The command has no limits, and gives all its time to this property.
+    if block.conclusion == Conclusion::Unknown
+        && let Some(row) = check
+            .rows_by_weight()
+            .find(|it| it.status == Status::Unknown)
+    {
+        let details = if check.cut_off().is_some() {
+            ""
+        } else {
+            " --verbose"
+        };
+        block
+            .next
+            .insert(0, invocation.recheck(&row.plan, row.id) + details);
+    }
     block
 }
 

@@ -147,9 +147,13 @@ fn counterexample(
     };
     let heading = heading(row, &title(row, &case.trace), options);
     let drawing = case.timeline(style, verbose);
-    let narrative = match is_first && detail == Detail::BeforeBlock {
-        true => drawing + &notes(row, &case.trace),
-        false => around(&drawing, row, &case.trace) + &excerpt(row, &case.trace),
+    let is_in_block = is_first && !row.plan.checks_expectations();
+    let narrative = match detail {
+        Detail::BeforeBlock if is_in_block => drawing + &notes(row, &case.trace),
+        Detail::Verbose if is_in_block => {
+            drawing + &notes(row, &case.trace) + &excerpt(row, &case.trace)
+        }
+        _ => around(&drawing, row, &case.trace) + &excerpt(row, &case.trace),
     };
     format!("\n{heading}\n{narrative}{}", advice_on(row))
 }

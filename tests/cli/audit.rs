@@ -5,7 +5,7 @@ use std::process::{Output, Stdio};
 
 use serde_json::{Value, json};
 
-use crate::process::{command, fencepost, stderr, stdout, with_file};
+use crate::process::{command, fencepost, run_in, shows, stderr, stdout, with_file};
 
 const EXAMPLE: &str = "docs/examples/paused-holder.jsonl";
 
@@ -288,4 +288,31 @@ fn input_that_never_ends_is_unknown_after_the_timeout() {
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(3));
     assert!(stderr(&output).starts_with("UNKNOWN The time ran out"));
+    assert!(stderr(&output).trim_end().ends_with(" audit -"));
+}
+
+#[test]
+fn an_unknown_election_names_the_options_that_decide_it() {
+    let home = tempfile::tempdir().unwrap();
+    let line = |time: &str, message: &str| format!("I0304 {time}.000001 1 main.go:9] {message}\n");
+    let acquired = "successfully acquired lease ns/job";
+    let a = line("10:00:00", acquired) + &line("10:00:30", "loading the config");
+    std::fs::write(home.path().join("a.log"), a).unwrap();
+    std::fs::write(home.path().join("b.log"), line("11:00:20", acquired)).unwrap();
+    let (zones, restart) = (
+        "--time-zone=UTC --time-zone=b.log=+01:00",
+        "--restart=loading.the.config",
+    );
+    for (options, code, part) in [
+        ("", 3, "`--time-zone=b.log=+01:00`"),
+        ("--time-zone -05:00", 0, "No violation seen"),
+        (zones, 3, restart),
+        (&format!("{zones} {restart}"), 0, "loading.the.config"),
+        ("--time-zone=c.log=UTC", 2, "c.log, which is not audited"),
+        ("--time-zone=UTC --time-zone=+01:00", 2, "given twice"),
+        ("--restart=(", 2, "unclosed group"),
+    ] {
+        let output = run_in(&home, format!("audit a.log b.log {options}").trim_end());
+        shows(&output, code, &[part]);
+    }
 }

@@ -202,3 +202,20 @@ fn the_block_names_a_limit_and_an_expected_violation() {
             .contains("Violations are expected in two-commands")
     );
 }
+
+#[test]
+fn a_verbose_report_has_its_cause_once() {
+    let text = stdout(&run("check --fencing off --property lost-update -v"));
+    let cause = field(&text, "Cause").unwrap();
+    assert_eq!(words(&text).join(" ").matches(&cause).count(), 1);
+}
+
+#[test]
+fn a_check_that_is_cut_off_ends_with_a_command_without_the_limit() {
+    let text = stdout(&run("check --fencing off --max-states 5"));
+    let next = field(&text, "Next").unwrap();
+    assert!(
+        next.ends_with("check --fencing off --property stale-overwrite"),
+        "{text}"
+    );
+}
