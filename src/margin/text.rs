@@ -7,6 +7,7 @@ use fencepost_trace::escape::printable;
 use indexmap::IndexSet;
 
 use super::advice::{Advice, harm};
+use super::tolerate::Tolerance;
 use super::verdict::{Probe, Verdict};
 use super::{Margin, first_failure, limit_warning};
 use crate::check::{CheckResult, Conclusion, Status};
@@ -110,7 +111,7 @@ fn block(margin: &Margin, advice: Advice, options: &ReportOptions) -> Block {
     block.scope.extend(margin.explanation_cut_off.map(|limit| {
         format!("The margin is complete, but {limit} stopped its explanation: the inequality or a remedy may be missing.")
     }));
-    let further = margin.tolerance.iter().flat_map(|it| it.checks());
+    let further = margin.tolerance.iter().flat_map(Tolerance::checks);
     let mut rows = margin
         .all_checks()
         .chain(further)

@@ -6,7 +6,7 @@ use fencepost_audit::{Dialect, History, Profile, Reader, Restart};
 use crate::profiles::{
     ACQUIRED, ATTEMPT, Layout, Log, files, finding, klog, python, spring, two_logs, verdict,
 };
-use crate::report;
+use crate::{read_with, report};
 
 const LEADS: &str = "no action.  i am the leader with the lock";
 const STARTS: &str = "Patroni global thread_pool_size = 5";
@@ -179,6 +179,14 @@ fn a_task_without_an_end_may_run_while_its_process_logs() {
         verdict(&files(&[("a", &log), ("b", &spring(20, locked))])),
         NotSeen
     );
+}
+
+#[test]
+fn a_pattern_without_a_profile_gets_a_warning() {
+    let mut dialect = Dialect::default();
+    dialect.restarts.push("starting".parse().unwrap());
+    let history = read_with("op=hold client=A start=5", dialect).unwrap();
+    assert!(report(&history).warnings[0].starts_with("`--restart` has no effect"));
 }
 
 #[test]

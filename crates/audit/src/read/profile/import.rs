@@ -346,6 +346,15 @@ impl Import {
     }
 
     pub(in crate::read) fn finish(mut self, history: &mut History, dialect: &Dialect) {
+        let has_kind = self.profile.as_ref().is_some_and(|it| it.0.kind.is_some());
+        for restart in &dialect.restarts {
+            match has_kind {
+                true => history.assume(&format!("only a start logs `{}`", restart.0)),
+                false => history.warnings.push(
+                    "`--restart` has no effect without a profile that has a `kind`".to_owned(),
+                ),
+            }
+        }
         let Some(Profile(profile)) = self.profile else {
             return;
         };
@@ -353,14 +362,6 @@ impl Import {
             .assumptions
             .push(format!("the logs follow the profile `{}`", profile.name));
         history.assumptions.extend(profile.assumes.clone());
-        for restart in &dialect.restarts {
-            match profile.kind {
-                Some(_) => history.assume(&format!("only a start logs `{}`", restart.0)),
-                None => history.warnings.push(
-                    "`--restart` has no effect, because the profile has no `kind`".to_owned(),
-                ),
-            }
-        }
         history.default_skew = profile.skew;
         calendar::complete(history, &self.marks, &self.logs);
         let has_holds = profile
