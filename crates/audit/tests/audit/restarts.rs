@@ -115,7 +115,9 @@ fn a_file_can_begin_with_the_restart_of_a_known_program() {
 
 #[test]
 fn a_new_process_id_is_a_restart_only_if_it_uses_the_lock() {
-    let cases: [(&[(u8, u32, &str)], _); 6] = [
+    /// The second, the process id and the message.
+    type Line<'a> = (u8, u32, &'a str);
+    let cases: [(&[Line<'_>], _); 6] = [
         (&[(30, 8, "work")], Possible),
         (&[(30, 8, "work"), (40, 9, ATTEMPT)], Possible),
         (&[(30, 8, "work"), (40, 8, ATTEMPT)], NotSeen),
