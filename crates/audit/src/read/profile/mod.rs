@@ -9,6 +9,7 @@ mod import;
 mod line;
 mod log;
 mod processes;
+mod restart;
 mod source;
 mod stamp;
 mod threads;
@@ -19,7 +20,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use fencepost_document::SpecError;
-use regex::{Captures, Regex};
+use regex::{Captures, Regex, RegexSet};
 
 use super::encoding;
 use crate::error::Error;
@@ -29,7 +30,10 @@ use crate::time::Nanos;
 
 pub(super) use import::Import;
 pub(super) use line::Line;
+pub use restart::Restart;
 
+/// The group of a pattern that has the time at which a lease expires.
+const EXPIRY: &str = "expiry";
 const LARGEST_FILE: u64 = 1 << 20;
 
 /// How to read the log of one library. `docs/reference/audit.md` gives the format of its file.
@@ -44,11 +48,12 @@ struct Definition {
     /// Whether the lock service writes the log, rather than each client.
     is_server: bool,
     kind: Option<Kind>,
-    /// How long a restarted process logs other things before its role.
-    startup: Nanos,
+    restart: Option<Restart>,
     /// The conditions and fields of all rules.
     common: Rule,
     rules: Vec<Rule>,
+    /// The patterns of the rules, if each has one. Most lines fit none, and one search shows that.
+    patterns: Option<RegexSet>,
 }
 
 #[derive(Debug, Default)]
@@ -81,6 +86,8 @@ enum Meaning {
     NewHold,
     /// If it was a holder, it still is.
     Alive,
+    /// It has held until now, and may go on until a line shows the end.
+    Demoting,
     #[default]
     Skip,
 }
@@ -156,6 +163,9 @@ impl Profile {
 
     fn find<'a>(&'a self, line: &'a Line<'a>) -> Option<Match<'a>> {
         self.0.common.apply(line)?;
+        if let Some(patterns) = &self.0.patterns {
+            line.messages().find(|it| patterns.is_match(it))?;
+        }
         self.0.rules.iter().find_map(|it| it.apply(line))
     }
 }
