@@ -14,6 +14,7 @@
 //! in other fields is decided in the same way by its relaxed conditions.
 
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
+use prefetch_index::prefetch_index;
 
 use super::components::{Components, Edge, Seen, StateSet, Subgraph};
 use super::expand::Expander;
@@ -129,10 +130,28 @@ impl Subgraph for Allowed<'_> {
     #[inline]
     fn prefetch(&self, node: u32) {
         self.graph.edges.prefetch(node);
+        prefetch_index(&self.graph.facts, node as usize);
     }
 
     fn accepts(&self, seen: Seen) -> bool {
         unmet(self.condition, seen).all(|is_unmet| !is_unmet)
+    }
+}
+
+impl Allowed<'_> {
+    /// Whether the whole subgraph meets the requirements, as each accepting component does. That needs no search.
+    fn may_accept(&mut self, nodes: u32) -> bool {
+        let mut seen = Seen::default();
+        (0..nodes).any(|node| {
+            let Some(facts) = self.facts(node) else {
+                return false;
+            };
+            let marks = self.graph.edges.of(node).iter().map(|it| it.marks);
+            let allowed = marks.filter(|it| it & self.condition.never == 0);
+            seen.marks = allowed.fold(seen.marks, |all, it| all | it);
+            seen.facts |= facts;
+            self.accepts(seen)
+        })
     }
 }
 
@@ -159,18 +178,19 @@ impl<'a> Cycles<'a> {
         condition: &'a AcceptanceCondition,
         withs: &[u64],
     ) -> Result<Cycles<'a>, Limit> {
-        let allowed = Allowed {
+        let mut allowed = Allowed {
             graph,
             candidates,
             condition,
             withs,
         };
         let nodes = u32::try_from(graph.facts.len()).expect("state numbers have 32 bits");
+        let roots = if allowed.may_accept(nodes) { nodes } else { 0 };
         Ok(Cycles {
             space,
             graph,
             condition,
-            found: Components::of(nodes, &space.job.budget, allowed, (0..nodes).rev())?,
+            found: Components::of(nodes, &space.job.budget, allowed, (0..roots).rev())?,
         })
     }
 

@@ -42,7 +42,10 @@ impl Hash for Timer {
         let mixed = times
             .iter()
             .fold(self.least, |all, it| all.rotate_left(11) ^ it);
-        (self.site, mixed).hash(hasher);
+        let promises = self.promises.iter().fold(0_u32, |all, it| {
+            all.rotate_left(7) ^ u32::from_le_bytes([it.0, it.1, it.2, 1])
+        });
+        (self.site, self.clock, promises, mixed).hash(hasher);
     }
 }
 
