@@ -1,6 +1,6 @@
 //! Measures the zone engine on the catalogue's `defaults` variants, and prints Markdown tables.
 //!
-//! `cargo bench --bench timed -- [question] [two] [three] [scale]` selects tables; without arguments it prints all.
+//! `cargo bench --bench timed -- [question] [replicas] [two] [three] [scale]` selects tables; without arguments it prints all.
 //! `-- --against BINARY --models DIR` instead compares with another version, on the model files of that version.
 
 #![allow(
@@ -19,7 +19,7 @@ use serde_json::Value;
 
 use command::{Fallible, Fencepost, median};
 
-const TABLES: [&str; 4] = ["question", "two", "three", "scale"];
+const TABLES: [&str; 5] = ["question", "replicas", "two", "three", "scale"];
 
 /// The models of the smaller tables.
 const SYSTEMS: [&str; 6] = [
@@ -29,6 +29,18 @@ const SYSTEMS: [&str; 6] = [
     "zookeeper",
     "kubernetes-lease",
     "consul",
+];
+
+/// The models that are slow with three clients and message delays.
+const SLOW_SYSTEMS: [&str; 8] = [
+    "chubby",
+    "redis-failover",
+    "patroni",
+    "dynamodb-lock-client",
+    "etcd-election",
+    "redlock",
+    "zookeeper",
+    "etcd-mutex",
 ];
 
 /// Requests take 1 to 50 ms, a pause reaches 8 s, and clocks drift by 1%.
@@ -67,6 +79,7 @@ fn main() -> Fallible<()> {
     }
     tables.iter().try_for_each(|table| match table.as_str() {
         "question" => question(&fencepost),
+        "replicas" => replicas(&fencepost),
         "two" => sizes(&fencepost, 2),
         "three" => sizes(&fencepost, 3),
         _ => scale(&fencepost),
@@ -191,6 +204,27 @@ fn question(fencepost: &Fencepost) -> Fallible<()> {
                 error.to_string().replace('\n', " ")
             ),
         }
+    }
+    Ok(())
+}
+
+/// All properties with three clients, on one thread.
+fn replicas(fencepost: &Fencepost) -> Fallible<()> {
+    println!("\n| Model | Zones | Time (s) | Peak MB |\n|---|--:|--:|--:|");
+    for system in SLOW_SYSTEMS {
+        let options = ["--clients=3", "--threads=1", "--timeout=60", "--set"];
+        let run = run(
+            fencepost,
+            &[&["check", system][..], &options, &QUESTION[..1]].concat(),
+        )?;
+        let stopped = match run.report["runs"][0]["complete"] == true {
+            true => "",
+            false => "over ",
+        };
+        println!(
+            "| `{system}` | {stopped}{} | {:.1} | {:.0} |",
+            run.report["runs"][0]["states"], run.seconds, run.peak_mb
+        );
     }
     Ok(())
 }

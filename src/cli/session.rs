@@ -71,14 +71,10 @@ impl SharedThreads {
 impl Engine for SharedThreads {
     fn search(&self, pass: &Pass, limits: &Limits) -> Result<Findings, Abort> {
         let mut engine = self.engine;
-        engine.threads = self.threads();
-        engine.search(pass, limits)
-    }
-
-    fn threads(&self) -> usize {
-        self.engine
+        engine.threads = engine
             .threads
-            .div_ceil(self.queries.load(Ordering::Relaxed))
+            .div_ceil(self.queries.load(Ordering::Relaxed));
+        engine.search(pass, limits)
     }
 
     fn allows_splitting(&self) -> bool {

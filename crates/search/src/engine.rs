@@ -33,7 +33,7 @@ pub struct Pass {
     /// The search may also end with the first cost at which it has more states, and is then
     /// [answered](crate::Stop::Answered).
     pub enough_states: Option<usize>,
-    /// Whether a violated liveness property gets its lasso. Otherwise it stays [open](Findings::open).
+    /// Whether a violated liveness property gets its lasso. Otherwise it may stay [open](Findings::open).
     pub builds_lassos: bool,
     /// Whether the compiler may assume that promises equal their grants.
     pub derives_promises: bool,
@@ -196,11 +196,6 @@ pub trait Engine {
     /// Whether other processes run the same passes, so that none may be skipped.
     fn is_distributed(&self) -> bool {
         false
-    }
-
-    /// How many threads the driver may use now, for searches that have only one each.
-    fn threads(&self) -> usize {
-        1
     }
 
     /// Whether the driver may split a large search by property.

@@ -73,10 +73,6 @@ impl Engine for Fast {
         findings.unwrap_or_else(|limit| Ok(Findings::stopped(pass.asked, limit)))
     }
 
-    fn threads(&self) -> usize {
-        self.threads
-    }
-
     fn allows_splitting(&self) -> bool {
         self.reductions == Reductions::ALL
     }

@@ -12,6 +12,7 @@ mod sharing;
 mod stamps;
 mod thresholds;
 mod timed;
+mod timed_progress;
 mod user_properties;
 
 use std::sync::Arc;

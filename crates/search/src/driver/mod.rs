@@ -127,8 +127,6 @@ pub fn run_pass(engine: &dyn Engine, pass: &Pass, limits: &Limits) -> Result<Fin
 
 struct Driver<'a> {
     engine: &'a dyn Engine,
-    /// The threads of the engine that was asked for.
-    threads: usize,
     limits: Limits,
     begin: Instant,
     /// The current program and options, with all asked properties.
@@ -147,7 +145,6 @@ struct Driver<'a> {
 
 impl<'a> Driver<'a> {
     fn new(engine: &'a dyn Engine, task: Pass, limits: &Limits) -> Driver<'a> {
-        let threads = engine.threads();
         // The compiled model does not record which of several values a snapshot is of.
         let engine: &dyn Engine = match &task.program {
             program if program.timing.is_some() => &Zones,
@@ -155,7 +152,6 @@ impl<'a> Driver<'a> {
             _ => engine,
         };
         Driver {
-            threads,
             engine,
             limits: limits.begun(),
             begin: Instant::now(),
@@ -243,7 +239,10 @@ impl<'a> Driver<'a> {
     fn all_passes(&mut self, task: &Pass) -> Result<Findings, Abort> {
         let (safety, liveness) = (task.safety(), task.liveness());
         if task.program.timing.is_some() || liveness.is_empty() {
-            return self.search_or_split(task);
+            return self.search_or_split(&Pass {
+                builds_lassos: task.builds_lassos && (safety.is_empty() || liveness.is_empty()),
+                ..task.clone()
+            });
         }
         let (mut all, mut open, mut are_suspected) = (None, liveness, false);
         if !safety.is_empty() {

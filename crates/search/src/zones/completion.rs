@@ -42,25 +42,32 @@ impl Outline {
         loops: Loops,
         is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
     ) -> Option<Witness> {
-        let path = self.complete(automaton, &Abstraction::new(loops), is_goal)?;
+        let is_end = &|automaton: &Automaton, at, _| is_goal(automaton, at);
+        let path = self.complete(automaton, &Abstraction::new(loops), is_end)?;
         concretise::finite(automaton, &path, loops, is_goal).or_else(|| {
             let mut choices = witness::clock_choices(automaton, &path[..path.len().min(1)]);
             choices.dedup_by(|a, b| a.1.rates == b.1.rates);
             choices.into_iter().find_map(|(_, clocks)| {
                 let fixed = Abstraction::with_rates(loops, Rates::Fixed(clocks.rates));
-                let other = self.complete(automaton, &fixed, is_goal);
+                let other = self.complete(automaton, &fixed, is_end);
                 concretise::finite(automaton, &other.filter(|it| *it != path)?, loops, is_goal)
             })
         })
     }
 
-    /// A path to a goal, depth first. Acceleration lets a thread in a busy loop be anywhere in its round, so it may
+    /// A path with all the events, in an automaton without reductions.
+    pub(super) fn path(&self, automaton: &mut Automaton, loops: Loops) -> Option<Vec<EdgeId>> {
+        let is_end = &|_: &Automaton, _, events| events == self.0.len();
+        self.complete(automaton, &Abstraction::new(loops), is_end)
+    }
+
+    /// A path to a goal, depth first. `is_end` also gets the number of events taken. Acceleration lets a thread in a busy loop be anywhere in its round, so it may
     /// begin another round as a last resort.
     fn complete(
         &self,
         automaton: &mut Automaton,
         abstraction: &Abstraction,
-        is_goal: &dyn Fn(&Automaton, LocationId) -> bool,
+        is_end: &dyn Fn(&Automaton, LocationId, usize) -> bool,
     ) -> Option<Vec<EdgeId>> {
         let mut paths = Paths::default();
         // By rounds begun, events taken and node.
@@ -71,7 +78,7 @@ impl Outline {
         let mut stored: HashMap<(usize, LocationId), Vec<Zone>> = HashMap::new();
         while paths.len() <= ZONES_PER_EVENT * (self.0.len() + 1) {
             let ((rounds, Reverse(position), node), (at, zone)) = waiting.pop_first()?;
-            if is_goal(automaton, at) {
+            if is_end(automaton, at, position) {
                 return Some(paths.to(node));
             }
             let next = moves(automaton, abstraction, at, &zone, self.0.get(position));

@@ -12,7 +12,7 @@ use petgraph::graph::DiGraph;
 
 use super::automaton::Automaton;
 use super::conditions::Condition;
-use super::edge::{EdgeId, LocationId};
+use super::edge::{Edge, EdgeId, Effect, LocationId};
 use super::reach::{Join, Reach};
 use super::successor::Abstraction;
 
@@ -21,6 +21,24 @@ use super::successor::Abstraction;
 pub(super) struct Facts(Vec<Option<Known>>);
 
 impl Facts {
+    /// The facts of all that a search has reached, without a bound on the faults.
+    pub(super) fn of(automaton: &mut Automaton, reach: &Reach) -> Facts {
+        let known = |at| reach.has_reached(at).then(Known::default);
+        let mut facts = Facts((0..automaton.locations()).map(known).collect());
+        facts.complete(automaton);
+        facts
+    }
+
+    /// Computes the liveness facts of its locations.
+    pub(super) fn complete(&mut self, automaton: &mut Automaton) {
+        for (at, known) in self.0.iter_mut().enumerate() {
+            crate::cancel::checkpoint();
+            if let Some(known) = known {
+                known.facts = automaton.facts(at);
+            }
+        }
+    }
+
     pub(super) fn get(&self, at: LocationId) -> Option<&Known> {
         self.0.get(at)?.as_ref()
     }
@@ -39,6 +57,7 @@ impl Index<LocationId> for Facts {
     }
 }
 
+#[derive(Default)]
 pub(super) struct Known {
     /// Its liveness facts, one bit each.
     pub(super) facts: u64,
@@ -67,12 +86,13 @@ impl Acceptance<'_> {
             .is_some_and(|it| self.condition.allows(it.facts))
     }
 
+    fn allows_effect(&self, effect: &Effect) -> bool {
+        effect.faults == 0 && effect.marks & self.condition.rest.never == 0
+    }
+
     fn allows_edge(&self, automaton: &Automaton, edge: EdgeId) -> bool {
         let edge = &automaton.edges[edge];
-        edge.faults == 0
-            && edge.marks & self.condition.rest.never == 0
-            && self.allows_location(edge.from)
-            && self.allows_location(edge.to)
+        self.allows_effect(edge) && self.allows_location(edge.from) && self.allows_location(edge.to)
     }
 
     /// The requirements that entering a location with these marks does not meet, one bit each.
@@ -111,13 +131,12 @@ impl Acceptance<'_> {
     pub(super) fn components(&self, automaton: &Automaton, reachable: &Reach) -> Vec<Component> {
         automaton.reserve_for_graph();
         let allowed = Vec::from_iter((0..automaton.locations()).map(|it| self.allows_location(it)));
-        let edges = reachable
-            .taken()
-            .filter(|it| allowed[automaton.edges[*it].from]);
+        let is_allowed =
+            |edge: &Edge| allowed[edge.from] && allowed[edge.to] && self.allows_effect(edge);
         let whole = Component {
             locations: (0..allowed.len()).filter(|it| allowed[*it]).collect(),
-            edges: edges
-                .filter(|it| self.allows_edge(automaton, *it))
+            edges: (reachable.taken())
+                .filter(|it| is_allowed(&automaton.edges[*it]))
                 .collect(),
         };
         self.split(automaton, whole)

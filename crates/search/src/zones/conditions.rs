@@ -4,6 +4,7 @@ use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::next_state::AcceptanceCondition;
 use fencepost_semantics::property::CheckId;
 
+use super::automaton::Automaton;
 use crate::family::Family;
 
 /// An acceptance condition, or the union of a [`Family`].
@@ -15,6 +16,14 @@ pub(super) struct Condition {
 }
 
 impl Condition {
+    /// The conditions that can be checked on an automaton.
+    pub(super) fn of(automaton: &Automaton, property: CheckId) -> Option<Vec<Condition>> {
+        match automaton.renames_clients() {
+            true => Condition::symmetric(&automaton.product, property),
+            false => Some(Condition::exact(&automaton.product, property)),
+        }
+    }
+
     /// A run violates the property exactly if it meets one of these.
     pub(super) fn exact(product: &Product, property: CheckId) -> Vec<Condition> {
         let own = product

@@ -1,11 +1,13 @@
 //! Searches a candidate component for a cycle that can repeat with fixed delays.
 
 use std::collections::{HashMap, VecDeque};
+use std::hash::BuildHasher;
+
+use foldhash::fast::FixedState;
 
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component};
-use super::concretise;
-use super::dbm::Zone;
+use super::dbm::{Zone, subsumption};
 use super::edge::{EdgeId, LocationId};
 use super::guided::Arrival;
 use super::paths::Paths;
@@ -25,19 +27,37 @@ const MAX_SEGMENTS: usize = 32;
 /// The search for a long run gives up after this many zones.
 const MAX_RUN: usize = 2_000;
 
-/// A search for a lasso whose stem leads through an entry of a component.
-pub(super) type Search =
-    fn(&mut Automaton, &Arrival, Acceptance<'_>, &Component, Loops) -> Option<Counterexample>;
+/// A search for cycles of a component, from one of its reachable zones.
+pub(super) struct Cycles<'a> {
+    pub(super) entry: &'a Arrival,
+    pub(super) acceptance: Acceptance<'a>,
+    pub(super) part: &'a Component,
+    pub(super) abstraction: Abstraction,
+    /// Varies the order in which [`on_long_run`] follows edges, unless it is 0.
+    pub(super) seed: u64,
+    /// Makes a lasso of a stem and a cycle, if they have one.
+    pub(super) build: &'a Build<'a>,
+}
+
+type Build<'a> = dyn Fn(&mut Automaton, &[EdgeId], &[EdgeId]) -> Option<Counterexample> + 'a;
+
+/// One way to search. It adds the zones that it has used to its last argument.
+pub(super) type Search = fn(&mut Automaton, &Cycles<'_>, &mut usize) -> Option<Counterexample>;
 
 /// Searches breadth first for a way back to the entry's location that meets the condition and ends all its timers.
 pub(super) fn shortest(
     automaton: &mut Automaton,
-    entry: &Arrival,
-    acceptance: Acceptance<'_>,
-    part: &Component,
-    loops: Loops,
+    cycles: &Cycles<'_>,
+    zones: &mut usize,
 ) -> Option<Counterexample> {
-    let abstraction = Abstraction::new(loops.min(Loops::WithoutFaults));
+    let Cycles {
+        entry,
+        acceptance,
+        part,
+        build,
+        ..
+    } = *cycles;
+    let abstraction = Abstraction::new(cycles.abstraction.loops.min(Loops::WithoutFaults));
     let mut paths = Paths::default();
     let timers: Vec<usize> = (0..entry.zone.clocks()).collect();
     let start = (
@@ -46,16 +66,13 @@ pub(super) fn shortest(
         timers,
     );
     let mut waiting = VecDeque::from([(paths.add(None), start, entry.zone.clone())]);
-    let mut stored: HashMap<_, Vec<Zone>> = HashMap::new();
+    let mut stored: HashMap<_, Vec<Zone>, FixedState> = HashMap::default();
     let mut tried = 0;
     while tried < MAX_CYCLES && paths.len() < MAX_ZONES {
         let (node, (at, unmet, timers), zone) = waiting.pop_front()?;
         if at == entry.location && unmet == 0 && timers.is_empty() {
             tried += 1;
-            let accepts = |automaton: &Automaton, cycle: &[_]| acceptance.accepts(automaton, cycle);
-            if let Some(lasso) =
-                concretise::lasso(automaton, &entry.path, &paths.to(node), loops, &accepts)
-            {
+            if let Some(lasso) = build(automaton, &entry.path, &paths.to(node)) {
                 return Some(lasso);
             }
         }
@@ -71,8 +88,11 @@ pub(super) fn shortest(
                 stored.entry(key.clone()).or_default(),
                 abstraction.windows(automaton, edge.to),
             );
-            if !known.iter().any(|it| it.subsumes(&zone, &windows)) {
+            let mut subsumes = subsumption(&windows);
+            if !known.iter().rev().any(|it| subsumes(it, &zone)) {
+                known.retain(|it| !subsumes(&zone, it));
                 known.push(zone.clone());
+                *zones += 1;
                 waiting.push_back((paths.add(Some((node, id))), key, zone));
             }
         }
@@ -86,15 +106,23 @@ pub(super) fn shortest(
 /// where four periods pass. A long run has the right number on average.
 pub(super) fn on_long_run(
     automaton: &mut Automaton,
-    entry: &Arrival,
-    acceptance: Acceptance<'_>,
-    part: &Component,
-    loops: Loops,
+    cycles: &Cycles<'_>,
+    zones: &mut usize,
 ) -> Option<Counterexample> {
-    let abstraction = Abstraction::new(loops);
-    let accepts = |automaton: &Automaton, cycle: &[_]| acceptance.accepts(automaton, cycle);
+    let Cycles {
+        entry,
+        acceptance,
+        part,
+        ref abstraction,
+        seed,
+        build,
+    } = *cycles;
     let successors = |automaton: &mut Automaton, at, zone: &Zone| {
-        abstraction.successors(automaton, at, zone, &|it, _| part.has_edge(it))
+        let mut all = abstraction.successors(automaton, at, zone, &|it, _| part.has_edge(it));
+        if seed != 0 {
+            all.sort_unstable_by_key(|it| FixedState::with_seed(seed).hash_one(it.0));
+        }
+        all
     };
     let mut path = entry.path.clone();
     let mut stack = vec![successors(automaton, entry.location, &entry.zone)];
@@ -111,7 +139,7 @@ pub(super) fn on_long_run(
         let start = (entry.path.len()..path.len()).rfind(|it| {
             automaton.edges[path[*it]].from == at
                 && ends_all_timers(automaton, &path[*it..])
-                && accepts(automaton, &path[*it..])
+                && acceptance.accepts(automaton, &path[*it..])
         });
         if let Some((stem, cycle)) = start.map(|it| path.split_at(it)) {
             // Rotations of a cycle repeat equally well.
@@ -119,7 +147,7 @@ pub(super) fn on_long_run(
             edges.sort_unstable();
             if !tried.contains(&edges) {
                 tried.push(edges);
-                let lasso = concretise::lasso(automaton, stem, cycle, loops, &accepts);
+                let lasso = build(automaton, stem, cycle);
                 if lasso.is_some() || tried.len() == MAX_SEGMENTS {
                     return lasso;
                 }
@@ -134,6 +162,7 @@ pub(super) fn on_long_run(
         } else {
             stack.push(successors(automaton, at, &zone));
             known.push(zone);
+            *zones += 1;
         }
     }
     None

@@ -7,13 +7,14 @@ use fencepost_semantics::property::CheckId;
 use super::automaton::Automaton;
 use super::components::{Acceptance, Component, Facts};
 use super::conditions::Condition;
+use super::cycles::{self, Cycles, Search};
 use super::edge::LocationId;
 use super::guided::{Distances, Guided, Order};
 use super::rates::{self, Rates};
 use super::reach::{Join, Reach};
 use super::safety::BUDGET;
 use super::successor::Abstraction;
-use super::{Answer, cycles};
+use super::{Answer, concretise};
 use crate::Counterexample;
 use crate::hints::Loops;
 
@@ -27,6 +28,9 @@ const ATTEMPTS: [(Loops, Join, usize); 4] = [
 
 /// How many reachable zones are tried as the start of the cycle in one attempt.
 const MAX_ENTRIES: usize = 64;
+
+/// A component in which a run may meet a condition for ever.
+pub(super) type Candidate<'a> = (Acceptance<'a>, Component);
 
 /// `reachable` is a complete search.
 pub(super) fn decide(
@@ -48,6 +52,43 @@ pub(super) fn probe(
     attempt(automaton, property, explored, facts, &ATTEMPTS[..1])
 }
 
+/// Whether the first attempt leaves nothing of these candidates.
+pub(super) fn excludes(
+    automaton: &mut Automaton,
+    candidates: Vec<Candidate<'_>>,
+    reachable: &Reach,
+) -> bool {
+    refine(automaton, candidates, reachable, ATTEMPTS[0]).is_empty()
+}
+
+pub(super) fn candidates<'a>(
+    automaton: &Automaton,
+    conditions: &'a [Condition],
+    reachable: &Reach,
+    facts: &'a Facts,
+) -> Vec<Candidate<'a>> {
+    let of = |condition| {
+        let acceptance = Acceptance { condition, facts };
+        let parts = acceptance.components(automaton, reachable).into_iter();
+        parts.map(move |it| (acceptance, it))
+    };
+    conditions.iter().flat_map(of).collect()
+}
+
+fn refine<'a>(
+    automaton: &mut Automaton,
+    candidates: Vec<Candidate<'a>>,
+    reachable: &Reach,
+    (loops, join, rounds): (Loops, Join, usize),
+) -> Vec<Candidate<'a>> {
+    let (abstraction, mut refined) = (Abstraction::new(loops), Vec::new());
+    for (acceptance, part) in candidates {
+        let parts = acceptance.refine(automaton, part, reachable, &abstraction, join, rounds);
+        refined.extend(parts.into_iter().map(|it| (acceptance, it)));
+    }
+    refined
+}
+
 fn attempt(
     automaton: &mut Automaton,
     property: CheckId,
@@ -55,23 +96,10 @@ fn attempt(
     facts: &Facts,
     attempts: &[(Loops, Join, usize)],
 ) -> Answer<Counterexample> {
-    let conditions = match automaton.renames_clients() {
-        true => Condition::symmetric(&automaton.product, property),
-        false => Some(Condition::exact(&automaton.product, property)),
-    };
-    let Some(conditions) = conditions else {
+    let Some(conditions) = Condition::of(automaton, property) else {
         return Answer::Undecided;
     };
-    let mut candidates = Vec::new();
-    for condition in &conditions {
-        let acceptance = Acceptance { condition, facts };
-        candidates.extend(
-            acceptance
-                .components(automaton, reachable)
-                .into_iter()
-                .map(|it| (acceptance, it)),
-        );
-    }
+    let mut candidates = candidates(automaton, &conditions, reachable, facts);
     // The loop of a leader can have a thousand steps between renewals, which only the accelerated attempts handle quickly.
     // A cycle of a reduced automaton is no cycle of the program.
     let only_proves = automaton.program().annotations().may_lack_marks || automaton.is_reduced();
@@ -79,18 +107,8 @@ fn attempt(
         .iter()
         .copied()
         .filter(|it| !only_proves || it.0 == Loops::WithoutFaults);
-    for (number, (loops, join, rounds)) in attempts.enumerate() {
-        for (acceptance, part) in std::mem::take(&mut candidates) {
-            let parts = acceptance.refine(
-                automaton,
-                part,
-                reachable,
-                &Abstraction::new(loops),
-                join,
-                rounds,
-            );
-            candidates.extend(parts.into_iter().map(|it| (acceptance, it)));
-        }
+    for (number, attempt @ (loops, ..)) in attempts.enumerate() {
+        candidates = refine(automaton, candidates, reachable, attempt);
         if candidates.is_empty() {
             return Answer::Impossible;
         }
@@ -122,9 +140,9 @@ fn attempt(
 /// Refines the candidates in the time of each drifting clock, in which that clock's timers agree on their rate.
 fn refine_by_clocks<'a>(
     automaton: &mut Automaton,
-    mut candidates: Vec<(Acceptance<'a>, Component)>,
+    mut candidates: Vec<Candidate<'a>>,
     reachable: &Reach,
-) -> Vec<(Acceptance<'a>, Component)> {
+) -> Vec<Candidate<'a>> {
     for clock in rates::drifting(automaton.program()) {
         let abstraction = Abstraction::with_rates(Loops::All, Rates::RelativeTo(clock));
         let reach = Reach::complete(automaton, abstraction, Join::Hull, &|id, _| {
@@ -143,7 +161,7 @@ fn refine_by_clocks<'a>(
 
 fn find_lasso(
     automaton: &mut Automaton,
-    candidates: &[(Acceptance<'_>, Component)],
+    candidates: &[Candidate<'_>],
     reachable: &Reach,
     loops: Loops,
 ) -> Answer<Counterexample> {
@@ -167,27 +185,37 @@ fn find_lasso(
         loops
     };
     let cheapest = Order::Cheapest { min, max: u32::MAX };
-    let searches: [(_, _, _, cycles::Search); 3] = [
-        (loops, cheapest, BUDGET, cycles::shortest),
-        (
-            loops.min(Loops::WithoutWaits),
-            cheapest,
-            BUDGET,
-            cycles::on_long_run,
-        ),
-        (widest, Order::Greedy, usize::MAX, cycles::shortest),
+    let (shortest, on_long_run) = (cycles::shortest as Search, cycles::on_long_run as Search);
+    let without_waits = loops.min(Loops::WithoutWaits);
+    // Each with the zones that it may use for stems, and for cycles.
+    let searches = [
+        (loops, cheapest, BUDGET, shortest, BUDGET),
+        (without_waits, cheapest, BUDGET, on_long_run, usize::MAX),
+        (widest, Order::Greedy, usize::MAX, shortest, usize::MAX),
     ];
-    for (stem_loops, order, budget, close) in searches {
+    for (stem_loops, order, budget, close, cycle_budget) in searches {
         let mut search = Guided::new(automaton, Abstraction::new(stem_loops), &distances, order);
-        let (mut tried, mut fewest) = (0, None);
+        let (mut tried, mut zones, mut fewest) = (0, 0, None);
         while tried < MAX_ENTRIES
+            && zones < cycle_budget
             && let Some(entry) = search.next(automaton, budget)
         {
             let is_cheapest =
                 order != Order::Greedy && entry.faults == *fewest.get_or_insert(entry.faults);
             for (acceptance, part) in &by_location[&entry.location] {
                 tried += 1;
-                if let Some(lasso) = close(automaton, &entry, *acceptance, part, stem_loops) {
+                let accepts = |automaton: &Automaton, it: &[_]| acceptance.accepts(automaton, it);
+                let cycles = Cycles {
+                    entry: &entry,
+                    acceptance: *acceptance,
+                    part,
+                    abstraction: Abstraction::new(stem_loops),
+                    seed: 0,
+                    build: &|automaton, stem, cycle| {
+                        concretise::lasso(automaton, stem, cycle, stem_loops, &accepts)
+                    },
+                };
+                if let Some(lasso) = close(automaton, &cycles, &mut zones) {
                     return Answer::Found(lasso, is_cheapest);
                 }
             }

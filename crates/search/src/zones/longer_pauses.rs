@@ -91,12 +91,12 @@ pub(super) fn longest(
     ))
 }
 
-/// The properties that a complete search without suspects proves with no bound.
+/// The safety properties that a complete search without suspects proves with no bound.
 fn proved(automaton: &Automaton) -> CheckSet {
     let product = &automaton.product;
     let is_exact = automaton.inexact_ranks.is_none() && product.cutoffs.met().next().is_none();
     match is_exact {
-        true => product.asked.checks(),
+        true => product.asked.checks().filter(|it| !it.is_liveness()),
         false => CheckSet::EMPTY,
     }
 }

@@ -3,6 +3,9 @@
 //! One search over-approximates the reachable locations of the program's timed automaton. That proves the safety
 //! properties which none of them violates. For each other property, `safety` or `liveness` looks for a concrete
 //! counterexample, and refines the approximation while there is none.
+//!
+//! In a pass that asks for safety and builds no lassos, the liveness properties are *incidental*: their monitors take part,
+//! but they do not steer the search. They are decided on its result if that is easy, and otherwise stay open.
 
 mod acceleration;
 mod automaton;
@@ -17,6 +20,7 @@ mod edge;
 mod error;
 mod guided;
 mod label;
+mod lifting;
 mod liveness;
 mod longer_pauses;
 mod loops;
@@ -34,6 +38,7 @@ mod scout;
 mod shrink;
 mod sketch;
 mod states;
+mod strategy;
 mod successor;
 mod symmetry;
 mod timer_tags;
@@ -48,13 +53,14 @@ use std::time::Instant;
 
 use fencepost_language::program::Program;
 use fencepost_language::program::timing::{MAX_DURATION, Nanos};
-use fencepost_semantics::interpreter::Product;
 use fencepost_semantics::interpreter::cutoff::Cutoff;
 use fencepost_semantics::interpreter::timed::true_time;
+use fencepost_semantics::property::CheckSet;
 
 pub use self::longer_pauses::pause_length;
 pub(crate) use self::round::FIRST_PROBE;
-use self::round::{Round, Strategy};
+use self::round::Round;
+use self::strategy::Strategy;
 pub use self::times::Constraint;
 use crate::cancel::Deadline;
 use crate::engine::{Abort, Engine, Pass, Restart};
@@ -98,15 +104,22 @@ impl Engine for Zones {
             return Err(Failure::new(Cause::Model, message).into());
         }
         let deadline = Deadline::new(limits, Instant::now());
+        let incidental = match pass.builds_lassos || pass.safety().is_empty() {
+            true => CheckSet::EMPTY,
+            false => pass.liveness(),
+        };
         let mut findings = Findings {
-            asked: pass.asked,
+            asked: pass.asked.filter(|it| !incidental.contains(it)),
             ..Findings::default()
         };
         let mut strategy = Strategy::new(pass);
         loop {
-            let product = Product::new(program, findings.open().into());
+            let product = strategy.product(program, findings.open(), incidental);
             let mut round = Round::new(product, &mut strategy, &mut findings);
             let result = deadline.run(|| round.run());
+            // If a limit stops this or the extension below, the next search meets it again.
+            let is_intact =
+                matches!(result, Ok(Ok(()))) && deadline.run(|| round.decide_incidental()).is_ok();
             let Round {
                 mut automaton,
                 reach,
@@ -131,14 +144,16 @@ impl Engine for Zones {
             }
             let is_answered = strategy.needs_one && !findings.violations.is_empty();
             if findings.open().is_empty() || findings.limit().is_some() || is_answered {
+                findings.asked = pass.asked;
                 findings.cutoffs.extend(automaton.product.cutoffs.met());
-                if !pass.builds_lassos {
-                    findings.violations.retain(|it, _| !it.is_liveness());
-                }
-                let is_safe =
-                    is_complete && findings.unviolated == pass.asked && pass.liveness().is_empty();
+                let is_safe = is_complete
+                    && is_intact
+                    && pass
+                        .safety()
+                        .iter()
+                        .all(|it| findings.unviolated.contains(it))
+                    && incidental == pass.liveness();
                 let is_built_in = program.properties.selected.is_none();
-                // If a limit stops this, the next search meets it again.
                 if let Some(range) = pass.hints.pauses.filter(|_| is_safe && is_built_in)
                     && let Ok(Some((longest, sketch))) =
                         deadline.run(|| longer_pauses::longest(&mut automaton, reach, range))

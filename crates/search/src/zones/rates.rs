@@ -13,6 +13,9 @@ use super::dbm::{Kind, Window};
 pub(super) enum Rates {
     /// Each timer runs at any rate in its clock's range.
     Any,
+    /// Likewise, but each thread takes its step as soon as it wakes up. A merged wake-up then adds no executions, and
+    /// some are left out, so it proves nothing.
+    Prompt,
     /// Each clock runs at this rate, and leases see whole jumps. That leaves out executions, so it proves nothing.
     Fixed(Vec<Rate>),
     /// Time is measured on this clock, so that its timers keep their lengths. Each other timer runs at any rate that
@@ -25,7 +28,7 @@ impl Rates {
     pub(super) fn reference(&self) -> Option<u8> {
         match self {
             Rates::RelativeTo(clock) => Some(*clock),
-            Rates::Any | Rates::Fixed(_) => None,
+            Rates::Any | Rates::Prompt | Rates::Fixed(_) => None,
         }
     }
 
@@ -57,6 +60,10 @@ impl Rates {
                 Rates::Any.bounds(program, timer),
                 range(program, *reference).map(inverse),
             ),
+            (Rates::Prompt, _) => {
+                let (min, max) = Rates::Any.bounds(program, timer);
+                (min, max - timer.slack)
+            }
             (_, None) => with_slack((timer.least, timer.most)),
             (Rates::Any, Some(clock)) => with_slack(scaled(own, range(program, clock))),
             (Rates::Fixed(rates), Some(clock)) => (

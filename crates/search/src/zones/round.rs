@@ -21,11 +21,11 @@ use super::reach::{Join, Reach};
 use super::relaxed::Relaxation;
 use super::safety::Goal;
 use super::scout::Scout;
+use super::strategy::Strategy;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, liveness, rates, shrink, symmetry};
+use super::{Answer, lifting, liveness, rates, shrink};
 use crate::counterexample::Counterexample;
-use crate::engine::{Pass, Until};
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Undecided};
 use crate::hints::{Loops, Sketch};
@@ -40,56 +40,18 @@ pub(crate) const FIRST_PROBE: usize = 1_000;
 /// From this many zones on, a round has a [`Scout`].
 const LARGE: usize = 8_000;
 
-/// What a round takes over from the previous one.
-pub(super) struct Strategy {
-    /// What symmetry reduction may rename.
-    symmetric: Interchangeable,
-    /// Whether wake-ups are merged with steps.
-    merges_wakeups: bool,
-    /// The properties that each relaxation has failed on.
-    failures: BTreeMap<Relaxation, CheckSet>,
-    /// Whether a round has left out executions with too many messages in flight.
-    pub(super) fills_links: bool,
-    /// Whether one violation is answer enough.
-    pub(super) needs_one: bool,
-    /// A counterexample to try at the first probe.
-    sketch: Option<Arc<Sketch>>,
-    /// Whether it comes from a large search, so that this one is probably large too.
-    expects_large: bool,
-}
-
-impl Strategy {
-    pub(super) fn new(pass: &Pass) -> Strategy {
-        let reduces = pass.program.properties.selected.is_none();
-        let mut symmetric = match reduces {
-            true => symmetry::interchangeable(&pass.program),
-            false => Interchangeable::default(),
-        };
-        symmetric.clients.retain(|_| pass.renames_clients);
-        Strategy {
-            symmetric,
-            merges_wakeups: reduces,
-            fills_links: false,
-            needs_one: pass.until == Until::AnyViolated,
-            sketch: pass.hints.sketch.clone(),
-            expects_large: pass
-                .hints
-                .sketch
-                .as_ref()
-                .is_some_and(|it| it.is_from_large_search),
-            failures: BTreeMap::new(),
-        }
-    }
-}
-
 pub(super) struct Round<'a> {
     pub(super) automaton: Automaton,
+    /// The properties to decide. The automaton may have the monitors of incidental ones too.
+    asked: CheckSet,
     /// The over-approximation.
     pub(super) reach: Reach,
     /// Whether it is complete.
     pub(super) is_complete: bool,
     facts: Facts,
     scout: Option<Scout>,
+    /// Whether a probe has left a liveness property undecided.
+    has_candidate: bool,
     /// Its locations that violate each safety property, cheapest first. `None` stands for model errors.
     suspects: BTreeMap<Option<CheckId>, Vec<LocationId>>,
     strategy: &'a mut Strategy,
@@ -102,7 +64,8 @@ impl<'a> Round<'a> {
         strategy: &'a mut Strategy,
         findings: &'a mut Findings,
     ) -> Self {
-        let mut liveness = product.asked.checks().iter().filter(|it| it.is_liveness());
+        let asked = findings.open();
+        let mut liveness = asked.iter().filter(|it| it.is_liveness());
         if liveness.any(|it| Condition::symmetric(&product, it).is_none()) {
             strategy.symmetric.clients.clear();
         }
@@ -110,10 +73,12 @@ impl<'a> Round<'a> {
         automaton.options.merges_wakeups = strategy.merges_wakeups;
         Round {
             automaton,
+            asked,
             reach: Reach::new(Abstraction::new(Loops::WithoutFaults), Join::Hull),
             is_complete: false,
             facts: Facts::default(),
             scout: None,
+            has_candidate: false,
             suspects: BTreeMap::new(),
             strategy,
             findings,
@@ -140,15 +105,42 @@ impl<'a> Round<'a> {
         Ok(())
     }
 
+    /// Decides those incidental properties that a complete round, with all others decided, can decide with little more work.
+    pub(super) fn decide_incidental(&mut self) {
+        let monitored = self.automaton.product.asked.checks();
+        let incidental = monitored.filter(|it| !self.asked.contains(it));
+        let Findings {
+            violations,
+            undecided,
+            ..
+        } = &*self.findings;
+        let is_answered = self.strategy.needs_one && !violations.is_empty();
+        let is_last = self.is_complete && self.findings.open().is_empty() && undecided.is_empty();
+        if incidental.is_empty() || !is_last || is_answered {
+            return;
+        }
+        self.facts.complete(&mut self.automaton);
+        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
+        for property in incidental.iter() {
+            let Some(conditions) = Condition::of(automaton, property) else {
+                continue;
+            };
+            let candidates = liveness::candidates(automaton, &conditions, reach, facts);
+            if reach.zones >= LARGE
+                && !candidates.is_empty()
+                && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
+            {
+                self.findings.violations.insert(property, lasso);
+                self.findings.may_be_suboptimal = true;
+            } else if liveness::excludes(automaton, candidates, reach) {
+                self.findings.unviolated.insert(property);
+            }
+        }
+    }
+
     /// Prepares another round, after the reductions have left a property undecided. Progress gives up one at a time.
     fn reduce_less(&mut self) {
-        let has_liveness = self
-            .automaton
-            .product
-            .asked
-            .checks()
-            .iter()
-            .any(CheckId::is_liveness);
+        let has_liveness = self.asked.iter().any(CheckId::is_liveness);
         let Strategy {
             symmetric,
             merges_wakeups,
@@ -176,7 +168,7 @@ impl<'a> Round<'a> {
 
     /// The properties of this round that have a counterexample.
     fn violated(&self) -> CheckSet {
-        let asked = self.automaton.product.asked.checks().iter();
+        let asked = self.asked.iter();
         asked
             .filter(|it| self.findings.violations.contains_key(it))
             .collect()
@@ -190,12 +182,7 @@ impl<'a> Round<'a> {
     fn probe(&mut self, faults: u32) -> Result<ControlFlow<()>, Failure> {
         let loops = self.reach.abstraction.loops;
         if let Some(sketch) = self.strategy.sketch.take()
-            && self
-                .automaton
-                .product
-                .asked
-                .checks()
-                .contains(sketch.property)
+            && self.asked.contains(sketch.property)
             && let Some(witness) = sketch.witness(&self.automaton.product)
         {
             let is_cheapest = witness.faults <= faults;
@@ -220,7 +207,7 @@ impl<'a> Round<'a> {
                 return Ok(Break(()));
             }
         }
-        let (asked, violated) = (self.automaton.product.asked.checks(), self.violated());
+        let (asked, violated) = (self.asked, self.violated());
         // Beliefs mostly follow from the threads' positions, so a new round without them would be no smaller.
         let ends_round = |it| {
             it != Property::BeliefOverlap.into() || violated == asked || self.strategy.needs_one
@@ -240,25 +227,45 @@ impl<'a> Round<'a> {
         Ok(Break(()))
     }
 
-    /// Looks for lassos among what has been explored. A reduced automaton has none, so a candidate ends its round.
+    /// Looks for lassos among what has been explored. A round with reductions ends at its second probe whose candidates
+    /// yield none.
     fn probe_liveness(&mut self) -> ControlFlow<()> {
-        let asked = self.automaton.product.asked.checks();
-        for property in asked.iter().filter(|it| it.is_liveness()) {
-            match liveness::probe(&mut self.automaton, property, &self.reach, &self.facts) {
+        let had_candidate = self.has_candidate;
+        for property in self.asked.iter().filter(|it| it.is_liveness()) {
+            let answer = liveness::probe(&mut self.automaton, property, &self.reach, &self.facts);
+            match self.lifted(property, answer) {
                 Answer::Found(lasso, _) => {
                     self.record(property, lasso, false);
                     if self.strategy.needs_one {
                         break;
                     }
                 }
-                Answer::Undecided if self.automaton.is_reduced() => {
+                Answer::Undecided if self.automaton.is_reduced() && had_candidate => {
                     self.reduce_less();
                     return Break(());
                 }
-                Answer::Undecided | Answer::Impossible => {}
+                Answer::Undecided => self.has_candidate = true,
+                Answer::Impossible => {}
             }
         }
         Continue(())
+    }
+
+    /// Turns a candidate of a reduced automaton into a lasso, if a search without reductions would be large.
+    fn lifted(
+        &mut self,
+        property: CheckId,
+        answer: Answer<Counterexample>,
+    ) -> Answer<Counterexample> {
+        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
+        if matches!(answer, Answer::Undecided)
+            && automaton.is_reduced()
+            && reach.zones >= LARGE
+            && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
+        {
+            return Answer::Found(lasso, false);
+        }
+        answer
     }
 
     /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
@@ -400,7 +407,7 @@ impl<'a> Round<'a> {
     /// Decides the properties that the complete over-approximation does not prove. `false` if one needs a round with
     /// fewer reductions.
     fn decide(&mut self) -> Result<bool, Failure> {
-        let asked = self.automaton.product.asked.checks();
+        let asked = self.asked;
         for property in Vec::from_iter(self.suspects.keys().copied()) {
             if !self.decide_safety(property, &|goal, automaton, reach| {
                 goal.decide(automaton, reach)
@@ -417,7 +424,8 @@ impl<'a> Round<'a> {
             }
         }
         for property in asked.iter().filter(|it| it.is_liveness()) {
-            match liveness::decide(&mut self.automaton, property, &self.reach, &self.facts) {
+            let answer = liveness::decide(&mut self.automaton, property, &self.reach, &self.facts);
+            match self.lifted(property, answer) {
                 Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
                 Answer::Undecided if self.automaton.is_reduced() => return Ok(false),
                 Answer::Undecided => {
@@ -444,8 +452,7 @@ impl<'a> Round<'a> {
         if self.facts.get(at).is_some() {
             return;
         }
-        let product = &self.automaton.product;
-        let facts = match product.asked.checks().iter().any(CheckId::is_liveness) {
+        let facts = match self.asked.iter().any(CheckId::is_liveness) {
             true => self.automaton.facts(at),
             false => 0,
         };

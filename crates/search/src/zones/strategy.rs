@@ -1,0 +1,72 @@
+//! The reductions and the knowledge that one round of the zone engine hands to the next.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use fencepost_language::program::Program;
+use fencepost_semantics::interpreter::Product;
+use fencepost_semantics::interpreter::timed::Interchangeable;
+use fencepost_semantics::property::CheckSet;
+
+use super::conditions::Condition;
+use super::relaxed::Relaxation;
+use super::symmetry;
+use crate::engine::{Pass, Until};
+use crate::hints::Sketch;
+
+pub(super) struct Strategy {
+    /// What symmetry reduction may rename.
+    pub(super) symmetric: Interchangeable,
+    /// Whether wake-ups are merged with steps.
+    pub(super) merges_wakeups: bool,
+    /// The properties that each relaxation has failed on.
+    pub(super) failures: BTreeMap<Relaxation, CheckSet>,
+    /// Whether a round has left out executions with too many messages in flight.
+    pub(super) fills_links: bool,
+    /// Whether one violation is answer enough.
+    pub(super) needs_one: bool,
+    /// A counterexample to try at the first probe.
+    pub(super) sketch: Option<Arc<Sketch>>,
+    /// Whether it comes from a large search, so that this one is probably large too.
+    pub(super) expects_large: bool,
+}
+
+impl Strategy {
+    pub(super) fn new(pass: &Pass) -> Strategy {
+        let reduces = pass.program.properties.selected.is_none();
+        let mut symmetric = match reduces {
+            true => symmetry::interchangeable(&pass.program),
+            false => Interchangeable::default(),
+        };
+        symmetric.clients.retain(|_| pass.renames_clients);
+        Strategy {
+            symmetric,
+            merges_wakeups: reduces,
+            fills_links: false,
+            needs_one: pass.until == Until::AnyViolated,
+            sketch: pass.hints.sketch.clone(),
+            expects_large: pass
+                .hints
+                .sketch
+                .as_ref()
+                .is_some_and(|it| it.is_from_large_search),
+            failures: BTreeMap::new(),
+        }
+    }
+
+    /// The product for the `open` properties. It also monitors the `incidental` ones, if that costs no reduction.
+    pub(super) fn product(
+        &self,
+        program: &Arc<Program>,
+        open: CheckSet,
+        incidental: CheckSet,
+    ) -> Product {
+        let all = Product::new(program, open.union(incidental).into());
+        let keeps_symmetry = self.symmetric.clients.is_empty()
+            || (incidental.iter()).all(|it| Condition::symmetric(&all, it).is_some());
+        match incidental.is_empty() || keeps_symmetry && !all.monitors().lacks_loops() {
+            true => all,
+            false => Product::new(program, open.into()),
+        }
+    }
+}
