@@ -134,12 +134,14 @@ impl Program {
     }
 
     /// A thread as a contender, if it needs state for that.
+    #[inline]
     pub fn contender(&self, thread: ThreadId, lock: LockId) -> Option<&Contender> {
         let code = self.threads[usize::from(thread)].code;
         self.annotations().contenders.get(&(code, lock))
     }
 
     /// All such threads of a client.
+    #[inline]
     pub fn contenders(
         &self,
         client: ClientId,

@@ -18,6 +18,7 @@ pub enum Progress {
 impl Progress {
     /// The progress after a jump, a test, or the end of a wait or of a call that the thread has waited for.
     #[must_use]
+    #[inline]
     pub fn after(self, program: &Program, code: CodeId, pc: Pc) -> Progress {
         match &program.codes[usize::from(code)].lines[usize::from(pc)] {
             Instruction::Either(targets) if targets.len() > 1 => Progress::Effective,

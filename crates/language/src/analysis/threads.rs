@@ -7,11 +7,13 @@ use crate::program::{
 
 impl Program {
     /// The code of a thread.
+    #[inline]
     pub fn thread_code(&self, thread: ThreadId) -> &Code {
         &self.codes[usize::from(self.threads[usize::from(thread)].code)]
     }
 
     /// The operation that a call invokes.
+    #[inline]
     pub fn callee(&self, call: &Call) -> &Operation {
         &self.services[usize::from(call.service)].operations[usize::from(call.operation)]
     }
@@ -86,6 +88,7 @@ impl Program {
     }
 
     /// The kind of a thread's client.
+    #[inline]
     pub fn kind_of_thread(&self, thread: ThreadId) -> &ClientKind {
         &self.kinds[usize::from(self.clients[usize::from(self.client_of(thread))].kind)]
     }

@@ -81,16 +81,19 @@ pub struct Contender {
 
 impl Annotations {
     /// Whether an instruction is marked `indefinitely`.
+    #[inline]
     pub fn is_marked(&self, code: CodeId, pc: Pc) -> bool {
         self.indefinitely.contains(&(code, pc))
     }
 
     /// Whether an instruction is an `under`.
+    #[inline]
     pub fn takes_grant(&self, code: CodeId, pc: Pc) -> bool {
         self.under_at(code, pc).next().is_some()
     }
 
     /// The locks that an `under` at an instruction names.
+    #[inline]
     pub fn under_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.under, code, pc)
     }
@@ -103,6 +106,7 @@ impl Annotations {
 
 impl Program {
     /// The annotations that are not instructions.
+    #[inline]
     pub fn annotations(&self) -> &Annotations {
         &self.properties.annotations
     }

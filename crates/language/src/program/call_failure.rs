@@ -48,6 +48,7 @@ impl Call {
 
     /// Whether the positive answers are enough, or the outstanding ones cannot change the result.
     #[must_use]
+    #[inline]
     pub fn is_decided_by(&self, positive: usize, outstanding: usize) -> bool {
         let enough = usize::from(self.enough);
         positive >= enough

@@ -109,6 +109,7 @@ pub struct JumpRule {
 impl Clocks {
     /// The index of the owner's clock, if it is modelled.
     #[must_use]
+    #[inline]
     pub fn of(&self, owner: ClockOwner) -> Option<usize> {
         self.all.iter().position(|clock| clock.of == owner)
     }

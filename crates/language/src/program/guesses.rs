@@ -19,6 +19,7 @@ pub struct Guesses {
 
 impl Guesses {
     /// The locks whose shared hold an instruction relies on.
+    #[inline]
     pub fn shared_work_at(&self, code: CodeId, pc: Pc) -> impl Iterator<Item = LockId> {
         locks_at(&self.shared_work, code, pc)
     }

@@ -139,6 +139,7 @@ impl Program {
 
     /// Whether a client variable is durable and some client of its kind can restart.
     #[must_use]
+    #[inline]
     pub fn outlasts_restarts(&self, kind: u8, variable: u16) -> bool {
         let known = &self.kinds[usize::from(kind)].state[usize::from(variable)];
         let mut clients = self.clients.iter().filter(|client| client.kind == kind);
@@ -156,6 +157,7 @@ impl Program {
 
     /// The node on which a thread runs.
     #[must_use]
+    #[inline]
     pub fn node_of(&self, thread: ThreadId) -> u8 {
         let client = self.threads[usize::from(thread)].client;
         self.clients[usize::from(client)].node
@@ -163,6 +165,7 @@ impl Program {
 
     /// The clock of a service's shared state. A single server uses its own.
     #[must_use]
+    #[inline]
     pub fn clock_of_shared(&self, service: ServiceId) -> ClockOwner {
         match self.services[usize::from(service)].servers {
             1 => ClockOwner::Server(service, 0),

@@ -27,6 +27,7 @@ impl Link {
 impl Network {
     /// The delay of a service, if it has one.
     #[must_use]
+    #[inline]
     pub fn delay(&self, service: ServiceId) -> Option<Delay> {
         self.delays.get(usize::from(service)).copied().flatten()
     }
@@ -52,6 +53,7 @@ impl Network {
 
     /// The index of a message's link; `None` for a real thread.
     #[must_use]
+    #[inline]
     pub fn link_of(&self, message: ThreadId) -> Option<usize> {
         self.links
             .iter()
@@ -78,12 +80,14 @@ impl Program {
 
     /// The thread itself, or the one on whose behalf the message was sent.
     #[must_use]
+    #[inline]
     pub fn sender(&self, thread: ThreadId) -> ThreadId {
         self.sent_by(thread).thread
     }
 
     /// The machine of a sender.
     #[must_use]
+    #[inline]
     pub fn origin(&self, from: Sender) -> Machine {
         match from.server {
             Some((service, server)) => Machine::Server(service, server),
@@ -93,6 +97,7 @@ impl Program {
 
     /// The client of a thread or message.
     #[must_use]
+    #[inline]
     pub fn client_of(&self, thread: ThreadId) -> ClientId {
         self.threads[usize::from(self.sender(thread))].client
     }

@@ -31,6 +31,7 @@ impl PartitionRule {
 impl Adversary {
     /// The rule about partitions, if there can be any.
     #[must_use]
+    #[inline]
     pub fn partitions(&self) -> Option<&PartitionRule> {
         self.partition.as_ref().filter(|rule| rule.count != Some(0))
     }

@@ -25,6 +25,7 @@ impl PauseTarget {
 
     /// What it stands for. Match on this, because [`PauseTarget::Thread`] also encodes clients.
     #[must_use]
+    #[inline]
     pub fn scope(self) -> PauseScope {
         match self {
             PauseTarget::Node(node) => PauseScope::Node(node),
@@ -55,12 +56,14 @@ impl Program {
 
     /// The targets that stop a thread.
     #[must_use]
+    #[inline]
     pub fn pauses_of_thread(&self, thread: ThreadId) -> [PauseTarget; 3] {
         let [node, client] = self.pauses_of_client(self.threads[usize::from(thread)].client);
         [node, client, PauseTarget::Thread(thread)]
     }
 
     /// The targets whose events are listed with a client, in order. A node is listed with its first client.
+    #[inline]
     pub fn pause_targets(&self, client: ClientId) -> impl Iterator<Item = PauseTarget> + use<> {
         let declared = &self.clients[usize::from(client)];
         let is_first = self.inhabitants(declared.node).next() == Some(client);

@@ -266,6 +266,7 @@ impl Program {
 
     /// The selected property, if it is a named one.
     #[must_use]
+    #[inline]
     pub fn selected_property(&self) -> Option<&NamedProperty> {
         match self.properties.selected? {
             Selection::Named(index) => Some(&self.properties.named[index]),

@@ -56,6 +56,7 @@ pub enum Precision {
 
 impl Program {
     /// `None` in ticks.
+    #[inline]
     pub fn stamps(&self) -> Option<&Stamps> {
         self.timing.as_ref().map(|it| &it.stamps)
     }

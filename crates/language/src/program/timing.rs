@@ -46,6 +46,7 @@ impl Timing {
     }
 
     /// The duration at an index.
+    #[inline]
     pub fn duration(&self, index: Ticks) -> Nanos {
         self.durations[usize::from(index)]
     }
