@@ -30,9 +30,12 @@ runs:
         path: ${{ steps.revision.outputs.root }}
         key: ${{ steps.revision.outputs.key }}
 
-    - name: Build Fencepost
+    - name: Download or build Fencepost
       if: steps.cache.outputs.cache-hit != 'true'
       shell: bash
+      env:
+        FENCEPOST_REPOSITORY: ${{ github.action_repository }}
+        FENCEPOST_REF: ${{ github.action_ref }}
       run: bash "$GITHUB_ACTION_PATH/.github/action.sh" install
 
     # `actions/cache` alone saves nothing in a job that fails, as it does when a check fails.

@@ -7,6 +7,9 @@ root=$RUNNER_TEMP/fencepost
 # GitHub drops a summary of more than 1 MiB.
 max_report_bytes=900000
 
+hash=(sha256sum)
+command -v sha256sum >/dev/null || hash=(shasum -a 256)
+
 fail() {
     echo "::error title=Fencepost::$1"
     exit 2
@@ -15,8 +18,7 @@ fail() {
 # Names the cache entry, and puts the command on the PATH of later steps. The key comes from the sources, because a
 # branch or tag can move, and the action's checkout has no git history.
 prepare() {
-    local hash=(sha256sum) digest
-    command -v sha256sum >/dev/null || hash=(shasum -a 256)
+    local digest
     cd "$GITHUB_ACTION_PATH"
     digest=$({
         # A binary does not start with an older C library than it was built with.
@@ -30,7 +32,44 @@ prepare() {
     echo "$root/bin" >>"$GITHUB_PATH"
 }
 
+# Installs the binary of the release $1, or else prints why it cannot.
+download() (
+    local target archive url=$GITHUB_SERVER_URL/$FENCEPOST_REPOSITORY/releases/download/$1 sum
+    give_up() { echo "$1" && exit 1; }
+    # As in workflows/release.yml.
+    case $RUNNER_OS-$RUNNER_ARCH in
+    Linux-X64) target=x86_64-unknown-linux-gnu.tar.gz ;;
+    Linux-ARM64) target=aarch64-unknown-linux-gnu.tar.gz ;;
+    macOS-ARM64) target=aarch64-apple-darwin.tar.gz ;;
+    Windows-X64) target=x86_64-pc-windows-msvc.zip ;;
+    *) give_up "has no binary for $RUNNER_OS on $RUNNER_ARCH" ;;
+    esac
+    archive=fencepost-$target
+    cd "$(mktemp -d "$RUNNER_TEMP/fencepost-download.XXXXXX")" || give_up "cannot be saved"
+    for file in SHA256SUMS "$archive"; do
+        curl --fail --silent --show-error --location --retry 2 --max-time 300 --output "$file" "$url/$file" ||
+            give_up "has no $file that could be downloaded"
+    done
+    sum=$("${hash[@]}" <"$archive")
+    grep -qFx "${sum%% *}  $archive" SHA256SUMS || give_up "has an archive that does not match SHA256SUMS"
+    case $archive in
+    *.zip) unzip -q "$archive" ;;
+    *) tar xzf "$archive" ;;
+    esac || give_up "has an archive that cannot be unpacked"
+    cd "${archive%%.*}" || give_up "has an archive without a binary"
+    [ "$(./fencepost --version)" = "fencepost ${1#v}" ] || give_up "has a binary that does not run here, or has another version"
+    { mkdir -p "$root/bin" && cp fencepost* "$root/bin"; } || give_up "cannot be saved"
+)
+
 install() {
+    local reason
+    if [[ ${FENCEPOST_REF:-} =~ ^v[0-9]+\.[0-9]+\.[0-9]+$ ]]; then
+        if reason=$(download "$FENCEPOST_REF"); then
+            echo "Installed the binary of release $FENCEPOST_REF."
+            return
+        fi
+        echo "::warning title=Fencepost::Building from source, because release $FENCEPOST_REF $reason."
+    fi
     command -v cargo >/dev/null || fail "Fencepost is built from source; install Rust in an earlier step."
     # The toolchain file and compiler flags of the user's project are not meant for this build.
     cd "$GITHUB_ACTION_PATH"
