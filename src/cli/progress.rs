@@ -1,7 +1,7 @@
 //! The search progress line, shown on standard error if that is a terminal.
 
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Once};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
@@ -12,7 +12,12 @@ use indicatif::{HumanCount, ProgressBar, ProgressStyle};
 use super::output::stderr_is_terminal;
 
 const SHOWN_AFTER: Duration = Duration::from_secs(1);
+const HINT_AFTER: Duration = Duration::from_secs(3);
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+
+const DEBUG_BUILD: &str = "note: this is a debug build. A release build searches about 20 times as fast: cargo run --release -- …";
+
+static HINT: Once = Once::new();
 
 /// Held by the search that shows its progress, if several run at once.
 static LINE: Mutex<()> = Mutex::new(());
@@ -58,6 +63,9 @@ fn follow(watch: &ProgressHandle, is_over: &AtomicBool) {
             turn = LINE.try_lock().ok();
         }
         if turn.is_some() {
+            if cfg!(debug_assertions) && begin.elapsed() >= HINT_AFTER {
+                HINT.call_once(|| bar.println(DEBUG_BUILD));
+            }
             bar.set_message(line(watch, begin.elapsed()));
             bar.tick();
         }
