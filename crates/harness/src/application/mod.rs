@@ -99,8 +99,7 @@ pub(crate) struct Baseline {
     pub(crate) pause: Millis,
     /// How long a run goes on after its faults.
     pub(crate) recovery: Millis,
-    /// The requests with which a lone copy does that work, without repetitions.
-    pub(crate) work_requests: Vec<WorkRequest>,
+    pub(crate) lone_requests: Vec<LoneRequest>,
     /// The patterns of a lone copy's requests after its work.
     pub(crate) idle_patterns: BTreeSet<String>,
     /// Whether more than one copy writes within `work`, if they start together.
@@ -109,10 +108,18 @@ pub(crate) struct Baseline {
     pub(crate) failing_at_first: BTreeMap<&'static Check, String>,
 }
 
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct WorkRequest {
+/// A request that each copy sends when it runs alone.
+#[derive(Clone, Debug)]
+pub(crate) struct LoneRequest {
+    /// Among those of copy A.
     pub(crate) number: u32,
     pub(crate) is_write: bool,
+    pub(crate) pattern: String,
+    pub(crate) text: String,
+    /// Whether B sends the same text, and not just the same pattern.
+    pub(crate) has_fixed_text: bool,
+    /// When B should long have sent it.
+    pub(crate) due: Millis,
 }
 
 /// What a failing run shows about its cause.

@@ -18,7 +18,7 @@ use super::queue::Queue;
 use super::record::FaultPoint;
 use super::trial::{Examples, Outcome, Trial, attempt, confirm};
 use crate::Progress;
-use crate::application::WorkRequest;
+use crate::application::LoneRequest;
 use crate::error::{Error, Result};
 use crate::expectations::Expectations;
 use crate::findings::{EarlyEnd, Example, Findings, SingleRun, Violation};
@@ -68,15 +68,15 @@ pub(crate) fn search(
             findings: &mut findings,
         };
         // A second copy that cannot even start would spoil the search.
-        let requests = search.findings.traits.baseline.work_requests.clone();
-        let first_write = requests.iter().copied().find(|it| it.is_write);
-        search.require_second_copy(Vec::from_iter(first_write))?;
+        let requests = search.findings.traits.baseline.lone_requests.clone();
+        let first_write = requests.iter().find(|it| it.is_write);
+        search.require_second_copy(first_write.cloned().as_slice())?;
         match &options.schedule {
             Some(schedule) => search.repeat(schedule)?,
             None => search.explore()?,
         }
         if search.rules().failing_names().is_empty() {
-            search.require_second_copy(requests)?;
+            search.require_second_copy(&requests)?;
         }
         Ok(())
     });
@@ -144,7 +144,7 @@ impl Search<'_, '_> {
         }
     }
 
-    fn require_second_copy(&mut self, requests: Vec<WorkRequest>) -> Result<()> {
+    fn require_second_copy(&mut self, requests: &[LoneRequest]) -> Result<()> {
         self.options.application.map_or(Ok(()), |it| {
             second_copy::require(self.pool, it, &self.findings.traits.baseline, requests)
         })

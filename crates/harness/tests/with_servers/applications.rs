@@ -220,6 +220,16 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
             ":",
             &format!("$redis INCR starts; {lock} 9; {work}; flock -u 9; $redis INCR ends"),
         ),
+        // The check passes without the part that the lock covers.
+        script(
+            ":",
+            &format!("$redis SET n 1; {lock} -n 9; $redis INCR more"),
+        ),
+        // B skips the item that A has locked, and works on the other.
+        script(
+            ":",
+            "$redis SET n 1; for it in 1 2; do flock -n $FENCEPOST_DIR/$it $redis SET item $it || :; done",
+        ),
         script(
             "rm -rf lock",
             &format!("$redis INCR starts; mkdir lock || exit 0; {work}; rmdir lock"),

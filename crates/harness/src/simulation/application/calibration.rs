@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, CheckResult, refusals};
-use super::{conduct, plan, run_copies, timing};
+use super::{conduct, run_copies, second_copy, timing};
 use crate::application::{Application, Baseline, Check};
 use crate::error::{Error, Result};
 use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
@@ -139,7 +139,8 @@ pub(in crate::simulation) fn calibrate(
         .exchanges
         .iter()
         .filter(|it| it.point.at.time >= work);
-    baseline.work_requests = plan::work_requests(&first.record, work);
+    let long_first = run_copies(lane, application, &Schedule::of_copies(2), longest, Some(0))?;
+    baseline.lone_requests = second_copy::common_requests(&long_first, &second.record, work);
     baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
 
     let copies = lane.options.most_workers();

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use crate::application::{Application, Baseline, WorkRequest};
+use crate::application::{Application, Baseline};
 use crate::options::Options;
 use crate::schedule::{Kind, Millis, Schedule, Trigger};
 use crate::simulation::node::PRIMARY;
@@ -50,7 +50,7 @@ fn after_faults(record: &Record) -> Vec<&Exchange> {
 
 /// The positions of the exchanges that do not just repeat an earlier one after the same predecessor. Until `work_end`, a
 /// few writes with new values count too.
-fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
+pub(super) fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
     let (mut latest, mut texts) = (HashMap::new(), HashMap::<_, HashSet<_>>::new());
     let is_distinct = |index: &usize| {
         let exchange = exchanges[*index];
@@ -66,19 +66,6 @@ fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
         seen.len() < most && seen.insert((previous.map(|it| &it.text), &exchange.text))
     };
     (0..exchanges.len()).filter(is_distinct).collect()
-}
-
-/// The distinct requests of a lone run.
-pub(super) fn work_requests(record: &Record, work: Millis) -> Vec<WorkRequest> {
-    let exchanges = Vec::from_iter(&record.exchanges);
-    let request = |index: usize| WorkRequest {
-        number: exchanges[index].point.request,
-        is_write: exchanges[index].is_write,
-    };
-    distinct(&exchanges, work)
-        .into_iter()
-        .map(request)
-        .collect()
 }
 
 /// The requests of rivals after which the last fault, if it is a whole pause, could have ended.

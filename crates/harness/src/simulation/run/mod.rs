@@ -128,7 +128,7 @@ pub(super) fn run_from_here(
     setup: Setup<'_>,
 ) -> Result<Record> {
     let mut run = Run::start(lane, schedule, setup)?;
-    match run.take_steps(|_| false) {
+    match run.take_steps(&|_| false) {
         // One fault must not keep a search from trying the others.
         Err(_) if run.is_busy_after_fault() && run.lane.options.schedule.is_none() => {
             run.record.early_end = Some(EarlyEnd::BusyWait);
@@ -147,22 +147,24 @@ pub(super) fn run_from_here(
     Ok(run.record)
 }
 
-/// A copy whose process lives on, but gets no message and no time. The lane's next run kills it.
+/// A run whose processes live on until they are killed, but get no message and no time.
 pub(super) struct Frozen {
-    pub(super) time: Millis,
-    pub(super) has_reached_fault: bool,
-    /// Only the servers have seen them close.
+    pub(super) record: Record,
+    /// Closing them would wake the processes.
     _connections: Vec<Connection>,
 }
 
-/// Runs on the data that the servers have now, up to the first fault.
-pub(super) fn freeze(lane: &mut Lane<'_>, schedule: &Schedule, setup: Setup<'_>) -> Result<Frozen> {
+/// Like [`run_from_here`], but stops as soon as the run `is_over`.
+pub(super) fn run_until(
+    lane: &mut Lane<'_>,
+    schedule: &Schedule,
+    setup: Setup<'_>,
+    is_over: &dyn Fn(&Record) -> bool,
+) -> Result<Frozen> {
     let mut run = Run::start(lane, schedule, setup)?;
-    run.take_steps(|it| !it.applied.is_empty())?;
-    run.connections.iter_mut().for_each(Connection::sever);
+    run.take_steps(is_over)?;
     Ok(Frozen {
-        time: run.record.now,
-        has_reached_fault: !run.record.applied.is_empty(),
+        record: run.record,
         _connections: run.connections,
     })
 }
@@ -233,7 +235,7 @@ impl<'a, 'b> Run<'a, 'b> {
             .try_for_each(|it| self.observe_worker(it))
     }
 
-    fn take_steps(&mut self, is_over: fn(&Record) -> bool) -> Result<()> {
+    fn take_steps(&mut self, is_over: &dyn Fn(&Record) -> bool) -> Result<()> {
         self.extend_horizon(0);
         for steps in 0.. {
             while let Some(lag) = self.faults.end_lag(&mut self.record) {
