@@ -44,6 +44,8 @@ pub(crate) struct Extent {
     pub(crate) restart: Option<(Place, Name)>,
     /// When its lease expires, if its first line states that with a zone.
     pub(crate) expiry: Option<Nanos>,
+    /// Whether its file next shows an acquisition, with no end or restart before it, as a merged log would.
+    pub(crate) is_acquired_again: bool,
 }
 
 /// The line that limits an [`Extent`].
@@ -130,6 +132,8 @@ pub struct History {
     pub(crate) extents: BTreeMap<usize, Extent>,
     /// Whether a profile has assigned all lines of such logs to one client.
     pub(crate) has_one_client: bool,
+    /// The clients under whose name two processes log side by side, with those processes.
+    pub(crate) shared_clients: BTreeMap<Name, [Name; 2]>,
     /// The step to which its times are rounded, if the user has given it.
     pub(crate) precision: Option<Nanos>,
     pub(crate) default_skew: Option<Nanos>,

@@ -111,7 +111,47 @@ pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
         for pair in spans.windows(2) {
             compare_unbounded(&pair[0], &pair[1], found);
             compare_tasks(&pair[0], &pair[1], found);
+            compare_acquisitions(&pair[0], &pair[1], found);
         }
+        shared_names(&spans, found);
+    }
+}
+
+/// Holds under one name are never compared, so that name must be of one process at a time.
+fn shared_names(spans: &[Span], found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    let mut shared = timeline.history.shared_clients.clone();
+    for span in spans {
+        if let Some(processes) = shared.remove(&timeline.client_name(span.first)) {
+            let [first, second] = processes.map(|it| timeline.history.text(it));
+            found.add(Property::BeliefOverlap, Verdict::Possible, span.first, || Evidence {
+                message: format!(
+                    "{first} and {second} log side by side as {}, so no overlap between them can show. Give each process its own name, or leave out a log that is a copy",
+                    timeline.client(span.first)
+                ),
+                events: Vec::new(),
+                skew: None,
+            });
+        }
+    }
+}
+
+/// A leader does not acquire what it holds, so its file may be from two processes.
+fn compare_acquisitions(old: &Span, new: &Span, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    let extent = timeline.history.extents.get(&(old.first as usize));
+    if timeline.client_name(old.first) == timeline.client_name(new.first)
+        && extent.is_some_and(|it| it.is_acquired_again)
+    {
+        found.add(Property::BeliefOverlap, Verdict::Possible, new.first, || Evidence {
+            message: format!(
+                "{} acquires again with no end of its hold, so its log may mix two leaders. Give a file for each process, or a field that tells them apart with `--map client=NAME`{}",
+                timeline.client(old.first),
+                restart_advice(timeline, old)
+            ),
+            events: vec![old.first],
+            skew: None,
+        });
     }
 }
 

@@ -276,3 +276,103 @@ fn numbered_files_that_run_side_by_side_are_two_processes() {
         );
     }
 }
+
+#[test]
+fn process_ids_whose_lines_interleave_are_two_clients() {
+    /// The minute, the process id and the message.
+    type Line<'a> = (u8, u32, &'a str);
+    let renewed = &*ACQUIRED.replace("acquired", "renewed");
+    let cases: [(&[Line<'_>], _); 6] = [
+        (
+            &[
+                (2, 8, ACQUIRED),
+                (3, 7, renewed),
+                (4, 8, renewed),
+                (5, 7, FAILED),
+                (6, 8, FAILED),
+            ],
+            Violated,
+        ),
+        (
+            &[
+                (1, 8, ATTEMPT),
+                (2, 8, ACQUIRED),
+                (3, 7, FAILED),
+                (4, 8, "work"),
+                (5, 8, FAILED),
+            ],
+            Violated,
+        ),
+        (
+            &[(1, 8, ATTEMPT), (2, 8, ACQUIRED), (3, 7, "work")],
+            Possible,
+        ),
+        (
+            &[(1, 8, ATTEMPT), (2, 7, FAILED), (3, 8, ACQUIRED)],
+            NotSeen,
+        ),
+        (
+            &[
+                (1, 8, ATTEMPT),
+                (2, 7, "stopping"),
+                (3, 8, ACQUIRED),
+                (4, 8, "work"),
+            ],
+            NotSeen,
+        ),
+        // A container can use an id again.
+        (
+            &[(2, 8, ACQUIRED), (3, 7, "Golang settings"), (4, 7, ATTEMPT)],
+            NotSeen,
+        ),
+    ];
+    let other = at_minute(0, 9, ATTEMPT) + &at_minute(8, 9, ACQUIRED);
+    for (rest, expected) in cases {
+        let lines = [(0, 7, ACQUIRED)].iter().chain(rest);
+        let log = String::from_iter(lines.map(|it| at_minute(it.0, it.1, it.2)));
+        for count in [1, 2] {
+            let history = files(&[("a", &*log), ("b", &*other)][..count]);
+            assert_eq!(verdict(&history), expected, "{log}");
+            assert!(expected == NotSeen || finding(&history).starts_with("a[7] and a[8]"));
+            assert!(!report(&history).assumptions.concat().contains("each file"));
+        }
+    }
+}
+
+#[test]
+fn a_follower_does_not_excuse_a_second_acquisition() {
+    let cases: [(Log<'_>, _); 6] = [
+        (&[(20, ACQUIRED), (30, FAILED), (50, "work")], Possible),
+        (&[(50, "work")], NotSeen),
+        (&[(0, ACQUIRED)], NotSeen),
+        (&[(10, FAILED), (20, ACQUIRED)], NotSeen),
+        (&[(10, ATTEMPT), (20, ACQUIRED)], NotSeen),
+        (&[(10, "Golang settings"), (20, ACQUIRED)], NotSeen),
+    ];
+    for (rest, expected) in cases {
+        let log = [&[(0, ACQUIRED)], rest].concat();
+        let history = two_logs(klog, &log, &[(0, ATTEMPT), (50, "work")]);
+        assert_eq!(verdict(&history), expected, "{rest:?}");
+    }
+}
+
+#[test]
+fn a_follower_does_not_excuse_two_logs_under_one_name() {
+    let leads = |seconds: [u8; 2]| {
+        let lines = seconds.map(|at| python(at, "no action. I am (pg), the leader with the lock"));
+        lines.join("\n")
+    };
+    let follows = python(5, "no action. I am (n3), a secondary");
+    for (seconds, expected) in [([5, 25], Possible), ([30, 40], NotSeen)] {
+        let history = files(&[
+            ("n1", &leads([0, 20])),
+            ("n2", &leads(seconds)),
+            ("n3", &follows),
+        ]);
+        assert_eq!(verdict(&history), expected);
+        assert!(
+            expected == NotSeen
+                || finding(&history).starts_with("n1 and n2 log side by side as pg")
+        );
+    }
+}

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::log::{Activity, Log, Mark, Shows};
-use super::processes::grouped;
+use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
 use super::{Kind, Meaning, calendar, threads};
 use crate::event::Op;
@@ -44,13 +44,13 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
     }
 }
 
-/// Turns the lines that begin, continue or end a hold into events. `clients` has the client of each log.
+/// Turns the lines that begin, continue or end a hold into events.
 pub(super) fn follow(
     history: &mut History,
     marks: &mut [Mark],
     kind: Option<Kind>,
     logs: &[Log],
-    clients: &[Option<Name>],
+    clients: &Clients,
 ) {
     history.logs_only_holds = true;
     history.has_possible_extents = kind.is_some();
@@ -59,7 +59,7 @@ pub(super) fn follow(
         for_each_holder(history, marks, threads::separate);
     }
     let mut activity = BTreeMap::<Name, Vec<_>>::new();
-    for (log, client) in logs.iter().zip(clients) {
+    for (log, client) in logs.iter().zip(&clients.of_logs) {
         if let Some(client) = client.filter(|_| history.has_possible_extents) {
             activity
                 .entry(client)
@@ -70,21 +70,26 @@ pub(super) fn follow(
     for lines in activity.values_mut() {
         lines.sort_by_key(|(line, _)| (line.time, line.line));
     }
+    let activity_of = |client: Name| {
+        let lines = activity.get(clients.by_pid.get(&client).unwrap_or(&client));
+        lines.map_or(&[][..], Vec::as_slice)
+    };
     for mark in marks.iter().filter(|it| it.stamp.is_some()) {
         let client = history.records[mark.record].client;
         if calendar::zone_of(mark, &logs[mark.log]).is_none()
-            && let Some((first, _)) = activity.get(&client).and_then(|it| it.first())
+            && let Some((first, _)) = activity_of(client).first()
         {
             history.first_lines_without_zone.insert(client, first.time);
         }
     }
     let mut contradictions = Vec::new();
     for_each_holder(history, marks, |history, marks| {
-        let activity = activity.get(&history.records[marks[0].record].client);
+        let client = history.records[marks[0].record].client;
         let holder = Holder {
             history,
             marks,
-            activity: activity.map_or(&[], Vec::as_slice),
+            activity: activity_of(client),
+            is_unnamed: clients.unnamed.contains(&client),
             contradictions: &mut contradictions,
         };
         holder.follow();
@@ -147,6 +152,7 @@ struct Holder<'a> {
     marks: &'a mut [Mark],
     /// All lines of the client, sorted by time.
     activity: &'a [Logged<'a>],
+    is_unnamed: bool,
     contradictions: &'a mut Vec<usize>,
 }
 
@@ -261,9 +267,13 @@ impl<'a> Holder<'a> {
                 .zip(line.pid)
                 .is_some_and(|(older, pid)| older.contains(&pid))
         });
+        let is_acquired = next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
+        let is_repeated = is_acquired && matches!(state, State::Holding { .. }) && from < until;
+        if is_repeated && restart.is_none() && self.is_unnamed && self.history.is_election {
+            self.extent(first).is_acquired_again = true;
+        }
         // The next mark shows the hold over, unless it starts a task, which can run in another thread.
-        let may_go_on = !self.history.is_election
-            && next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
+        let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
         if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
             let extent = self.extent(first);

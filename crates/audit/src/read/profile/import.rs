@@ -375,7 +375,7 @@ impl Import {
                 holds::skip_ambiguous_locks(history, &mut self.marks);
             }
             calendar::date_activity(history, &self.marks, &mut self.logs);
-            let clients = processes::name(history, &self.marks, &self.logs);
+            let clients = processes::name(history, &self.marks, &self.logs, has_kind);
             if has_holds {
                 holds::follow(history, &mut self.marks, profile.kind, &self.logs, &clients);
             }

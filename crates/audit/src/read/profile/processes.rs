@@ -8,10 +8,21 @@ use regex::Regex;
 
 use super::log::{Log, Mark};
 use crate::history::{History, Name};
+use crate::time::Nanos;
+
+/// Whose lines the logs have.
+pub(super) struct Clients {
+    /// The client of each log that has exactly one.
+    pub(super) of_logs: Vec<Option<Name>>,
+    /// For each client that only its process id tells apart, the client of its logs.
+    pub(super) by_pid: BTreeMap<Name, Name>,
+    /// Those for which nothing but the name of a file stands.
+    pub(super) unnamed: BTreeSet<Name>,
+}
 
 /// Gives each line a client and a lock: the last that its process has named in its file, or else the first. A process
-/// that names no client is one itself. Returns the client of each log that has exactly one.
-pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log]) -> Vec<Option<Name>> {
+/// that names no client is one itself.
+pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log], has_kind: bool) -> Clients {
     let (files, sources) = (by_file(history, logs), by_source(history, logs));
     let uses_sources = needs_sources(logs, &files, &sources);
     let processes = match uses_sources {
@@ -45,13 +56,6 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log]) -> Vec<O
             (record.client, record.lock) = (*client, *lock);
         }
     }
-    let clients = BTreeSet::from_iter(matching(logs).map(only_client));
-    history.has_one_client = clients.len() == 1 && !clients.contains(&None);
-    if !uses_sources && named.is_empty() {
-        history
-            .assumptions
-            .push("each file is from one process".to_owned());
-    }
 
     // A file can also have the lines of a sidecar, or of the other services of a host.
     let writers = BTreeSet::from_iter(matching(logs).map(|it| (processes[it], sources[it])));
@@ -60,7 +64,77 @@ pub(super) fn name(history: &mut History, marks: &[Mark], logs: &[Log]) -> Vec<O
             .iter()
             .any(|it| writers.contains(&(processes[log], *it)))
     };
-    Vec::from_iter((0..logs.len()).map(|log| only_client(log).filter(|_| is_writer(log))))
+    let of_logs =
+        Vec::from_iter((0..logs.len()).map(|log| only_client(log).filter(|_| is_writer(log))));
+
+    // Without a `kind`, one program may log the start of a hold, and another its end.
+    let mut by_pid = BTreeMap::new();
+    if has_kind {
+        by_pid = separate_pids(history, marks, logs, &of_logs);
+        for (client, own) in grouped(matching(logs).filter_map(|it| Some((of_logs[it]?, it)))) {
+            let sharing = concurrent(
+                own.iter()
+                    .filter_map(|it| Some((logs[*it].period()?, processes[*it]))),
+            );
+            if let [first, second, ..] = Vec::from_iter(sharing)[..] {
+                history.shared_clients.insert(client, [first, second]);
+            }
+        }
+    }
+    if by_pid.is_empty() {
+        let clients = BTreeSet::from_iter(matching(logs).map(only_client));
+        history.has_one_client = clients.len() == 1 && !clients.contains(&None);
+        if !uses_sources && named.is_empty() {
+            history.assume("each file is from one process");
+        }
+    }
+    let unnamed = matching(logs)
+        .filter(|it| sources[*it].is_none())
+        .map(|it| processes[it]);
+    Clients {
+        of_logs,
+        by_pid,
+        unnamed: unnamed.filter(|it| !named.contains_key(it)).collect(),
+    }
+}
+
+/// Processes of one client that use the lock, and whose lines interleave, each become a client.
+fn separate_pids(
+    history: &mut History,
+    marks: &[Mark],
+    logs: &[Log],
+    clients: &[Option<Name>],
+) -> BTreeMap<Name, Name> {
+    let process = |log: usize, pid: Option<u32>| clients[log].zip(pid);
+    let mut periods = BTreeMap::new();
+    for process in marks.iter().filter_map(|it| process(it.log, it.pid)) {
+        periods.insert(process, (Nanos::MAX, Nanos::MIN));
+    }
+    for (index, log) in logs.iter().enumerate() {
+        for line in &log.activity {
+            if let Some((start, end)) = process(index, line.pid).and_then(|it| periods.get_mut(&it))
+            {
+                (*start, *end) = (line.time.min(*start), line.time.max(*end));
+            }
+        }
+    }
+    let mut names = BTreeMap::new();
+    for (client, periods) in grouped(
+        periods
+            .into_iter()
+            .map(|((client, pid), it)| (client, (it, pid))),
+    ) {
+        for pid in concurrent(periods.into_iter()) {
+            let name = format!("{}[{pid}]", history.text(client));
+            names.insert((client, pid), history.name(&name));
+        }
+    }
+    for mark in marks {
+        if let Some(name) = process(mark.log, mark.pid).and_then(|it| names.get(&it)) {
+            history.records[mark.record].client = *name;
+        }
+    }
+    BTreeMap::from_iter(names.into_iter().map(|((client, _), name)| (name, client)))
 }
 
 /// The first line that needs a client and names none, in a log that names several.
@@ -150,14 +224,20 @@ fn without_number(stem: &str) -> &str {
 }
 
 /// Whether two logs with different keys overlap in time.
-fn are_concurrent<'a, K: Ord>(logs: impl Iterator<Item = (&'a Log, K)>) -> bool {
-    let periods = BTreeSet::from_iter(logs.filter_map(|(log, key)| Some((log.period()?, key))));
-    let mut longest = None;
-    periods.iter().any(|((start, end), key)| {
-        let overlaps = longest.is_some_and(|(until, other)| start < until && key != other);
+fn are_concurrent<'a, K: Copy + Ord>(logs: impl Iterator<Item = (&'a Log, K)>) -> bool {
+    !concurrent(logs.filter_map(|(log, key)| Some((log.period()?, key)))).is_empty()
+}
+
+/// The keys whose periods overlap one with another key.
+fn concurrent<K: Copy + Ord>(periods: impl Iterator<Item = ((Nanos, Nanos), K)>) -> BTreeSet<K> {
+    let (mut longest, mut keys) = (None, BTreeSet::new());
+    for ((start, end), key) in BTreeSet::from_iter(periods) {
+        if let Some((_, other)) = longest.filter(|&(until, other)| start < until && key != other) {
+            keys.extend([key, other]);
+        }
         longest = longest.max(Some((end, key)));
-        overlaps
-    })
+    }
+    keys
 }
 
 /// The indexes of the logs that have lines about the lock.
