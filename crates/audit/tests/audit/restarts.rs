@@ -203,3 +203,50 @@ fn a_pattern_that_is_invalid_or_excuses_every_line_is_refused() {
         );
     }
 }
+
+#[test]
+fn only_the_start_of_spring_boot_in_a_new_process_excuses_a_task() {
+    let locked = "Locked 'job', lock will be held at most until 2026-03-04T09:00:10Z";
+    let starts = "Starting Shop using Java 21 with PID 1 (/app.jar)";
+    for (line, [old, new], expected) in [
+        ("Starting ffmpeg worker with PID 88", [1, 1], Possible),
+        ("Starting ffmpeg on gpu1 with PID 88", [1, 1], Possible),
+        (
+            "Starting Shop v1 on h with PID 1 (/app.jar started by me in /)",
+            [1, 1],
+            NotSeen,
+        ),
+        (
+            "Starting Shop v1 using Java 11.0.2 on h with PID 1",
+            [1, 1],
+            NotSeen,
+        ),
+        (
+            "Starting AOT-processed Shop using Java 21 with PID 1",
+            [1, 1],
+            NotSeen,
+        ),
+        (starts, [7, 7], NotSeen),
+        (starts, [4711, 4711], Possible),
+        (starts, [4711, 4800], NotSeen),
+    ] {
+        let log = [(0, old, locked), (10, new, line), (30, new, "row 9")]
+            .map(|(at, pid, it)| spring(at, it).replace("DEBUG 1", &format!("DEBUG {pid}")))
+            .join("\n");
+        let history = files(&[("a", &log), ("b", &spring(20, locked))]);
+        assert_eq!(verdict(&history), expected, "{log}");
+        let assumptions = report(&history).assumptions.concat();
+        assert_eq!(
+            assumptions.contains("a:2 shows a restart"),
+            expected == NotSeen
+        );
+    }
+    let layout: Layout = |at, it| spring(at, it).replace("DEBUG 1", "DEBUG 4711");
+    let stated = with_restart(
+        "Shop",
+        layout,
+        &[(0, locked), (30, starts)],
+        &[(20, locked)],
+    );
+    assert_eq!(verdict(&stated), NotSeen);
+}

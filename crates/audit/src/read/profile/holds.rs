@@ -1,6 +1,6 @@
 //! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::log::{Activity, Log, Mark, Shows};
 use super::processes::{Clients, grouped};
@@ -82,7 +82,7 @@ pub(super) fn follow(
             history.first_lines_without_zone.insert(client, first.time);
         }
     }
-    let mut contradictions = Vec::new();
+    let (mut contradictions, mut restarts) = (Vec::new(), BTreeSet::new());
     for_each_holder(history, marks, |history, marks| {
         let client = history.records[marks[0].record].client;
         let holder = Holder {
@@ -90,10 +90,18 @@ pub(super) fn follow(
             marks,
             activity: activity_of(client),
             is_unnamed: clients.unnamed.contains(&client),
+            has_siblings: clients.by_pid.contains_key(&client),
             contradictions: &mut contradictions,
+            restarts: &mut restarts,
         };
         holder.follow();
     });
+    if let Some((file, line)) = restarts.first() {
+        history.assume(&match restarts.len() - 1 {
+            0 => format!("{file}:{line} shows a restart"),
+            more => format!("{file}:{line} and {more} more show restarts"),
+        });
+    }
     let advice = match kind {
         Some(Kind::Election) => "Each counts as a hold",
         _ => "They count as no hold; check that no lines are missing",
@@ -153,7 +161,11 @@ struct Holder<'a> {
     /// All lines of the client, sorted by time.
     activity: &'a [Logged<'a>],
     is_unnamed: bool,
+    /// Whether those lines are also from processes that run beside it.
+    has_siblings: bool,
     contradictions: &'a mut Vec<usize>,
+    /// The file and the line of each restart that has ended a hold.
+    restarts: &'a mut BTreeSet<(String, u32)>,
 }
 
 impl<'a> Holder<'a> {
@@ -258,6 +270,11 @@ impl<'a> Holder<'a> {
         let lines = self.lines_in(from.saturating_add(1), until);
         let restart = restart::find(lines, self.marks[last].pid);
         let (before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        if let Some((new, log)) = after.first()
+            && (!self.has_siblings || matches!(new.shows, Shows::Restart | Shows::StatedRestart))
+        {
+            self.restarts.insert((log.file.clone(), new.line));
+        }
         let older = after.first().map(|(new, _)| {
             restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });

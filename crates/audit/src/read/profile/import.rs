@@ -149,7 +149,9 @@ impl Import {
             return Ok(());
         };
         let (log, pid) = self.origin(line, line.text, history, dialect)?;
-        let shows = if self.is_restart(line, dialect) {
+        let shows = if dialect.restarts.iter().any(|it| it.fits(line)) {
+            Shows::StatedRestart
+        } else if self.is_restart(line) {
             Shows::Restart
         } else if has_rule {
             Shows::LockUse
@@ -172,15 +174,15 @@ impl Import {
     }
 
     /// A file can begin with a restart, before any line has selected the profile.
-    fn is_restart(&self, line: &Line<'_>, dialect: &Dialect) -> bool {
+    fn is_restart(&self, line: &Line<'_>) -> bool {
         let profiles = match &self.profile {
             Some(profile) => std::slice::from_ref(profile),
             None => &builtin::PROFILES[..],
         };
-        let known = profiles.iter().filter_map(|it| it.0.restart.as_ref());
-        known
-            .chain(&dialect.restarts)
-            .any(|restart| line.messages().any(|it| restart.0.is_match(it)))
+        profiles
+            .iter()
+            .filter_map(|it| it.0.restart.as_ref())
+            .any(|it| it.fits(line))
     }
 
     fn push<'a>(

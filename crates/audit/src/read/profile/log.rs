@@ -46,7 +46,10 @@ pub(super) enum Shows {
     Nothing,
     /// A rule fits the line.
     LockUse,
+    /// The profile's pattern for a start fits it.
     Restart,
+    /// One of `--restart` does.
+    StatedRestart,
     /// It has been silent for a second or more, as before a restart. The name is a pattern for the line.
     Silence(Name),
 }

@@ -5,6 +5,7 @@ use std::str::FromStr;
 
 use regex::Regex;
 
+use super::Line;
 use super::log::{Activity, Log, Shows};
 
 /// A line, and the log that has it.
@@ -13,6 +14,12 @@ pub(super) type Logged<'a> = (&'a Activity, &'a Log);
 /// A regular expression for lines that a program logs only when it starts.
 #[derive(Clone, Debug)]
 pub struct Restart(pub(super) Regex);
+
+impl Restart {
+    pub(super) fn fits(&self, line: &Line<'_>) -> bool {
+        line.messages().any(|it| self.0.is_match(it))
+    }
+}
 
 impl FromStr for Restart {
     type Err = String;
@@ -26,6 +33,12 @@ impl FromStr for Restart {
     }
 }
 
+/// Whether a restart would get another id. In a container it often gets the same: 1, or a few more after an init
+/// process or a script. Linux leaves the ids below 300 to the first processes of a host or a container.
+fn changes_on_restart(pid: u32) -> bool {
+    pid >= 300
+}
+
 /// The index of the first line of a new process: one that only a start logs, or one with the id of another process
 /// that uses the lock. Any other new id may be a child of the holder.
 pub(super) fn find(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
@@ -33,15 +46,17 @@ pub(super) fn find(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
         .iter()
         .filter(|(line, _)| line.shows == Shows::LockUse)
         .find_map(|(line, _)| line.pid.filter(|pid| holder.is_some_and(|it| it != *pid)));
-    lines.iter().position(|(line, _)| {
-        line.shows == Shows::Restart || successor.is_some() && line.pid == successor
+    lines.iter().position(|(line, _)| match line.shows {
+        Shows::StatedRestart => true,
+        Shows::Restart => line.pid != holder || !holder.is_some_and(changes_on_restart),
+        _ => successor.is_some() && line.pid == successor,
     })
 }
 
 /// The ids of the processes that logged before a new one started, and may have outlived its start.
 pub(super) fn older_processes(earlier: &[Logged<'_>], new: &Activity) -> BTreeSet<u32> {
     let pids = earlier.iter().filter_map(|(line, _)| line.pid);
-    pids.filter(|pid| new.pid.is_some_and(|it| it != *pid))
+    pids.filter(|pid| new.pid.map_or(changes_on_restart(*pid), |it| it != *pid))
         .collect()
 }
 
