@@ -91,8 +91,8 @@ pub fn check_with_terms(
             terms[first..].sort_by_key(|it| (it.from, it.until));
         }
         overlap::grants(&lock, &mut found);
-        overlap::beliefs(&lock, &mut found);
-        zones::find(&lock, &mut found);
+        let zones = zones::find(&lock, &mut found);
+        overlap::beliefs(&lock, &zones, &mut found);
         has_legal_order = has_legal_order && overlap::has_legal_order(timeline, &lock);
         let tokens_rise = grant_order::tokens(&lock, &mut found);
         grant_order::regrants(&lock, &mut found);

@@ -1,5 +1,7 @@
 //! `grant-overlap` and `belief-overlap`.
 
+use std::collections::BTreeMap;
+
 use super::clocks::{Point, Timeline};
 use super::collector::{Collector, Evidence};
 use super::lease::Lease;
@@ -86,9 +88,19 @@ pub(super) fn grants(lock: &Lock, found: &mut Collector<'_>) {
     }
 }
 
-pub(super) fn beliefs(lock: &Lock, found: &mut Collector<'_>) {
-    let spans = lock.beliefs.iter().filter(|it| it.from <= it.until);
-    let mut spans = Vec::from_iter(spans.copied());
+/// Holds in different `zones` are not compared. A client without one may be in any.
+pub(super) fn beliefs(lock: &Lock, zones: &BTreeMap<Name, usize>, found: &mut Collector<'_>) {
+    let timeline = found.timeline;
+    for zone in 0..=zones.values().copied().max().unwrap_or(0) {
+        let spans = lock.beliefs.iter().filter(|it| {
+            let own = zones.get(&timeline.client_name(it.first));
+            it.from <= it.until && own.is_none_or(|it| *it == zone)
+        });
+        compare_beliefs(spans.copied().collect(), found);
+    }
+}
+
+fn compare_beliefs(mut spans: Vec<Span>, found: &mut Collector<'_>) {
     let (timeline, property) = (found.timeline, Property::BeliefOverlap);
     find(
         &mut spans,

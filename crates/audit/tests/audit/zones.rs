@@ -77,3 +77,41 @@ fn the_expiry_of_a_task_shows_its_zone() {
         assert_eq!(verdict(&read(&a, &b, zones)), expected, "{until}");
     }
 }
+
+#[test]
+fn other_lines_bridge_a_long_gap_only_up_to_the_next_log() {
+    let a = [("10:55", ACQUIRED), ("11:02", FAILED)];
+    for (last, zones, expected) in [
+        ("10:50", [None, None], Possible),
+        ("10:50", [Some("+01:00"), Some("UTC")], Violated),
+        ("10:50", [Some("UTC"), None], NotSeen),
+        ("10:54", [None, None], NotSeen),
+    ] {
+        let b = [("10:01", ACQUIRED), (last, "work")];
+        assert_eq!(verdict(&read(&a, &b, zones)), expected, "{last} {zones:?}");
+    }
+    let follower = [("10:03", ATTEMPT), ("15:00", ACQUIRED)];
+    assert_eq!(
+        verdict(&read(&follower, &[("10:01", ACQUIRED)], [None; 2])),
+        NotSeen
+    );
+}
+
+#[test]
+fn expiries_in_different_zones_make_an_overlap_possible_and_give_the_offset() {
+    let locked =
+        |until| format!("Locked 'job', lock will be held at most until 2026-03-04T{until}:00Z");
+    let finished = "Task finished, lock 'job' released";
+    let b = [("11:00", &*locked("10:05")), ("11:07", finished)];
+    for (hour, with_zones) in [(11, NotSeen), (10, Violated)] {
+        let [start, end, until] = [1, 2, 6].map(|it| format!("{hour}:0{it}"));
+        let line = locked("UNTIL").replace("UNTIL", &until);
+        let a = [(&*start, &*line), (&*end, finished)];
+        let history = read(&a, &b, [None; 2]);
+        assert_eq!(verdict(&history), Possible);
+        let message = finding(&history);
+        assert!(message.starts_with("By the expiry") && !message.contains("=UTC"));
+        assert!(message.contains("`--time-zone=b.log=+01:00`"), "{message}");
+        assert_eq!(verdict(&read(&a, &b, [None, Some("+01:00")])), with_zones);
+    }
+}
