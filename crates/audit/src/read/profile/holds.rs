@@ -268,22 +268,28 @@ impl<'a> Holder<'a> {
             .assume("a hold without a logged end is over after the last line of its process");
         let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
         let lines = self.lines_in(from.saturating_add(1), until);
-        let restart = restart::find(lines, self.marks[last].pid);
+        let pid = self.marks[last].pid;
+        let restart = restart::find(lines, pid);
         let (before, after) = lines.split_at(restart.unwrap_or(lines.len()));
         if let Some((new, log)) = after.first()
-            && (!self.has_siblings || matches!(new.shows, Shows::Restart | Shows::StatedRestart))
+            && (!self.has_siblings || restart::is_start(new, pid))
         {
             self.restarts.insert((log.file.clone(), new.line));
         }
         let older = after.first().map(|(new, _)| {
             restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });
-        let outliving = after.iter().filter(|(line, _)| {
-            older
-                .as_ref()
-                .zip(line.pid)
-                .is_some_and(|(older, pid)| older.contains(&pid))
-        });
+        // A later restart can get the holder's id again.
+        let reuse = (1..after.len())
+            .find(|it| after[*it].0.pid == pid && restart::is_start(after[*it].0, pid));
+        let outliving = after[..reuse.unwrap_or(after.len())]
+            .iter()
+            .filter(|(line, _)| {
+                older
+                    .as_ref()
+                    .zip(line.pid)
+                    .is_some_and(|(older, pid)| older.contains(&pid))
+            });
         let is_acquired = next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
         let is_repeated = is_acquired && matches!(state, State::Holding { .. }) && from < until;
         if is_repeated && restart.is_none() && self.is_unnamed && self.history.is_election {

@@ -46,11 +46,17 @@ pub(super) fn find(lines: &[Logged<'_>], holder: Option<u32>) -> Option<usize> {
         .iter()
         .filter(|(line, _)| line.shows == Shows::LockUse)
         .find_map(|(line, _)| line.pid.filter(|pid| holder.is_some_and(|it| it != *pid)));
-    lines.iter().position(|(line, _)| match line.shows {
-        Shows::StatedRestart => true,
-        Shows::Restart => line.pid != holder || !holder.is_some_and(changes_on_restart),
-        _ => successor.is_some() && line.pid == successor,
+    lines.iter().position(|(line, _)| {
+        is_start(line, holder) || successor.is_some() && line.pid == successor
     })
+}
+
+/// Whether only a start logs the line, and its process id allows that it is not the holder's.
+pub(super) fn is_start(line: &Activity, holder: Option<u32>) -> bool {
+    match line.shows {
+        Shows::Restart => line.pid != holder || !holder.is_some_and(changes_on_restart),
+        shows => shows == Shows::StatedRestart,
+    }
 }
 
 /// The ids of the processes that logged before a new one started, and may have outlived its start.
