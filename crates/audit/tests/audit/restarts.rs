@@ -117,7 +117,16 @@ fn a_file_can_begin_with_the_restart_of_a_known_program() {
 fn a_new_process_id_is_a_restart_only_if_it_uses_the_lock() {
     /// The second, the process id and the message.
     type Line<'a> = (u8, u32, &'a str);
-    let cases: [(&[Line<'_>], _); 6] = [
+    let cases: [(&[Line<'_>], _); 7] = [
+        (
+            &[
+                (5, 8, "work"),
+                (10, 7, "FLAG: --a"),
+                (11, 7, "FLAG: --b"),
+                (30, 8, "work"),
+            ],
+            Possible,
+        ),
         (&[(30, 8, "work")], Possible),
         (&[(30, 8, "work"), (40, 9, ATTEMPT)], Possible),
         (&[(30, 8, "work"), (40, 8, ATTEMPT)], NotSeen),

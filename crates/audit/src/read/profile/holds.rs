@@ -280,16 +280,16 @@ impl<'a> Holder<'a> {
             restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });
         // A later restart can get the holder's id again.
-        let reuse = (1..after.len())
-            .find(|it| after[*it].0.pid == pid && restart::is_start(after[*it].0, pid));
-        let outliving = after[..reuse.unwrap_or(after.len())]
+        let reuse = after
             .iter()
-            .filter(|(line, _)| {
-                older
-                    .as_ref()
-                    .zip(line.pid)
-                    .is_some_and(|(older, pid)| older.contains(&pid))
-            });
+            .find(|(line, _)| line.pid == pid && restart::is_start(line, pid));
+        let outliving = after.iter().filter(|(line, _)| {
+            let is_older = older
+                .as_ref()
+                .zip(line.pid)
+                .is_some_and(|(older, pid)| older.contains(&pid));
+            is_older && (line.pid != pid || reuse.is_none_or(|(start, _)| line.time < start.time))
+        });
         let is_acquired = next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
         let is_repeated = is_acquired && matches!(state, State::Holding { .. }) && from < until;
         if is_repeated && restart.is_none() && self.is_unnamed && self.history.is_election {
