@@ -1,9 +1,9 @@
 //! Finds the holds in the logs of clients. Events give the certain extent of a hold, and other lines its possible one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::log::{Activity, Log, Mark, Shows};
-use super::processes::grouped;
+use super::processes::{Clients, grouped};
 use super::restart::{self, Logged};
 use super::{Kind, Meaning, calendar, threads};
 use crate::event::Op;
@@ -44,13 +44,13 @@ pub(super) fn skip_ambiguous_locks(history: &History, marks: &mut [Mark]) {
     }
 }
 
-/// Turns the lines that begin, continue or end a hold into events. `clients` has the client of each log.
+/// Turns the lines that begin, continue or end a hold into events.
 pub(super) fn follow(
     history: &mut History,
     marks: &mut [Mark],
     kind: Option<Kind>,
     logs: &[Log],
-    clients: &[Option<Name>],
+    clients: &Clients,
 ) {
     history.logs_only_holds = true;
     history.has_possible_extents = kind.is_some();
@@ -59,7 +59,7 @@ pub(super) fn follow(
         for_each_holder(history, marks, threads::separate);
     }
     let mut activity = BTreeMap::<Name, Vec<_>>::new();
-    for (log, client) in logs.iter().zip(clients) {
+    for (log, client) in logs.iter().zip(&clients.of_logs) {
         if let Some(client) = client.filter(|_| history.has_possible_extents) {
             activity
                 .entry(client)
@@ -70,25 +70,38 @@ pub(super) fn follow(
     for lines in activity.values_mut() {
         lines.sort_by_key(|(line, _)| (line.time, line.line));
     }
+    let activity_of = |client: Name| {
+        let lines = activity.get(clients.by_pid.get(&client).unwrap_or(&client));
+        lines.map_or(&[][..], Vec::as_slice)
+    };
     for mark in marks.iter().filter(|it| it.stamp.is_some()) {
         let client = history.records[mark.record].client;
         if calendar::zone_of(mark, &logs[mark.log]).is_none()
-            && let Some((first, _)) = activity.get(&client).and_then(|it| it.first())
+            && let Some((first, _)) = activity_of(client).first()
         {
             history.first_lines_without_zone.insert(client, first.time);
         }
     }
-    let mut contradictions = Vec::new();
+    let (mut contradictions, mut restarts) = (Vec::new(), BTreeSet::new());
     for_each_holder(history, marks, |history, marks| {
-        let activity = activity.get(&history.records[marks[0].record].client);
+        let client = history.records[marks[0].record].client;
         let holder = Holder {
             history,
             marks,
-            activity: activity.map_or(&[], Vec::as_slice),
+            activity: activity_of(client),
+            is_unnamed: clients.unnamed.contains(&client),
+            has_siblings: clients.by_pid.contains_key(&client),
             contradictions: &mut contradictions,
+            restarts: &mut restarts,
         };
         holder.follow();
     });
+    if let Some((file, line)) = restarts.first() {
+        history.assume(&match restarts.len() - 1 {
+            0 => format!("{file}:{line} shows a restart"),
+            more => format!("{file}:{line} and {more} more show restarts"),
+        });
+    }
     let advice = match kind {
         Some(Kind::Election) => "Each counts as a hold",
         _ => "They count as no hold; check that no lines are missing",
@@ -147,7 +160,12 @@ struct Holder<'a> {
     marks: &'a mut [Mark],
     /// All lines of the client, sorted by time.
     activity: &'a [Logged<'a>],
+    is_unnamed: bool,
+    /// Whether those lines are also from processes that run beside it.
+    has_siblings: bool,
     contradictions: &'a mut Vec<usize>,
+    /// The file and the line of each restart that has ended a hold.
+    restarts: &'a mut BTreeSet<(String, u32)>,
 }
 
 impl<'a> Holder<'a> {
@@ -250,20 +268,35 @@ impl<'a> Holder<'a> {
             .assume("a hold without a logged end is over after the last line of its process");
         let (from, until) = (self.time(last), next.map_or(Nanos::MAX, |it| self.time(it)));
         let lines = self.lines_in(from.saturating_add(1), until);
-        let restart = restart::find(lines, self.marks[last].pid);
+        let pid = self.marks[last].pid;
+        let restart = restart::find(lines, pid);
         let (before, after) = lines.split_at(restart.unwrap_or(lines.len()));
+        if let Some((new, log)) = after.first()
+            && (!self.has_siblings || restart::is_start(new, pid))
+        {
+            self.restarts.insert((log.file.clone(), new.line));
+        }
         let older = after.first().map(|(new, _)| {
             restart::older_processes(self.lines_in(self.time(first), new.time - 1), new)
         });
+        // A later restart can get the holder's id again.
+        let reuse = after
+            .iter()
+            .find(|(line, _)| line.pid == pid && restart::is_start(line, pid));
         let outliving = after.iter().filter(|(line, _)| {
-            older
+            let is_older = older
                 .as_ref()
                 .zip(line.pid)
-                .is_some_and(|(older, pid)| older.contains(&pid))
+                .is_some_and(|(older, pid)| older.contains(&pid));
+            is_older && (line.pid != pid || reuse.is_none_or(|(start, _)| line.time < start.time))
         });
+        let is_acquired = next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
+        let is_repeated = is_acquired && matches!(state, State::Holding { .. }) && from < until;
+        if is_repeated && restart.is_none() && self.is_unnamed && self.history.is_election {
+            self.extent(first).is_acquired_again = true;
+        }
         // The next mark shows the hold over, unless it starts a task, which can run in another thread.
-        let may_go_on = !self.history.is_election
-            && next.is_some_and(|it| self.marks[it].meaning == Meaning::NewHold);
+        let may_go_on = is_acquired && !self.history.is_election;
         let mut own = before.iter().chain(outliving);
         if let Some((line, log)) = own.rfind(|(line, _)| may_go_on || line.time < until) {
             let extent = self.extent(first);
