@@ -136,10 +136,14 @@ pub(super) fn on_long_run(
         };
         path.push(edge);
         let at = automaton.edges[edge].to;
+        // The component has only edges that the condition allows.
+        let mut unmet = u128::MAX;
         let start = (entry.path.len()..path.len()).rfind(|it| {
-            automaton.edges[path[*it]].from == at
-                && ends_all_timers(automaton, &path[*it..])
-                && acceptance.accepts(automaton, &path[*it..])
+            let edge = &automaton.edges[path[*it]];
+            if unmet != 0 {
+                unmet &= acceptance.unmet(automaton, edge.to, edge.marks);
+            }
+            edge.from == at && unmet == 0 && ends_all_timers(automaton, &path[*it..])
         });
         if let Some((stem, cycle)) = start.map(|it| path.split_at(it)) {
             // Rotations of a cycle repeat equally well.

@@ -52,13 +52,17 @@ pub(super) fn probe(
     attempt(automaton, property, explored, facts, &ATTEMPTS[..1])
 }
 
-/// Whether the first attempt leaves nothing of these candidates.
-pub(super) fn excludes(
+/// Whether the first attempt proves the property. `reachable` is a complete search.
+pub(super) fn is_excluded(
     automaton: &mut Automaton,
-    candidates: Vec<Candidate<'_>>,
+    property: CheckId,
     reachable: &Reach,
+    facts: &Facts,
 ) -> bool {
-    refine(automaton, candidates, reachable, ATTEMPTS[0]).is_empty()
+    Condition::of(automaton, property).is_some_and(|conditions| {
+        let candidates = candidates(automaton, &conditions, reachable, facts);
+        refine(automaton, candidates, reachable, ATTEMPTS[0]).is_empty()
+    })
 }
 
 pub(super) fn candidates<'a>(

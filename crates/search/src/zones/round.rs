@@ -122,18 +122,13 @@ impl<'a> Round<'a> {
         self.facts.complete(&mut self.automaton);
         let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
         for property in incidental.iter() {
-            let Some(conditions) = Condition::of(automaton, property) else {
-                continue;
-            };
-            let candidates = liveness::candidates(automaton, &conditions, reach, facts);
-            if reach.zones >= LARGE
-                && !candidates.is_empty()
+            if liveness::is_excluded(automaton, property, reach, facts) {
+                self.findings.unviolated.insert(property);
+            } else if reach.zones >= LARGE
                 && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
             {
                 self.findings.violations.insert(property, lasso);
                 self.findings.may_be_suboptimal = true;
-            } else if liveness::excludes(automaton, candidates, reach) {
-                self.findings.unviolated.insert(property);
             }
         }
     }
