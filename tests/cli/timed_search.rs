@@ -38,6 +38,14 @@ fn a_limit_in_the_search_for_progress_keeps_the_proofs_of_safety() {
     assert_eq!(verdict(&report, "stuck-lock"), "unknown");
 }
 
+#[test]
+#[ignore = "exhaustive"]
+fn the_cause_of_split_votes_is_the_refused_acquisition() {
+    let (code, text) = run("check redlock --variant defaults --clients 3");
+    assert_eq!(code, Some(1), "{text}");
+    assert!(text.contains("repeats `set`"), "{text}");
+}
+
 fn remove_times(report: &mut Value) {
     match report {
         Value::Object(fields) => {

@@ -208,9 +208,17 @@ fn repeats(
         .calls
         .iter()
         .filter(|it| it.position >= from && program.sender(it.call.thread) == thread);
-    let refused = own
+    let mut refusals = own
         .clone()
-        .rfind(|it| it.call.stage == Stage::Executed(Response::No));
+        .filter(|it| it.call.stage == Stage::Executed(Response::No));
+    // The thread never learns of a refused `send`.
+    let is_awaited = |request: &&Tracked| {
+        context.call_site(request).is_some_and(|(code, pc)| {
+            let line = &program.codes[usize::from(code)].lines[usize::from(pc)];
+            matches!(line, Instruction::Call(_))
+        })
+    };
+    let refused = refusals.clone().rfind(is_awaited).or(refusals.next_back());
     let Some(request) = refused.or(own.clone().next_back()) else {
         return Some(format!(
             "{name} {verb} {}",
