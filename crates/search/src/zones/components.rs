@@ -214,23 +214,26 @@ impl Component {
     }
 
     /// Each edge between two of its locations, with their positions.
-    fn positioned_edges(&self, automaton: &Automaton) -> Vec<(EdgeId, usize, usize)> {
+    fn positioned_edges(&self, automaton: &Automaton) -> impl Iterator<Item = (EdgeId, u32, u32)> {
         let positions: HashMap<_, _, FixedState> =
             self.locations.iter().copied().zip(0..).collect();
-        let ends = |id: &EdgeId| {
+        let ends = move |id: &EdgeId| {
             let edge = &automaton.edges[*id];
             Some((*id, *positions.get(&edge.from)?, *positions.get(&edge.to)?))
         };
-        self.edges.iter().filter_map(ends).collect()
+        self.edges.iter().filter_map(ends)
     }
 
     /// Leaves out single locations that have a timer and no edge to end it.
     fn strongly_connected(&self, automaton: &Automaton) -> Vec<Component> {
+        let mut graph =
+            DiGraph::<(), EdgeId>::with_capacity(self.locations.len(), self.edges.len());
+        for _ in &self.locations {
+            graph.add_node(());
+        }
         let edges = self.positioned_edges(automaton);
-        let mut graph = DiGraph::<(), ()>::with_capacity(self.locations.len(), edges.len());
-        let nodes: Vec<_> = self.locations.iter().map(|_| graph.add_node(())).collect();
-        graph.extend_with_edges(edges.iter().map(|it| (nodes[it.1], nodes[it.2])));
-        let (mut parts, mut part_of) = (Vec::new(), vec![0; nodes.len()]);
+        graph.extend_with_edges(edges.map(|(edge, from, to)| (from, to, edge)));
+        let (mut parts, mut part_of) = (Vec::new(), vec![0; self.locations.len()]);
         for mut members in petgraph::algo::kosaraju_scc(&graph) {
             members.sort_unstable();
             members
@@ -245,11 +248,11 @@ impl Component {
                 edges: Vec::new(),
             });
         }
-        for (edge, from, _) in edges
-            .into_iter()
-            .filter(|it| part_of[it.1] == part_of[it.2])
-        {
-            parts[part_of[from]].edges.push(edge);
+        for edge in graph.raw_edges() {
+            let part = part_of[edge.source().index()];
+            if part == part_of[edge.target().index()] {
+                parts[part].edges.push(edge.weight);
+            }
         }
         parts.retain(|it| !it.edges.is_empty() || automaton.timers(it.locations[0]).is_empty());
         parts
@@ -261,8 +264,8 @@ impl Component {
         let mut can_end = Vec::from_iter(counts.map(|it| vec![false; it]));
         let (mut incoming, mut waiting) = (vec![Vec::new(); can_end.len()], Vec::new());
         for (edge, from, to) in self.positioned_edges(automaton) {
-            let edge = &automaton.edges[edge];
-            incoming[to].push((from, &edge.origins[..]));
+            let (edge, from) = (&automaton.edges[edge], from as usize);
+            incoming[to as usize].push((from, &edge.origins));
             for (timer, ends) in can_end[from].iter_mut().enumerate() {
                 if !*ends && edge.carry(timer).is_none() {
                     *ends = true;

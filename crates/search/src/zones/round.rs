@@ -105,7 +105,7 @@ impl<'a> Round<'a> {
         Ok(())
     }
 
-    /// Decides those incidental properties that a complete round, with all others decided, can decide with little more work.
+    /// After the last round, decides the incidental properties that need no further search.
     pub(super) fn decide_incidental(&mut self) {
         let monitored = self.automaton.product.asked.checks();
         let incidental = monitored.filter(|it| !self.asked.contains(it));
@@ -119,6 +119,8 @@ impl<'a> Round<'a> {
         if incidental.is_empty() || !is_last || is_answered {
             return;
         }
+        // The search for components needs its memory.
+        self.scout = None;
         self.facts.complete(&mut self.automaton);
         let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
         for property in incidental.iter() {
