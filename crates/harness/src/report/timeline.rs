@@ -99,6 +99,7 @@ mod tests {
             time,
             worker: Some(1),
             text: text.to_owned(),
+            server: is_request.then(|| "lock".to_owned()),
             pattern: is_request.then(|| "poll".to_owned()),
             ..Step::default()
         };
