@@ -68,7 +68,8 @@ fn a_deadline_from_the_answer_needs_a_margin() {
 #[ignore = "exhaustive"]
 fn a_slow_answer_extends_the_leaders_deadline() {
     assert_turns(
-        ELECTION,
+        // The work does not test the deadline, so only the elector's belief has this threshold.
+        &ELECTION.replace("work, stopped", "work, stopped, background"),
         "belief-overlap",
         &[],
         "latency=2989ms",
