@@ -106,7 +106,7 @@ fn compare<'a>(
         false => Err(Error::new(format!(
             "copy B cannot work beside copy A: something on this machine shuts it out\n  \
              While A waits at its request #{}, B does not get that far, even on servers of its own:\n  | {}\n  \
-             Let each copy listen on $PORT, and keep its lock files and other files of its own in $TMPDIR.\n  {conduct}",
+             Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Record in a server, not a file, that work is done.\n  {conduct}",
             request.number,
             shortened(&request.text),
         ))),
