@@ -39,6 +39,7 @@ const KEYS: &[Key] = &[
     key("timer-resolution", ""),
     key("shortest-lease", ""),
     key("trace", ""),
+    key("shared-port", ""),
     key("worker-env", ""),
     key("url", ""),
     key("name", ""),
@@ -47,7 +48,7 @@ const KEYS: &[Key] = &[
     key("format", ""),
 ];
 /// The keys that a file of 0.5.0 may have as the names of variables.
-const VARIABLE_NAMES: [&str; 3] = ["url", "error-reply", "ignored-patterns"];
+const VARIABLE_NAMES: [&str; 4] = ["url", "error-reply", "ignored-patterns", "shared-port"];
 const DEFAULT_RESOLUTION: Millis = 10;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -110,6 +111,8 @@ pub(crate) struct ServerFile {
     pub(crate) timer_resolution: Millis,
     pub(crate) shortest_lease: Millis,
     pub(crate) trace: bool,
+    /// Whether all clients use one port of the proxy, which the server can advertise.
+    pub(crate) has_shared_port: bool,
     /// Without a value, the variable is removed.
     pub(crate) worker_env: Vec<(String, Option<String>)>,
 }
@@ -198,6 +201,7 @@ impl ServerFile {
             "timer-resolution" => self.timer_resolution = duration(value)?,
             "shortest-lease" => self.shortest_lease = duration(value)?,
             "trace" => self.trace = value.flag()?,
+            "shared-port" => self.has_shared_port = value.flag()?,
             "worker-env" => self.worker_env = variables(value)?,
             _ => {}
         }

@@ -108,17 +108,22 @@ pub(crate) struct Baseline {
     pub(crate) failing_at_first: BTreeMap<&'static Check, String>,
 }
 
-/// A request that each copy sends when it runs alone.
+/// A request that copy A sends when it runs alone.
 #[derive(Clone, Debug)]
 pub(crate) struct LoneRequest {
-    /// Among those of copy A.
     pub(crate) number: u32,
     pub(crate) is_write: bool,
+    /// For each other copy, the requests by which it shows that it has come as far. There is always one.
+    pub(crate) of_others: Vec<Vec<ExpectedRequest>>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ExpectedRequest {
     pub(crate) pattern: String,
     pub(crate) text: String,
-    /// Whether B sends the same text, and not just the same pattern.
-    pub(crate) has_fixed_text: bool,
-    /// When B should long have sent it.
+    /// What must recur besides the pattern, if A sends the same.
+    pub(crate) stable_text: Option<String>,
+    /// When it should long have been sent.
     pub(crate) due: Millis,
 }
 

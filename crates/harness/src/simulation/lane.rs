@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::TcpListener;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::application::environment;
-use super::node::Node;
+use super::node::{Node, STORE};
 use super::nodes::Nodes;
+use super::proxy::listen;
 use super::service::tick;
 use super::worker::{self, Worker};
 use crate::error::Result;
@@ -30,7 +31,7 @@ const SHARED: &str = "shared";
 pub(super) struct Lane<'a> {
     pub(super) options: &'a Options,
     pub(super) workers: Vec<Worker<'a>>,
-    /// For each worker, the proxy's port for each node. The port tells whose a connection is.
+    /// For each worker, the proxy's port for each node. A connection belongs to the worker that has just run.
     pub(super) listeners: Vec<Vec<TcpListener>>,
     pub(super) nodes: Nodes,
     /// The time of the wall clocks at the start of the run.
@@ -39,6 +40,7 @@ pub(super) struct Lane<'a> {
     pub(super) is_checking_reset: bool,
     /// Those of the lock server's file that do not match the acquisition.
     pub(super) ignored: IgnoredRequests,
+    spares: Vec<Lane<'a>>,
     stop: &'a Arc<AtomicBool>,
     directory: PrivateDirectory,
 }
@@ -59,6 +61,7 @@ impl<'a> Lane<'a> {
                 .file()
                 .map(|it| it.ignored.clone())
                 .unwrap_or_default(),
+            spares: Vec::new(),
             stop,
             directory,
         };
@@ -71,9 +74,19 @@ impl<'a> Lane<'a> {
         Ok(lane)
     }
 
-    /// A lane like this one, with servers of its own.
-    pub(super) fn another(&self) -> Result<Lane<'a>> {
-        Lane::start(self.options, self.stop)
+    /// Calls `run` with this lane and `count` others like it, which have servers of their own.
+    pub(super) fn with_spares<T>(
+        &mut self,
+        count: usize,
+        run: impl FnOnce(&mut Lane<'a>, &mut [Lane<'a>]) -> Result<T>,
+    ) -> Result<T> {
+        let mut spares = std::mem::take(&mut self.spares);
+        while spares.len() < count {
+            spares.push(Lane::start(self.options, self.stop)?);
+        }
+        let result = run(self, &mut spares[..count]);
+        self.spares = spares;
+        result
     }
 
     /// Lets this lane's processes see the shared files of another, until the next reset.
@@ -85,13 +98,11 @@ impl<'a> Lane<'a> {
     /// Adds workers until there are at least `count`.
     pub(super) fn provide_workers(&mut self, count: usize) -> Result<()> {
         for index in self.workers.len()..count {
-            let mut own = Vec::new();
-            for _ in 0..self.nodes.len() {
-                let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
-                listener.set_nonblocking(true)?;
-                own.push(listener);
-            }
-            self.listeners.push(own);
+            let own = (0..self.nodes.len()).map(|node| match node {
+                STORE => listen(),
+                _ => self.nodes[node].new_listener(),
+            });
+            self.listeners.push(own.collect::<Result<_>>()?);
             let worker = self.new_worker(index, self.directory.path(), worker_name(index))?;
             self.workers.push(worker);
         }
@@ -179,6 +190,16 @@ impl<'a> Lane<'a> {
     pub(super) fn ignored_at(&self, node: usize) -> &IgnoredRequests {
         let file = self.options.application.and(self.nodes[node].file());
         file.map_or(&self.ignored, |it| &it.ignored)
+    }
+
+    /// The names of those requests, for all servers.
+    pub(super) fn ignored_names(&self) -> Vec<String> {
+        let names = self
+            .nodes
+            .hosts()
+            .flat_map(|it| self.ignored_at(it).names());
+        let mut known = BTreeSet::new();
+        names.filter(|it| known.insert(it.clone())).collect()
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {

@@ -406,6 +406,7 @@ impl Node {
         let status = process.try_wait()?;
         if status.is_none() && self.file().is_some() {
             self.refuse_real_time(&tree, &timers)?;
+            self.refuse_own_connection()?;
         }
         Ok(status)
     }

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 use std::io::{ErrorKind, Read, Write};
-use std::net::{Ipv4Addr, Shutdown, TcpStream};
+use std::net::{Ipv4Addr, Shutdown, TcpListener, TcpStream};
 
 use super::codec::generic::HTTP;
 use super::codec::http::{Api, Http};
@@ -77,6 +77,13 @@ impl Request {
     pub(super) fn text(&self) -> String {
         list(self.messages.iter().map(|it| it.text.clone()), "; ")
     }
+}
+
+/// Opens a port of the proxy, which never blocks.
+pub(super) fn listen() -> Result<TcpListener> {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+    listener.set_nonblocking(true)?;
+    Ok(listener)
 }
 
 /// A socket that never blocks.
@@ -272,7 +279,6 @@ impl Connection {
 
 #[cfg(test)]
 mod tests {
-    use std::net::TcpListener;
     use std::time::Duration;
 
     use super::*;

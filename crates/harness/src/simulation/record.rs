@@ -88,6 +88,8 @@ pub(super) struct Exchange {
     /// What it shares with its repetitions.
     pub(super) pattern: String,
     pub(super) text: String,
+    /// The part of the request that a run on other servers would repeat.
+    pub(super) stable_text: String,
     /// False only if it is known to have changed no data.
     pub(super) is_write: bool,
     pub(super) has_other_connection: bool,

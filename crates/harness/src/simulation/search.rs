@@ -51,11 +51,9 @@ pub(crate) fn search(
         } else {
             (findings.traits, findings.server) = calibrate(pool, options)?;
         }
-        if options.server.file().is_some() {
-            findings.ignored_requests = pool
-                .map(vec![()], |lane, ()| Ok(lane.ignored.names()))?
-                .concat();
-        }
+        findings.ignored_requests = pool
+            .map(vec![()], |lane, ()| Ok(lane.ignored_names()))?
+            .concat();
         let mut search = Search {
             added_worker: None,
             plan: options
@@ -68,9 +66,9 @@ pub(crate) fn search(
             findings: &mut findings,
         };
         // A second copy that cannot even start would spoil the search.
-        let requests = search.findings.traits.baseline.lone_requests.clone();
-        let first_write = requests.iter().find(|it| it.is_write);
-        search.require_second_copy(first_write.cloned().as_slice())?;
+        let mut requests = search.findings.traits.baseline.lone_requests.clone();
+        let first_write = requests.iter().position(|it| it.is_write);
+        search.require_second_copy(first_write.map(|it| requests.remove(it)).as_slice())?;
         match &options.schedule {
             Some(schedule) => search.repeat(schedule)?,
             None => search.explore()?,

@@ -234,6 +234,17 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
             "rm -rf lock",
             &format!("$redis INCR starts; mkdir lock || exit 0; {work}; rmdir lock"),
         ),
+        // The copies have no request in common.
+        script(
+            ":",
+            &format!("{lock} -n 9; $redis SET leader:$HOSTNAME 1; sleep 9999"),
+        )
+        .replace("GET n'", "DBSIZE'"),
+        // B skips the one request that names it.
+        script(
+            ":",
+            "$redis SET n 1; flock -n $FENCEPOST_DIR/lock $redis SET item:$HOSTNAME 1 || :; $redis SET end:$HOSTNAME 1",
+        ),
     ] {
         let fork = if file.contains("job.py") {
             "--fork"
@@ -248,6 +259,33 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
 
 #[test]
 #[ignore = "needs Redis"]
+fn every_copy_must_work_beside_the_others() {
+    let slot = |it| format!("flock -n $FENCEPOST_DIR/{it} $redis SET n 1");
+    let file = script(":", &format!("{} || {}", slot(1), slot(2)));
+    let report = run("--faults 0", &file).unwrap();
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    let error = run("--faults 0 --workers 3", &file)
+        .unwrap_err()
+        .to_string();
+    assert!(error.contains("copy C cannot work"), "{error}");
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn a_request_that_a_lone_copy_does_not_repeat_is_no_evidence() {
+    // Only A's second run, which is the long one, has more than one request. B always has.
+    let file = script(
+        "echo >> runs",
+        "$redis SET n 1; test $FENCEPOST_NAME = A -a $(wc -l < runs) != 4 || $get; sleep 9999",
+    );
+    let error = run("--threads 1 --faults 0", &file)
+        .unwrap_err()
+        .to_string();
+    assert!(error.contains("copy A does not repeat itself"), "{error}");
+}
+
+#[test]
+#[ignore = "needs Redis"]
 fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
     for file in [
         // B cannot finish what A has claimed.
@@ -255,6 +293,8 @@ fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
             ":",
             r#"$redis SET owner $HOSTNAME NX; test "$($redis GET owner)" != $HOSTNAME || $redis SET n 1"#,
         ),
+        // The requests name the copy.
+        script(":", "$redis SET seen:$HOSTNAME $$; $redis SET n 1"),
         // A shared file says that the work is done.
         script(
             "mkdir $FENCEPOST_DIR/state",
@@ -353,6 +393,36 @@ fn each_kind_of_server_is_reached_through_its_variables() {
             .unwrap_or_else(|it| panic!("{server}: {it}"));
         assert_eq!(report.status(), Status::Passed, "{}", report.text());
     }
+}
+
+#[test]
+#[ignore = "needs Redis"]
+fn copies_can_follow_an_advertised_address() {
+    let server = tempfile::NamedTempFile::new().unwrap();
+    let start = "redis-server --bind 127.0.0.1 --port $PORT --replica-announce-port $SHARED_PORT";
+    let text = format!(
+        "start = '{start}'\nshared-port = true\nprotocol = 'redis'\nignored-requests = ['ECHO']"
+    );
+    fs::write(&server, text).unwrap();
+    let own = format!("servers.OWN_URL = '{}'\nservers.", server.path().display());
+    let file = script(
+        ":",
+        "$redis SET n 1; redis-cli -p $(redis-cli -u $OWN_URL CONFIG GET replica-announce-port | tail -1) SET by $HOSTNAME",
+    )
+    .replace("servers.", &own);
+    let report = run("--schedule none", &file).unwrap();
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    let steps = json(&report)["timeline"].take();
+    for (copy, name) in [("A", "copy-a"), ("B", "copy-b")] {
+        let mut steps = steps.as_array().unwrap().iter();
+        let step = steps.find(|it| {
+            it["text"]
+                .to_string()
+                .contains(&format!("own: SET by {name}"))
+        });
+        assert_eq!(step.unwrap()["worker"], copy);
+    }
+    assert!(report.scope().contains("ECHO"), "{}", report.scope());
 }
 
 #[test]

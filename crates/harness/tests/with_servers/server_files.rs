@@ -125,6 +125,19 @@ fn the_template_of_a_server_file_runs() {
 
 #[test]
 #[ignore = "needs redis-server"]
+fn a_shared_port_changes_no_step_of_a_run() {
+    for schedule in ["short,short/A:2:refuse", "short,short,short/B:1:partition"] {
+        let [own, shared] = [false, true].map(|it| {
+            let file = format!("{REDIS}protocol = 'redis'\nshared-port = {it}");
+            json(&with_file(&file, schedule).unwrap())["timeline"].take()
+        });
+        assert!(own.to_string().contains(r#""worker":"B""#), "{own}");
+        assert_eq!(own, shared);
+    }
+}
+
+#[test]
+#[ignore = "needs redis-server"]
 fn a_restart_keeps_the_lock_unless_it_is_empty() {
     let file = format!(
         "{REDIS}protocol = 'redis'\nsaves-data = 'on-exit'\nreset = 'redis-cli -p $PORT FLUSHALL'"
@@ -187,6 +200,10 @@ fn a_failing_server_file_is_explained_and_leaves_nothing() {
         (
             REDIS.replace("yes'", "yes & sleep 9; kill -9 $!; sleep 999'"),
             "the server no longer listens",
+        ),
+        (
+            redis("shared-port = true").replace("pwd;", "pwd; redis-cli -p $SHARED_PORT PING &"),
+            "the server has connected to $SHARED_PORT",
         ),
         (redis("setup = 'sleep 100'"), "`setup` did not end"),
         (redis("reset = 'true'"), "`reset` leaves the lock held"),

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::checks::{self, CheckResult, refusals};
-use super::{conduct, run_copies, second_copy, timing};
+use super::{conduct, longest_timing, run_copies, second_copy, timing};
 use crate::application::{Application, Baseline, Check};
 use crate::error::{Error, Result};
 use crate::schedule::{Millis, Schedule, shown_duration, worker_name};
@@ -31,7 +31,7 @@ impl LoneRun {
         let record = run_copies(
             lane,
             application,
-            &Schedule::of_copies(2),
+            &Schedule::of_copies(copy + 1),
             timing,
             Some(copy),
         )?;
@@ -116,41 +116,47 @@ pub(in crate::simulation) fn calibrate(
             check.name
         )));
     }
-    if first.record.exchanges.is_empty() {
-        return Err(lane.workers[0].error(&format!(
-            "sent no request to the servers in `[servers]`, so no fault can strike it.{}",
-            refusals(&first.record)
-        )));
-    }
 
-    let usual = timing(application, &baseline, None);
-    let longest = Timing {
-        recovery: baseline.pause + recovery,
-        ..usual
-    };
-    let second = LoneRun::of(lane, application, 1, longest)?;
+    let (copies, longest) = (
+        lane.options.most_workers(),
+        longest_timing(application, &baseline),
+    );
     let advice = format!(
         "It passed after {} of copy A. A check must keep passing once the work is done, whichever copy does it.",
         shown_duration(work)
     );
-    second.require_pass(lane, &advice)?;
-    let idle = second
-        .record
-        .exchanges
-        .iter()
-        .filter(|it| it.point.at.time >= work);
-    let long_first = run_copies(lane, application, &Schedule::of_copies(2), longest, Some(0))?;
-    baseline.lone_requests = second_copy::common_requests(&long_first, &second.record, work);
+    let all = Schedule::of_copies(copies);
+    let mut records = vec![run_copies(lane, application, &all, longest, Some(0))?];
+    require_request(lane, 0, &records[0])?;
+    for copy in 1..copies {
+        let run = LoneRun::of(lane, application, copy, longest)?;
+        run.require_pass(lane, &advice)?;
+        require_request(lane, copy, &run.record)?;
+        records.push(run.record);
+    }
+    let exchanges = records[1].exchanges.iter();
+    let idle = exchanges.filter(|it| it.point.at.time >= work);
     baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();
+    baseline.lone_requests = second_copy::lone_requests(&records, work);
 
-    let copies = lane.options.most_workers();
-    let together = run_copies(lane, application, &Schedule::of_copies(copies), usual, None)?;
+    let usual = timing(application, &baseline, None);
+    let together = run_copies(lane, application, &all, usual, None)?;
     let writes = together
         .exchanges
         .iter()
         .filter(|it| it.is_write && it.point.at.time < work);
     baseline.has_several_writers = BTreeSet::from_iter(writes.map(|it| it.point.worker)).len() > 1;
     Ok(baseline)
+}
+
+fn require_request(lane: &Lane<'_>, copy: usize, record: &Record) -> Result<()> {
+    match record.exchanges.is_empty() {
+        true => Err(lane.workers[copy].error(&format!(
+            "sent no request to the servers in `[servers]`, so no fault can strike it.{}",
+            refusals(record)
+        ))),
+        false => Ok(()),
+    }
 }
 
 fn failing_after_setup(

@@ -32,6 +32,14 @@ fn timing(application: &Application, baseline: &Baseline, end: Option<Millis>) -
     }
 }
 
+/// For a run without faults that is as long as one with a pause.
+fn longest_timing(application: &Application, baseline: &Baseline) -> Timing {
+    Timing {
+        recovery: baseline.pause + baseline.recovery,
+        ..timing(application, baseline, None)
+    }
+}
+
 /// How a copy that has run alone ended, with its output, for an error message.
 fn conduct(lane: &Lane<'_>, copy: usize, record: &Record) -> String {
     let (end, output) = match record.exits.first() {
@@ -83,7 +91,6 @@ pub(super) fn run_and_check(
     if record.early_end.is_some() {
         return Ok((record, violations));
     }
-    let steps = diagnosis::busy_steps(&record, baseline);
     for result in checks::run_all(lane, application, record.now)? {
         if result.has_passed {
             result.require_evidence(baseline)?;
@@ -95,7 +102,7 @@ pub(super) fn run_and_check(
             cause: Cause::Unknown,
             evidence: Vec::new(),
             message: format!("expected {}, but saw {seen}", result.check.expected()),
-            steps,
+            steps: diagnosis::busy_steps(&record, baseline),
         });
         // An exit code is the same for too little work and too much.
         let is_untouched = result.check.expect.is_some()

@@ -1,114 +1,141 @@
 //! Makes sure that only the servers keep the copies apart.
 //!
-//! The copies share a machine, so a port or a lock on a file can shut B out, and hide a bug that two machines would have.
-//! Copy A is therefore frozen at each of its requests, with all that it holds on this machine. B gets servers of its own,
-//! and must come to send that request too.
+//! The copies share a machine, so a port or a lock on a file can shut one out, and hide a bug that several machines would
+//! have. Copy A is therefore frozen at each of its requests, with all that it holds on this machine. Each further copy gets
+//! servers of its own, must come to send that request too, and is frozen there in turn.
 
 use super::plan::distinct;
-use super::{checks, conduct, timing};
-use crate::application::{Application, Baseline, LoneRequest};
+use super::{checks, conduct, longest_timing};
+use crate::application::{Application, Baseline, ExpectedRequest, LoneRequest};
 use crate::error::{Error, Result};
-use crate::schedule::{Fault, Kind, Millis, Schedule};
+use crate::schedule::{Millis, Schedule, worker_name};
 use crate::simulation::lane::Lane;
 use crate::simulation::pool::Pool;
 use crate::simulation::record::{Exchange, Record};
 use crate::simulation::run::{Setup, Timing, run_until};
 use crate::simulation::worker::shortened;
 
-const A: usize = 0;
-const B: usize = 1;
-
-/// The distinct requests of A's lone run that B's has too.
-pub(super) fn common_requests(first: &Record, second: &Record, work: Millis) -> Vec<LoneRequest> {
-    let exchanges = Vec::from_iter(&first.exchanges);
-    let common = |index: usize| {
-        let own = exchanges[index];
-        let alike = || {
-            second
-                .exchanges
-                .iter()
-                .filter(|it| it.pattern == own.pattern)
-        };
-        let same = alike().find(|it| it.text == own.text);
-        Some(LoneRequest {
-            number: own.point.request,
-            is_write: own.is_write,
-            pattern: own.pattern.clone(),
-            text: own.text.clone(),
-            has_fixed_text: same.is_some(),
-            due: same.or(alike().next())?.point.at.time + work,
-        })
-    };
-    distinct(&exchanges, work)
-        .into_iter()
-        .filter_map(common)
-        .collect()
+fn distinct_exchanges(record: &Record, work: Millis) -> Vec<&Exchange> {
+    let positions = distinct(&Vec::from_iter(&record.exchanges), work).into_iter();
+    positions.map(|it| &record.exchanges[it]).collect()
 }
 
-/// Fails unless B sends each of these requests while A is frozen at it.
+/// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
+/// names the copy, any of its requests may.
+fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<ExpectedRequest> {
+    let expected = |it: &Exchange| ExpectedRequest {
+        pattern: it.pattern.clone(),
+        text: it.text.clone(),
+        stable_text: Some(it.stable_text.clone()).filter(|it| *it == request.stable_text),
+        due: it.point.at.time + work,
+    };
+    let exchanges = lone.exchanges.iter();
+    let mut alike = exchanges.filter(|it| it.pattern == request.pattern);
+    let same = alike
+        .clone()
+        .find(|it| it.stable_text == request.stable_text);
+    let exchanges = match same.or(alike.next()) {
+        Some(exchange) => vec![exchange],
+        None => distinct_exchanges(lone, work),
+    };
+    exchanges.into_iter().map(expected).collect()
+}
+
+/// The distinct requests of A, from a lone run of each copy.
+pub(super) fn lone_requests(records: &[Record], work: Millis) -> Vec<LoneRequest> {
+    let lone_request = |request: &Exchange| LoneRequest {
+        number: request.point.request,
+        is_write: request.is_write,
+        of_others: Vec::from_iter(
+            records[1..]
+                .iter()
+                .map(|it| counterparts(request, it, work)),
+        ),
+    };
+    let requests = distinct_exchanges(&records[0], work).into_iter();
+    requests.map(lone_request).collect()
+}
+
+/// Fails unless all copies can be at each of these requests at once.
 pub(in crate::simulation) fn require(
     pool: &mut Pool<'_>,
     application: &'static Application,
     baseline: &Baseline,
     requests: &[LoneRequest],
 ) -> Result<()> {
-    if requests.is_empty() {
-        return Ok(());
-    }
-    let timing = Timing {
-        recovery: baseline.pause + baseline.recovery,
-        ..timing(application, baseline, None)
-    };
+    let timing = longest_timing(application, baseline);
     // In one job, because the lanes would compete for the same port or file.
     let job = move |lane: &mut Lane<'_>, requests: &Vec<LoneRequest>| {
-        let mut other = lane.another()?;
-        let mut requests = requests.iter();
-        requests.try_for_each(|it| compare([lane, &mut other], application, timing, it))
+        requests.iter().try_for_each(|request| {
+            lane.with_spares(request.of_others.len(), |lane, spares| {
+                compare(lane, spares, application, timing, request)
+            })
+        })
     };
     pool.map(vec![requests.to_vec()], job).map(drop)
 }
 
+fn first_missing<'a>(
+    expected: &'a [ExpectedRequest],
+    record: &Record,
+) -> Option<&'a ExpectedRequest> {
+    expected.iter().find(|request| {
+        !record.exchanges.iter().any(|it| {
+            it.pattern == request.pattern
+                && request
+                    .stable_text
+                    .iter()
+                    .all(|text| *text == it.stable_text)
+        })
+    })
+}
+
 fn compare<'a>(
-    [lane, other]: [&mut Lane<'a>; 2],
+    lane: &mut Lane<'a>,
+    spares: &mut [Lane<'a>],
     application: &Application,
     timing: Timing,
     request: &LoneRequest,
 ) -> Result<()> {
+    let (number, schedule) = (request.number, Schedule::of_copies(1 + spares.len()));
     let alone = |copy, end| Setup {
         alone: Some(copy),
         timing: Some(Timing { end, ..timing }),
         ..Setup::ONE_ROUND
     };
-    let (plain, mut paused) = (Schedule::of_copies(2), Schedule::of_copies(2));
-    paused.faults.push(Fault {
-        worker: A,
-        request: request.number,
-        kind: Kind::Pause,
-        until: None,
-    });
-    let is_sent = |record: &Record| {
-        let is_same = |it: &Exchange| {
-            it.pattern == request.pattern && (!request.has_fixed_text || it.text == request.text)
-        };
-        record.exchanges.last().is_some_and(is_same)
-    };
-    // Both come first, because `setup` may remove a lock file.
-    checks::set_up(other, application)?;
-    checks::set_up(lane, application)?;
-    other.share_files_of(lane)?;
-    let _first = run_until(lane, &paused, alone(A, None), &|it| !it.applied.is_empty())?;
-    let second = run_until(other, &plain, alone(B, Some(request.due)), &is_sent)?;
-    let conduct = conduct(other, B, &second.record);
-    other.workers[B].kill()?;
-    lane.workers[A].kill()?;
-    match is_sent(&second.record) {
-        true => Ok(()),
-        false => Err(Error::new(format!(
-            "copy B cannot work beside copy A: something on this machine shuts it out\n  \
-             While A waits at its request #{}, B does not get that far, even on servers of its own:\n  | {}\n  \
-             Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Record in a server, not a file, that work is done.\n  {conduct}",
-            request.number,
-            shortened(&request.text),
-        ))),
+    // All come first, because `setup` may remove a lock file.
+    for spare in spares.iter_mut() {
+        checks::set_up(spare, application)?;
     }
+    checks::set_up(lane, application)?;
+
+    let has_arrived = |it: &Record| it.exchanges.iter().any(|it| it.point.request >= number);
+    let mut frozen = vec![run_until(lane, &schedule, alone(0, None), &has_arrived)?];
+    if !has_arrived(&frozen[0].record) {
+        return Err(Error::new(format!(
+            "copy A does not repeat itself: alone, it has sent a request #{number} once, but not again\n  \
+             Keep its state in the servers or in $FENCEPOST_DIR, since no other file is reset.\n  {}",
+            conduct(lane, 0, &frozen[0].record)
+        )));
+    }
+    for (copy, (spare, expected)) in (1..).zip(spares.iter_mut().zip(&request.of_others)) {
+        spare.share_files_of(lane)?;
+        let setup = alone(copy, expected.iter().map(|it| it.due).max());
+        let is_over = |it: &Record| first_missing(expected, it).is_none();
+        let run = run_until(spare, &schedule, setup, &is_over)?;
+        if let Some(missing) = first_missing(expected, &run.record) {
+            return Err(Error::new(format!(
+                "copy {name} cannot work beside {}: something on this machine shuts it out\n  \
+                 While A waits at its request #{number}, {name} does not send this, even to servers of its own:\n  | {}\n  \
+                 Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Record in a server, not a file, that work is done.\n  {}",
+                if copy == 1 { "copy A" } else { "the others" },
+                shortened(&missing.text),
+                conduct(spare, copy, &run.record),
+                name = worker_name(copy),
+            )));
+        }
+        frozen.push(run);
+    }
+    let mut lanes = std::iter::once(lane).chain(spares).enumerate();
+    lanes.try_for_each(|(copy, lane)| lane.workers[copy].kill())
 }

@@ -7,14 +7,25 @@ use super::{Codec, Message, Reply};
 const LONGEST_TEXT: usize = 100;
 /// Shorter runs of printable bytes are mostly parts of binary numbers.
 const SHORTEST_RUN: usize = 3;
+/// Times and checksums hardly ever have so many in a row.
+const LONG_RUN: usize = 8;
+
+fn runs(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
+    bytes
+        .split(|it| !it.is_ascii_graphic() && *it != b' ')
+        .map(<[u8]>::trim_ascii)
+}
+
+/// The text within the bytes that is not there by chance.
+pub(crate) fn long_runs(bytes: &[u8]) -> String {
+    let runs = runs(bytes).filter(|it| it.len() >= LONG_RUN);
+    Vec::from_iter(runs.map(String::from_utf8_lossy)).join(" ")
+}
 
 /// The text within the bytes, as `strings` finds it.
 fn printable(bytes: &[u8]) -> String {
-    let runs = bytes
-        .split(|it| !it.is_ascii_graphic() && *it != b' ')
-        .map(<[u8]>::trim_ascii);
     let is_number = |run: &[u8]| !run.is_empty() && run.iter().all(u8::is_ascii_digit);
-    let runs = runs.filter(|it| {
+    let runs = runs(bytes).filter(|it| {
         it.len() >= SHORTEST_RUN || it.len() == bytes.trim_ascii().len() || is_number(it)
     });
     let mut text = runs
@@ -85,6 +96,7 @@ mod tests {
         assert_eq!(printable(b"!\0\0\x03SELECT 1\xfe\x1b\x010"), "SELECT 1 0");
         assert_eq!(printable(b"\x01\0"), "2 bytes");
         assert_eq!(printable(b"OK\r\n"), "OK");
+        assert_eq!(long_runs(b"\x01k7$\0SELECT 1\xfe5"), "SELECT 1");
     }
 
     #[test]

@@ -3,6 +3,7 @@
 //! A command can need time while the run's clock stands still. The node's own clock then moves ahead alone.
 
 use std::fs::{self, File};
+use std::net::TcpListener;
 use std::process::{Command, ExitStatus, Stdio};
 
 use nix::sys::signal::{Signal, kill};
@@ -14,6 +15,7 @@ use crate::schedule::Millis;
 use crate::server::{PrivateDirectory, connect, free_ports, tail};
 use crate::server_file::{SavesData, ServerFile};
 use crate::simulation::clock::{self, Clock, Mechanism, Process};
+use crate::simulation::proxy::listen;
 use crate::simulation::quiescence::{self, Tree};
 use crate::simulation::service::file::client_settings;
 use crate::simulation::thread_files::ThreadFiles;
@@ -27,6 +29,8 @@ const CANNOT_RUN: [Option<i32>; 2] = [Some(126), Some(127)];
 
 #[derive(Default)]
 pub(super) struct FileState {
+    /// The proxy's port for all clients, if the file asks for one.
+    shared_listener: Option<TcpListener>,
     spare_ports: [u16; 3],
     /// How long the last start took.
     start_duration: Millis,
@@ -50,6 +54,24 @@ pub(super) fn failure(file: &ServerFile, key: &str, status: ExitStatus) -> Strin
 }
 
 impl Node {
+    /// A port of the proxy for one more client.
+    pub(in crate::simulation) fn new_listener(&self) -> Result<TcpListener> {
+        match &self.file_state.shared_listener {
+            Some(listener) => Ok(listener.try_clone()?),
+            None => listen(),
+        }
+    }
+
+    /// A connection to the shared port belongs to the client that has just run, so the server must open none.
+    pub(super) fn refuse_own_connection(&self) -> Result<()> {
+        match self.file_state.shared_listener.as_ref().map(TcpListener::accept) {
+            Some(Ok(_)) => Err(self.error(
+                "the server has connected to $SHARED_PORT, which is only for clients. Let it reach itself at $PORT to $PORT4",
+            )),
+            _ => Ok(()),
+        }
+    }
+
     /// Removes what the last run has left on the server of a file.
     pub(in crate::simulation) fn clean(&mut self) -> Result<()> {
         let Some(file) = self.file() else {
@@ -114,6 +136,9 @@ impl Node {
     fn prepare(&mut self, file: &ServerFile) -> Result<()> {
         let [port, spare_ports @ ..] = free_ports::<4>()?;
         (self.port, self.file_state.spare_ports) = (port, spare_ports);
+        if file.has_shared_port && self.file_state.shared_listener.is_none() {
+            self.file_state.shared_listener = Some(listen()?);
+        }
         self.server.run_script("rm -rf data prepared; mkdir data")?;
         if let Some(script) = &file.prepare {
             self.spawn(file, "prepare", script)?;
@@ -166,6 +191,9 @@ impl Node {
                 ("UV_USE_IO_URING", "0"),
                 ("PYTHONUNBUFFERED", "1"),
             ]);
+        if let Some(listener) = &self.file_state.shared_listener {
+            command.env("SHARED_PORT", listener.local_addr()?.port().to_string());
+        }
         Ok(command)
     }
 

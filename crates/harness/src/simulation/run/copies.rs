@@ -6,6 +6,8 @@ use super::Run;
 use crate::error::Result;
 use crate::findings::{Action, Step};
 use crate::schedule::{MOST_WORKERS, Millis};
+use crate::server_file::Protocol;
+use crate::simulation::codec::generic::long_runs;
 use crate::simulation::codec::text::word;
 use crate::simulation::codec::{Effect, Reply};
 use crate::simulation::ledger::Origin;
@@ -196,6 +198,7 @@ impl Run<'_, '_> {
         }
         if request.effect() != Effect::Preparation && !reply.asks_to_resend {
             let connections = self.connections.iter();
+            let file = self.lane.nodes[point.node].file();
             self.record.exchanges.push(Exchange {
                 point,
                 pattern: format!(
@@ -203,6 +206,10 @@ impl Run<'_, '_> {
                     pattern.unwrap_or_default(),
                     reply.is_in_transaction
                 ),
+                stable_text: match file.is_some_and(|it| it.protocol == Protocol::Opaque) {
+                    true => long_runs(&request.bytes),
+                    false => request.whole_text(),
+                },
                 text: format!("{} → {}", request.whole_text(), reply.text),
                 is_write,
                 has_other_connection: connections.filter(|it| it.worker == point.worker).count()

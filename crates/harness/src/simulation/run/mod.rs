@@ -211,7 +211,8 @@ impl<'a, 'b> Run<'a, 'b> {
 
     fn start_workers(&mut self) -> Result<()> {
         let lease = self.lane.options.lease;
-        for &worker in &self.workers {
+        let file = self.lane.options.server.file();
+        for worker in self.workers.clone() {
             let work = self.schedule.workload.0[worker].duration(lease);
             let rest = self.schedule.rest_of(worker, lease);
             let second = self.schedule.second_thread_of(worker, lease);
@@ -228,6 +229,10 @@ impl<'a, 'b> Run<'a, 'b> {
                 ("FENCEPOST_PERMITS", self.lane.options.permits().to_string()),
             ])?;
             self.lane.workers[worker].is_examined = self.setup.alone.is_some();
+            // Workers start side by side, unless that would mix up their connections.
+            if file.is_some_and(|it| it.has_shared_port) {
+                self.observe_worker(worker)?;
+            }
         }
         self.workers
             .clone()
