@@ -22,6 +22,7 @@
 #include <sys/select.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
+#include <threads.h>
 
 #define MICROSECOND INT64_C(1000)
 #define MILLISECOND INT64_C(1000000)
@@ -146,6 +147,10 @@ time_t time(time_t *result) {
         *result = now.tv_sec;
     }
     return now.tv_sec;
+}
+
+int timespec_get(struct timespec *time, int base) {
+    return base == TIME_UTC && clock_gettime(CLOCK_REALTIME, time) == 0 ? base : 0;
 }
 
 /* Timers */
@@ -369,6 +374,12 @@ int pthread_cond_clockwait(pthread_cond_t *restrict condition, pthread_mutex_t *
     REAL(pthread_cond_clockwait)
     WAIT_UNTIL_DEADLINE(real(condition, mutex, clock, deadline))
     return has_expired ? ETIMEDOUT : result;
+}
+
+int cnd_timedwait(cnd_t *restrict condition, mtx_t *restrict mutex, const struct timespec *restrict deadline) {
+    REAL(cnd_timedwait)
+    WAIT_UNTIL_DEADLINE(real(condition, mutex, deadline))
+    return has_expired ? thrd_timedout : result;
 }
 
 int sem_clockwait(sem_t *restrict semaphore, clockid_t clock, const struct timespec *restrict deadline) {

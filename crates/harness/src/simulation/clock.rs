@@ -28,6 +28,7 @@ use nix::unistd::Pid;
 pub(super) use self::choice::server_path;
 pub(super) use self::mechanism::Mechanism;
 pub(super) use self::process::Process;
+pub(super) use self::real_time::MOMENT;
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 

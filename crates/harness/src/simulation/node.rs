@@ -16,7 +16,7 @@ use nix::unistd::Pid;
 use self::commands::FileState;
 use self::replication::Replica;
 use super::clock::{self, Clock, Mechanism, Process, Timer};
-use super::quiescence::{self, Tree};
+use super::quiescence;
 use super::service::{self, Environment, Keys, Profile, Service, Start};
 use super::thread_files::ThreadFiles;
 use crate::error::{Error, Result};
@@ -386,6 +386,20 @@ impl Node {
     }
 
     fn wait_or_exit(&mut self) -> Result<Option<ExitStatus>> {
+        let (mut status, mut wait) = self.come_to_rest()?;
+        if status.is_none() && wait.is_some() {
+            std::thread::sleep(clock::MOMENT);
+            (status, wait) = self.come_to_rest()?;
+        }
+        if status.is_none() && self.file().is_some() {
+            self.refuse_real_time(wait)?;
+            self.refuse_own_connection()?;
+        }
+        Ok(status)
+    }
+
+    /// Returns how the server has ended, and the name of a call in which the server of a file waits in real time.
+    fn come_to_rest(&mut self) -> Result<(Option<ExitStatus>, Option<&'static str>)> {
         let tree = quiescence::wait(
             self.process_id()?,
             &mut self.thread_files,
@@ -398,23 +412,18 @@ impl Node {
         )?;
         let tree = tree.ok_or_else(|| self.error("the server never waits. Virtual time stands still while it runs, so a busy wait never ends"))?;
         let timers = self.clock.timers(&tree.threads)?;
+        let wait = self
+            .file()
+            .and_then(|_| self.clock.real_waits(&tree, &timers).next());
         let Some(process) = &mut self.process else {
             self.next_timer = timers.into_iter().min();
-            return Ok(None);
+            return Ok((None, None));
         };
         self.next_timer = process.next_timer(&tree, &timers);
-        let status = process.try_wait()?;
-        if status.is_none() && self.file().is_some() {
-            self.refuse_real_time(&tree, &timers)?;
-            self.refuse_own_connection()?;
-        }
-        Ok(status)
+        Ok((process.try_wait()?, wait.map(|it| it.1)))
     }
 
-    fn refuse_real_time(&self, tree: &Tree, timers: &[Timer]) -> Result<()> {
-        let wait = (tree.calls.iter())
-            .filter(|(thread, _)| !timers.iter().any(|it| it.is_wait_of(*thread)))
-            .find_map(|(thread, call)| self.clock.real_wait(*thread, call));
+    fn refuse_real_time(&self, wait: Option<&'static str>) -> Result<()> {
         let advice = match (&self.process, wait) {
             (Some(Process::Preloaded(_)), Some(_)) => "Set `trace = true`",
             _ => "The virtual clock cannot replace that; turn off the feature that uses it",

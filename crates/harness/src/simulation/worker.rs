@@ -192,13 +192,24 @@ impl<'a> Worker<'a> {
 
     /// Waits until the worker can do nothing more without input or time.
     pub(super) fn settle(&mut self) -> Result<()> {
-        let Some(tree) = self.wait()? else {
+        if self.settle_or_find_real_wait()?.is_none() {
             return Ok(());
+        }
+        std::thread::sleep(clock::MOMENT);
+        self.settle_or_find_real_wait()?.map_or(Ok(()), |name| {
+            let advice = self.mechanism.advice();
+            Err(self.ignores_clock(&format!("it waits in real time, in {name}. {advice}")))
+        })
+    }
+
+    fn settle_or_find_real_wait(&mut self) -> Result<Option<&'static str>> {
+        let Some(tree) = self.wait()? else {
+            return Ok(None);
         };
         let timers = self.clock.timers(&tree.threads)?;
         self.last_timer = timers.iter().copied().max();
         if self.status.is_some() {
-            return Ok(());
+            return Ok(None);
         }
         self.next_timer = self
             .process
@@ -239,10 +250,13 @@ impl<'a> Worker<'a> {
         Ok(Some(tree))
     }
 
-    /// Fails if anything in the worker depends on real time.
-    fn examine(&self, tree: &Tree, timers: &[Timer]) -> Result<()> {
-        let refuse =
-            |reason: &str| Err(self.error(&format!("ignores the virtual clock: {reason}")));
+    fn ignores_clock(&self, reason: &str) -> Error {
+        self.error(&format!("ignores the virtual clock: {reason}"))
+    }
+
+    /// Returns the name of a wait in real time, and fails if anything else in the worker depends on real time.
+    fn examine(&self, tree: &Tree, timers: &[Timer]) -> Result<Option<&'static str>> {
+        let refuse = |reason: &str| Err(self.ignores_clock(reason));
         if let Some(name) = self.clock.real_timer()? {
             return refuse(&format!(
                 "it sets a timer with {name}, which is not simulated. Use a sleep or a wait with a timeout instead"
@@ -261,16 +275,8 @@ impl<'a> Worker<'a> {
             let advice = self.mechanism.advice();
             return refuse(&format!("it did not load the preloaded library. {advice}"));
         }
-        for (thread, call) in &tree.calls {
-            if !timers.iter().any(|it| it.is_wait_of(*thread))
-                && let Some(name) = self.clock.real_wait(*thread, call)
-                && !is_launcher(*thread)
-            {
-                let advice = self.mechanism.advice();
-                return refuse(&format!("it waits in real time, in {name}. {advice}"));
-            }
-        }
-        Ok(())
+        let mut waits = self.clock.real_waits(tree, timers);
+        Ok(waits.find(|it| !is_launcher(it.0)).map(|it| it.1))
     }
 
     /// Returns whether a pipe may have been full.

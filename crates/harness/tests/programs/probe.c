@@ -38,7 +38,11 @@ static long now(clockid_t clock) {
 
 static const struct timespec *deadline(clockid_t clock) {
     static struct timespec time;
-    clock_gettime(clock, &time);
+    if (clock == CLOCK_REALTIME) {
+        timespec_get(&time, TIME_UTC);
+    } else {
+        clock_gettime(clock, &time);
+    }
     time.tv_sec += SECONDS;
     return &time;
 }
@@ -125,6 +129,8 @@ static bool wait_by(const char *name) {
     CASE("epoll_wait", epoll_wait(epoll, &event, 1, SECONDS * 1000) == 0);
     CASE("epoll_pwait", epoll_pwait(epoll, &event, 1, SECONDS * 1000, &all) == 0);
     CASE("cond_timedwait", pthread_cond_timedwait(&condition, &mutex, deadline(CLOCK_REALTIME)) == ETIMEDOUT);
+    CASE("cnd_timedwait",
+         cnd_timedwait((cnd_t *)&condition, (mtx_t *)&mutex, deadline(CLOCK_REALTIME)) == thrd_timedout);
     CASE("cond_clockwait",
          pthread_cond_clockwait(&condition, &mutex, CLOCK_MONOTONIC, deadline(CLOCK_MONOTONIC)) == ETIMEDOUT);
     CASE("mutex_timedlock", pthread_mutex_timedlock(&mutex, deadline(CLOCK_REALTIME)) == ETIMEDOUT);

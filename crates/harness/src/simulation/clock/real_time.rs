@@ -2,13 +2,18 @@
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
+use std::time::Duration;
 
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::{Clock, REAL_TIMER, timed_socket_word};
+use super::{Clock, REAL_TIMER, Timer, timed_socket_word};
 use crate::error::Result;
-use crate::simulation::quiescence::SystemCall;
+use crate::simulation::quiescence::{SystemCall, Tree};
+
+/// A thread whose virtual wait has ended calls the kernel with a deadline in the past, and can sleep there for a moment.
+/// So a wait counts as real only if it is still seen after this time.
+pub(crate) const MOMENT: Duration = Duration::from_millis(100);
 
 impl Clock {
     /// The timer of the kernel that is set, if any.
@@ -21,8 +26,20 @@ impl Clock {
         })
     }
 
+    /// The threads that wait in real time, each with the name of its call.
+    pub(crate) fn real_waits(
+        &self,
+        tree: &Tree,
+        timers: &[Timer],
+    ) -> impl Iterator<Item = (Pid, &'static str)> {
+        let calls = tree.calls.iter();
+        calls
+            .filter(|(thread, _)| !timers.iter().any(|it| it.is_wait_of(*thread)))
+            .filter_map(|(thread, call)| Some((*thread, self.real_wait(*thread, call)?)))
+    }
+
     /// The name of the call in which `thread` sleeps, if it ends after some real time.
-    pub(crate) fn real_wait(&self, thread: Pid, call: &SystemCall) -> Option<&'static str> {
+    fn real_wait(&self, thread: Pid, call: &SystemCall) -> Option<&'static str> {
         let is_pointer = |index: usize| call.arguments[index] != 0;
         let is_milliseconds = |index: usize| call.arguments[index] & (1 << 31) == 0;
         let is_timed_socket = |is_sending| {

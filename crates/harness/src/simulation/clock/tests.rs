@@ -111,7 +111,7 @@ const WAITS: &[(&str, [&str; 2])] = &[
     ("until-monotonic until-realtime", [VIRTUAL; 2]),
     ("poll ppoll select pselect", [VIRTUAL; 2]),
     ("epoll_wait epoll_pwait", [VIRTUAL; 2]),
-    ("cond_timedwait cond_clockwait", [VIRTUAL; 2]),
+    ("cond_timedwait cond_clockwait cnd_timedwait", [VIRTUAL; 2]),
     ("mutex_timedlock sem_timedwait", [VIRTUAL; 2]),
     ("futex futex-until", [VIRTUAL; 2]),
     ("read readv recv recvfrom recvmsg", [VIRTUAL; 2]),
