@@ -121,8 +121,8 @@ pub(crate) struct LoneRequest {
 pub(crate) struct ExpectedRequest {
     pub(crate) pattern: String,
     pub(crate) text: String,
-    /// What must recur besides the pattern, if A sends the same.
-    pub(crate) stable_text: Option<String>,
+    /// The words that it shares with A's request, and that must recur besides the pattern.
+    pub(crate) words: BTreeSet<String>,
     /// When it should long have been sent.
     pub(crate) due: Millis,
 }

@@ -57,10 +57,12 @@ impl Report {
 
     /// What the search has covered.
     pub fn scope(&self) -> String {
-        let caveat = if self.status() == Status::Passed {
-            " A test is no proof."
-        } else {
-            ""
+        let caveat = match (self.status(), self.options.application) {
+            (Status::Passed, Some(_)) => {
+                " The copies shared this machine's files and processes. A test is no proof."
+            }
+            (Status::Passed, None) => " A test is no proof.",
+            _ => "",
         };
         format!(
             "{}: {}.{}{caveat}",

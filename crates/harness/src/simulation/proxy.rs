@@ -9,16 +9,16 @@ use super::codec::http::{Api, Http};
 use super::codec::opaque::Opaque;
 use super::codec::text::list;
 use super::codec::{Codec, Effect, Message, Reply};
+use super::record::Moment;
 use crate::error::{Error, Result};
 use crate::ignored_requests::IgnoredRequests;
-use crate::schedule::Millis;
 use crate::server_file::{Protocol, ServerFile};
 
 /// What a worker has sent on one connection in one step: a message, or a pipeline of them.
 pub(super) struct Request {
     /// Its position among all requests of the run.
     pub(super) order: usize,
-    pub(super) sent: Millis,
+    pub(super) sent: Moment,
     /// The worker's latest hold when it was sent, as an index into the record.
     pub(super) hold: Option<usize>,
     /// Its position among the worker's requests, from when it is first due. Requests that set up a connection have none.
@@ -185,7 +185,7 @@ impl Connection {
         mut self,
         file: Option<&'static ServerFile>,
         ignored: &IgnoredRequests,
-        now: Millis,
+        now: Moment,
     ) -> Connection {
         let Some(file) = file else { return self };
         (self.ignored, self.is_unused) = (ignored.clone(), true);
@@ -207,7 +207,7 @@ impl Connection {
     }
 
     /// Queues what the worker has sent as one request.
-    pub(super) fn receive_request(&mut self, order: usize, sent: Millis, hold: Option<usize>) {
+    pub(super) fn receive_request(&mut self, order: usize, sent: Moment, hold: Option<usize>) {
         self.incomplete.extend(self.client.receive());
         let Some((mut messages, length)) = self.codec.requests(&self.incomplete) else {
             self.codec = Box::new(Opaque);

@@ -88,8 +88,8 @@ pub(super) struct Exchange {
     /// What it shares with its repetitions.
     pub(super) pattern: String,
     pub(super) text: String,
-    /// The part of the request that a run on other servers would repeat.
-    pub(super) stable_text: String,
+    /// Those of the request, without any that may be there by chance.
+    pub(super) words: BTreeSet<String>,
     /// False only if it is known to have changed no data.
     pub(super) is_write: bool,
     pub(super) has_other_connection: bool,
@@ -271,6 +271,8 @@ pub(super) struct Record {
     pub(super) event_moments: Vec<Moment>,
     pub(super) workers: [Conduct; MOST_WORKERS],
     pub(super) grants: Vec<Grant>,
+    /// When each request was sent, by the moment of its step.
+    pub(super) sendings: BTreeMap<Moment, Moment>,
     pub(super) changes: Vec<Change>,
     pub(super) holds: Vec<Hold>,
     pub(super) writes: Vec<Write>,

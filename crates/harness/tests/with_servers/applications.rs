@@ -240,6 +240,11 @@ fn a_copy_that_this_machine_shuts_out_never_passes() {
             &format!("{lock} -n 9; $redis SET leader:$HOSTNAME 1; sleep 9999"),
         )
         .replace("GET n'", "DBSIZE'"),
+        // B sends another amount, in a request that names it.
+        script(
+            ":",
+            "$redis SET n 1; mkdir $FENCEPOST_DIR/marker && amount=10 || amount=0; $redis RPUSH paid $amount $HOSTNAME $$",
+        ),
         // B skips the one request that names it.
         script(
             ":",
@@ -294,7 +299,10 @@ fn a_copy_that_only_the_data_keeps_from_working_can_pass() {
             r#"$redis SET owner $HOSTNAME NX; test "$($redis GET owner)" != $HOSTNAME || $redis SET n 1"#,
         ),
         // The requests name the copy.
-        script(":", "$redis SET seen:$HOSTNAME $$; $redis SET n 1"),
+        script(
+            ":",
+            "$redis SET seen:$HOSTNAME $$; $redis RPUSH log $TMPDIR $FENCEPOST_DIR $(date +%s); $redis SET n 1",
+        ),
         // A shared file says that the work is done.
         script(
             "mkdir $FENCEPOST_DIR/state",

@@ -122,18 +122,22 @@ pub(in crate::simulation) fn calibrate(
         longest_timing(application, &baseline),
     );
     let advice = format!(
-        "It passed after {} of copy A. A check must keep passing once the work is done, whichever copy does it.",
+        "It passed after {} of copy A. Each copy must be able to do the work alone, and a check must keep passing once it is done.",
         shown_duration(work)
     );
     let all = Schedule::of_copies(copies);
     let mut records = vec![run_copies(lane, application, &all, longest, Some(0))?];
     require_request(lane, 0, &records[0])?;
-    for copy in 1..copies {
-        let run = LoneRun::of(lane, application, copy, longest)?;
-        run.require_pass(lane, &advice)?;
-        require_request(lane, copy, &run.record)?;
-        records.push(run.record);
-    }
+    // On other servers, so that their requests share no port or path with A's.
+    lane.with_spares(copies - 1, |_, spares| {
+        (1..).zip(spares).try_for_each(|(copy, spare)| {
+            let run = LoneRun::of(spare, application, copy, longest)?;
+            run.require_pass(spare, &advice)?;
+            require_request(spare, copy, &run.record)?;
+            records.push(run.record);
+            Ok(())
+        })
+    })?;
     let exchanges = records[1].exchanges.iter();
     let idle = exchanges.filter(|it| it.point.at.time >= work);
     baseline.idle_patterns = idle.map(|it| it.pattern.clone()).collect();

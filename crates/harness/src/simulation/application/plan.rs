@@ -220,7 +220,7 @@ mod tests {
             point: FaultPoint::start(0),
             pattern: word[..1].into(),
             text: word.into(),
-            stable_text: word.into(),
+            words: BTreeSet::new(),
             is_write: word.starts_with(char::is_uppercase),
             has_other_connection: false,
         }));

@@ -4,6 +4,8 @@
 //! have. Copy A is therefore frozen at each of its requests, with all that it holds on this machine. Each further copy gets
 //! servers of its own, must come to send that request too, and is frozen there in turn.
 
+use std::cmp::Reverse;
+
 use super::plan::distinct;
 use super::{checks, conduct, longest_timing};
 use crate::application::{Application, Baseline, ExpectedRequest, LoneRequest};
@@ -26,19 +28,15 @@ fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<Expected
     let expected = |it: &Exchange| ExpectedRequest {
         pattern: it.pattern.clone(),
         text: it.text.clone(),
-        stable_text: Some(it.stable_text.clone()).filter(|it| *it == request.stable_text),
+        words: &it.words & &request.words,
         due: it.point.at.time + work,
     };
     let exchanges = lone.exchanges.iter();
-    let mut alike = exchanges.filter(|it| it.pattern == request.pattern);
-    let same = alike
-        .clone()
-        .find(|it| it.stable_text == request.stable_text);
-    let exchanges = match same.or(alike.next()) {
-        Some(exchange) => vec![exchange],
-        None => distinct_exchanges(lone, work),
-    };
-    exchanges.into_iter().map(expected).collect()
+    let alike = exchanges.filter(|it| it.pattern == request.pattern);
+    match alike.map(expected).min_by_key(|it| Reverse(it.words.len())) {
+        Some(most_alike) => vec![most_alike],
+        None => Vec::from_iter(distinct_exchanges(lone, work).into_iter().map(expected)),
+    }
 }
 
 /// The distinct requests of A, from a lone run of each copy.
@@ -80,13 +78,8 @@ fn first_missing<'a>(
     record: &Record,
 ) -> Option<&'a ExpectedRequest> {
     expected.iter().find(|request| {
-        !record.exchanges.iter().any(|it| {
-            it.pattern == request.pattern
-                && request
-                    .stable_text
-                    .iter()
-                    .all(|text| *text == it.stable_text)
-        })
+        let mut sent = record.exchanges.iter();
+        !sent.any(|it| it.pattern == request.pattern && it.words.is_superset(&request.words))
     })
 }
 
@@ -125,9 +118,9 @@ fn compare<'a>(
         let run = run_until(spare, &schedule, setup, &is_over)?;
         if let Some(missing) = first_missing(expected, &run.record) {
             return Err(Error::new(format!(
-                "copy {name} cannot work beside {}: something on this machine shuts it out\n  \
-                 While A waits at its request #{number}, {name} does not send this, even to servers of its own:\n  | {}\n  \
-                 Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Record in a server, not a file, that work is done.\n  {}",
+                "copy {name} cannot work beside {}: something on this machine stops or changes it\n  \
+                 While A waits at its request #{number}, {name} does not send this, as it does alone, even to servers of its own:\n  | {}\n  \
+                 Let each copy listen on $PORT, and keep its lock files in $TMPDIR. Let the copies share data only through servers.\n  {}",
                 if copy == 1 { "copy A" } else { "the others" },
                 shortened(&missing.text),
                 conduct(spare, copy, &run.record),

@@ -92,7 +92,7 @@ impl Judge<'_> {
         is_lock_request(self.step(contact))
     }
 
-    /// Whether a contact after a hold is a request, and no periodic one.
+    /// Whether a contact after a hold is a request that was sent after it, and no periodic one.
     pub(super) fn may_be_release(&self, hold: &Hold, contact: Moment) -> bool {
         let dropped = self.end(hold);
         let earlier = self.contacts(hold.worker, Moment::default(), dropped).rev();
@@ -107,7 +107,9 @@ impl Judge<'_> {
                     && !(keeps_period && self.traits.heartbeats.contains(self.pattern(contact)))
             }
         };
+        let sent = self.record.sendings.get(&contact).unwrap_or(&contact);
         is_due_to_drop
+            && *sent >= dropped
             && self.may_concern_lock(contact)
             && !self.is_of_waiting_thread(hold, contact)
     }

@@ -198,7 +198,7 @@ impl Run<'_, '_> {
         }
         if request.effect() != Effect::Preparation && !reply.asks_to_resend {
             let connections = self.connections.iter();
-            let file = self.lane.nodes[point.node].file();
+            let words = self.words_of(request, point.node);
             self.record.exchanges.push(Exchange {
                 point,
                 pattern: format!(
@@ -206,10 +206,7 @@ impl Run<'_, '_> {
                     pattern.unwrap_or_default(),
                     reply.is_in_transaction
                 ),
-                stable_text: match file.is_some_and(|it| it.protocol == Protocol::Opaque) {
-                    true => long_runs(&request.bytes),
-                    false => request.whole_text(),
-                },
+                words,
                 text: format!("{} → {}", request.whole_text(), reply.text),
                 is_write,
                 has_other_connection: connections.filter(|it| it.worker == point.worker).count()
@@ -218,6 +215,20 @@ impl Run<'_, '_> {
             self.faults
                 .count_rival_request(point.worker, &mut self.record);
         }
+    }
+
+    fn words_of(&self, request: &Request, node: usize) -> BTreeSet<String> {
+        let nodes = &self.lane.nodes;
+        let text = match nodes[node].file().map(|it| it.protocol) {
+            Some(Protocol::Opaque) => long_runs(&request.bytes),
+            _ => request.whole_text(),
+        };
+        // With a server file, each run has another date and time.
+        let has_file = nodes.iter().any(|it| it.file().is_some());
+        let words = text.split(|it: char| !it.is_alphanumeric());
+        let words =
+            words.filter(|it| !(it.is_empty() || has_file && it.contains(char::is_numeric)));
+        words.map(String::from).collect()
     }
 
     /// Notes the keys that time has removed from a server.

@@ -206,6 +206,8 @@ impl Run<'_, '_> {
             let text = format!("#{number} {name}: {text}{arrow}{}", reply.text);
             self.record
                 .message(worker, action, name, node != STORE, text, pattern);
+            let arrival = self.record.moment();
+            self.record.sendings.insert(arrival, request.sent);
             if is_application {
                 self.add_exchange(index, point, (&request, &reply), is_counted);
             }
@@ -231,7 +233,7 @@ impl Run<'_, '_> {
             node,
             Origin::Worker {
                 worker,
-                sent: request.sent,
+                sent: request.sent.time,
             },
         )
     }

@@ -31,7 +31,7 @@ impl Run<'_, '_> {
                     .with_file(
                         self.lane.nodes[node].file(),
                         self.lane.ignored_at(node),
-                        self.record.now,
+                        self.record.moment(),
                     ),
                 );
             }
@@ -43,7 +43,7 @@ impl Run<'_, '_> {
             self.counter += 1;
             connection.receive_request(
                 self.counter,
-                self.record.now,
+                self.record.moment(),
                 self.record.last_hold(worker),
             );
             if connection.codec.has_skipped() {
