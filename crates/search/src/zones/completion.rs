@@ -61,8 +61,8 @@ impl Outline {
         self.complete(automaton, &Abstraction::new(loops), is_end)
     }
 
-    /// A path to a goal, depth first. `is_end` also gets the number of events taken. Acceleration lets a thread in a busy loop be anywhere in its round, so it may
-    /// begin another round as a last resort.
+    /// A path to a goal, depth first. `is_end` also gets the number of events taken. Acceleration lets a thread in a busy
+    /// loop be anywhere in its round, so it may begin another round as a last resort.
     fn complete(
         &self,
         automaton: &mut Automaton,
@@ -148,11 +148,7 @@ fn begin_rounds(
         let thread = site.thread().filter(|_| is_busy)?;
         let mut round = automaton.busy_loop(at, thread, abstraction.loops)?;
         round.pop_if(|it| is_movable(automaton, *it))?;
-        let zone = round.iter().try_fold(zone.clone(), |zone, id| {
-            let edge = &automaton.edges[*id];
-            let enabled = abstraction.enable(automaton, edge.from, edge.guard, &zone)?;
-            Some(abstraction.follow(automaton, *id, &enabled))
-        })?;
+        let zone = abstraction.follow_path(automaton, &round, zone.clone())?;
         (!round.is_empty()).then_some((round, zone))
     };
     (0..zone.clocks()).filter_map(begin).collect()

@@ -99,12 +99,7 @@ fn period(reduced: &Automaton, cycle: &[EdgeId]) -> usize {
 fn is_feasible(automaton: &mut Automaton, path: &[EdgeId]) -> bool {
     let abstraction = prompt();
     let initial = abstraction.initial(automaton, 0);
-    let end = path.iter().try_fold(initial, |zone, id| {
-        let edge = &automaton.edges[*id];
-        let enabled = abstraction.enable(automaton, edge.from, edge.guard, &zone)?;
-        Some(abstraction.follow(automaton, *id, &enabled))
-    });
-    end.is_some()
+    abstraction.follow_path(automaton, path, initial).is_some()
 }
 
 fn lasso_along(

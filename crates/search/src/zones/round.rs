@@ -1,5 +1,7 @@
 //! One round of the zone engine, with the monitors of the properties that are still open.
 
+mod progress;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::Arc;
@@ -24,7 +26,7 @@ use super::scout::Scout;
 use super::strategy::Strategy;
 use super::successor::Abstraction;
 use super::witness::Witness;
-use super::{Answer, lifting, liveness, rates, shrink};
+use super::{Answer, rates, shrink};
 use crate::counterexample::Counterexample;
 use crate::failure::{Cause, Failure};
 use crate::findings::{Findings, Undecided};
@@ -103,36 +105,6 @@ impl<'a> Round<'a> {
         self.record_coverage();
         self.findings.complete(CheckSet::EMPTY);
         Ok(())
-    }
-
-    /// After the last round, decides the incidental properties that need no further search.
-    pub(super) fn decide_incidental(&mut self) {
-        let monitored = self.automaton.product.asked.checks();
-        let incidental = monitored.filter(|it| !self.asked.contains(it));
-        let Findings {
-            violations,
-            undecided,
-            ..
-        } = &*self.findings;
-        let is_answered = self.strategy.needs_one && !violations.is_empty();
-        let is_last = self.is_complete && self.findings.open().is_empty() && undecided.is_empty();
-        if incidental.is_empty() || !is_last || is_answered {
-            return;
-        }
-        // The search for components needs its memory.
-        self.scout = None;
-        self.facts.complete(&mut self.automaton);
-        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
-        for property in incidental.iter() {
-            if liveness::is_excluded(automaton, property, reach, facts) {
-                self.findings.unviolated.insert(property);
-            } else if reach.zones >= LARGE
-                && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
-            {
-                self.findings.violations.insert(property, lasso);
-                self.findings.may_be_suboptimal = true;
-            }
-        }
     }
 
     /// Prepares another round, after the reductions have left a property undecided. Progress gives up one at a time.
@@ -222,47 +194,6 @@ impl<'a> Round<'a> {
         let liveness = asked.iter().filter(|it| it.is_liveness());
         self.findings.complete(liveness.collect());
         Ok(Break(()))
-    }
-
-    /// Looks for lassos among what has been explored. A round with reductions ends at its second probe whose candidates
-    /// yield none.
-    fn probe_liveness(&mut self) -> ControlFlow<()> {
-        let had_candidate = self.has_candidate;
-        for property in self.asked.iter().filter(|it| it.is_liveness()) {
-            let answer = liveness::probe(&mut self.automaton, property, &self.reach, &self.facts);
-            match self.lifted(property, answer) {
-                Answer::Found(lasso, _) => {
-                    self.record(property, lasso, false);
-                    if self.strategy.needs_one {
-                        break;
-                    }
-                }
-                Answer::Undecided if self.automaton.is_reduced() && had_candidate => {
-                    self.reduce_less();
-                    return Break(());
-                }
-                Answer::Undecided => self.has_candidate = true,
-                Answer::Impossible => {}
-            }
-        }
-        Continue(())
-    }
-
-    /// Turns a candidate of a reduced automaton into a lasso, if a search without reductions would be large.
-    fn lifted(
-        &mut self,
-        property: CheckId,
-        answer: Answer<Counterexample>,
-    ) -> Answer<Counterexample> {
-        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
-        if matches!(answer, Answer::Undecided)
-            && automaton.is_reduced()
-            && reach.zones >= LARGE
-            && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
-        {
-            return Answer::Found(lasso, false);
-        }
-        answer
     }
 
     /// Gives the scout a share of the work, and another after each success. No violation has fewer faults than these.
@@ -420,19 +351,7 @@ impl<'a> Round<'a> {
                 self.findings.undecided.extend(affected);
             }
         }
-        for property in asked.iter().filter(|it| it.is_liveness()) {
-            let answer = liveness::decide(&mut self.automaton, property, &self.reach, &self.facts);
-            match self.lifted(property, answer) {
-                Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
-                Answer::Undecided if self.automaton.is_reduced() => return Ok(false),
-                Answer::Undecided => {
-                    let cause = self.unconfirmed(Undecided::Unconfirmed);
-                    self.findings.undecided.insert(property, cause);
-                }
-                Answer::Impossible => {}
-            }
-        }
-        Ok(true)
+        Ok(self.decide_liveness())
     }
 
     /// Why a possible violation has no counterexample, given the cause with exact clocks.

@@ -99,6 +99,20 @@ impl Abstraction {
         renamed.wait(automaton, to, zone)
     }
 
+    /// The zone at the end of a path, if the timers allow it.
+    pub(super) fn follow_path(
+        &self,
+        automaton: &mut Automaton,
+        path: &[EdgeId],
+        zone: Zone,
+    ) -> Option<Zone> {
+        path.iter().try_fold(zone, |zone, id| {
+            let edge = &automaton.edges[*id];
+            let enabled = self.enable(automaton, edge.from, edge.guard, &zone)?;
+            Some(self.follow(automaton, *id, &enabled))
+        })
+    }
+
     /// The same abstraction in the target of an edge, which may have renamed the clock that time is measured on.
     pub(super) fn renamed(&self, automaton: &Automaton, edge: EdgeId) -> Cow<'_, Abstraction> {
         let (Some(clock), Some(symmetry)) = (self.rates.reference(), &automaton.symmetry) else {

@@ -1,0 +1,100 @@
+//! The liveness properties of a round.
+
+use std::ops::ControlFlow::{self, Break, Continue};
+
+use fencepost_semantics::property::CheckId;
+
+use super::{LARGE, Round};
+use crate::counterexample::Counterexample;
+use crate::findings::{Findings, Undecided};
+use crate::zones::{Answer, lifting, liveness};
+
+impl Round<'_> {
+    /// Decides them on the complete over-approximation. `false` if one needs a round with fewer reductions.
+    pub(super) fn decide_liveness(&mut self) -> bool {
+        for property in self.asked.iter().filter(|it| it.is_liveness()) {
+            let answer = liveness::decide(&mut self.automaton, property, &self.reach, &self.facts);
+            match self.lifted(property, answer) {
+                Answer::Found(lasso, is_cheapest) => self.record(property, lasso, is_cheapest),
+                Answer::Undecided if self.automaton.is_reduced() => return false,
+                Answer::Undecided => {
+                    let cause = self.unconfirmed(Undecided::Unconfirmed);
+                    self.findings.undecided.insert(property, cause);
+                }
+                Answer::Impossible => {}
+            }
+        }
+        true
+    }
+
+    /// After the last round, decides the incidental properties that need no further search.
+    pub(in crate::zones) fn decide_incidental(&mut self) {
+        let monitored = self.automaton.product.asked.checks();
+        let incidental = monitored.filter(|it| !self.asked.contains(it));
+        let Findings {
+            violations,
+            undecided,
+            ..
+        } = &*self.findings;
+        let is_answered = self.strategy.needs_one && !violations.is_empty();
+        let is_last = self.is_complete && self.findings.open().is_empty() && undecided.is_empty();
+        if incidental.is_empty() || !is_last || is_answered {
+            return;
+        }
+        // The search for components needs its memory.
+        self.scout = None;
+        self.facts.complete(&mut self.automaton);
+        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
+        for property in incidental.iter() {
+            if liveness::is_excluded(automaton, property, reach, facts) {
+                self.findings.unviolated.insert(property);
+            } else if reach.zones >= LARGE
+                && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
+            {
+                self.findings.violations.insert(property, lasso);
+                self.findings.may_be_suboptimal = true;
+            }
+        }
+    }
+
+    /// Looks for lassos among what has been explored. A round with reductions ends at its second probe whose candidates
+    /// yield none.
+    pub(super) fn probe_liveness(&mut self) -> ControlFlow<()> {
+        let had_candidate = self.has_candidate;
+        for property in self.asked.iter().filter(|it| it.is_liveness()) {
+            let answer = liveness::probe(&mut self.automaton, property, &self.reach, &self.facts);
+            match self.lifted(property, answer) {
+                Answer::Found(lasso, _) => {
+                    self.record(property, lasso, false);
+                    if self.strategy.needs_one {
+                        break;
+                    }
+                }
+                Answer::Undecided if self.automaton.is_reduced() && had_candidate => {
+                    self.reduce_less();
+                    return Break(());
+                }
+                Answer::Undecided => self.has_candidate = true,
+                Answer::Impossible => {}
+            }
+        }
+        Continue(())
+    }
+
+    /// Turns a candidate of a reduced automaton into a lasso, if a search without reductions would be large.
+    fn lifted(
+        &mut self,
+        property: CheckId,
+        answer: Answer<Counterexample>,
+    ) -> Answer<Counterexample> {
+        let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
+        if matches!(answer, Answer::Undecided)
+            && automaton.is_reduced()
+            && reach.zones >= LARGE
+            && let Some(lasso) = lifting::lasso(automaton, property, reach, facts)
+        {
+            return Answer::Found(lasso, false);
+        }
+        answer
+    }
+}
