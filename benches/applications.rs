@@ -2,7 +2,7 @@
 //! example's requirements.
 //!
 //! `cargo bench --bench applications -- [first-failure] [search] [repeat] [-- OPTION...]` selects measurements, and passes
-//! options such as `--fork` to each test.
+//! options such as `--fork` to each test. `kafka` and `hdfs` search the pauses of those examples, which `maven.sh` builds.
 
 #![allow(
     clippy::print_stdout,
@@ -15,14 +15,15 @@ use std::collections::BTreeMap;
 
 use command::{Fallible, Fencepost, Run};
 
-const BILLING: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/applications/billing");
+const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/applications");
 const FIRST_FAILURE_TARGET: u32 = 15;
 const SEARCH_TARGET: u32 = 120;
+const PAUSES_TARGET: u32 = 300;
 
 #[derive(clap::Parser)]
 struct Options {
     /// What to measure
-    #[arg(value_parser = ["first-failure", "search", "repeat"], default_values = ["first-failure", "search", "repeat"])]
+    #[arg(value_parser = ["first-failure", "search", "repeat", "kafka", "hdfs"], default_values = ["first-failure", "search", "repeat"])]
     measurements: Vec<String>,
     /// How many searches `repeat` compares
     #[arg(long, default_value_t = 10)]
@@ -40,7 +41,17 @@ fn main() -> Fallible<()> {
     let mut measurements = options.measurements.iter();
     measurements.try_for_each(|it| match it.as_str() {
         "first-failure" => first_failure(&options),
-        "search" => search(&options),
+        "search" => search(&options, "billing/guard.toml", SEARCH_TARGET),
+        "kafka" => search(
+            &options,
+            "kafka/shared-id.toml --kinds pause --yields 0",
+            PAUSES_TARGET,
+        ),
+        "hdfs" => search(
+            &options,
+            "hdfs/stops.toml --kinds pause --yields 0",
+            PAUSES_TARGET,
+        ),
         _ => repeat(&options),
     })
 }
@@ -48,14 +59,15 @@ fn main() -> Fallible<()> {
 fn test(options: &Options, arguments: &str) -> Fallible<Run> {
     let line = format!("test --threads 2 --format json {arguments}");
     let mut command = options.fencepost.command(line.split(' '));
-    command.args(&options.test_options).current_dir(BILLING);
+    command.args(&options.test_options).current_dir(EXAMPLES);
     Run::of(&mut [command])
 }
 
 /// Finds the shortest `--timeout`, in whole seconds, with which the search of the bug fails.
 fn first_failure(options: &Options) -> Fallible<()> {
     let fails_within = |seconds: u32| {
-        test(options, &format!("plain.toml --timeout {seconds}s")).map(|it| it.exit_code == 1)
+        test(options, &format!("billing/plain.toml --timeout {seconds}s"))
+            .map(|it| it.exit_code == 1)
     };
     let (mut too_short, mut enough) = (0, FIRST_FAILURE_TARGET);
     while !fails_within(enough)? {
@@ -76,15 +88,15 @@ fn first_failure(options: &Options) -> Fallible<()> {
     Ok(())
 }
 
-/// The whole search of the fix.
-fn search(options: &Options) -> Fallible<()> {
-    let run = test(options, "guard.toml")?;
+/// A search that must pass.
+fn search(options: &Options, arguments: &str, target: u32) -> Fallible<()> {
+    let run = test(options, arguments)?;
     if run.exit_code != 0 {
-        return Err(format!("guard.toml ends with exit code {}", run.exit_code).into());
+        return Err(format!("{arguments} ends with exit code {}", run.exit_code).into());
     }
     let schedules = run.json()?["schedules"].take();
     println!(
-        "guard.toml passes {} schedules, of which {} diverge, in {:.1} s; the target is {SEARCH_TARGET} s",
+        "{arguments} passes {} schedules, of which {} diverge, in {:.1} s; the target is {target} s",
         schedules["run"], schedules["diverged"], run.seconds
     );
     Ok(())
@@ -94,7 +106,7 @@ fn search(options: &Options) -> Fallible<()> {
 fn repeat(options: &Options) -> Fallible<()> {
     let mut results = BTreeMap::<String, usize>::new();
     for _ in 0..options.runs {
-        let report = test(options, "plain.toml")?.json()?;
+        let report = test(options, "billing/plain.toml")?.json()?;
         let findings = report["properties"][0]["findings"].as_array();
         let findings = findings.ok_or("the report has no check")?.iter();
         let findings =

@@ -33,9 +33,15 @@ fn confirmation(model: &str, row: &str) -> Option<String> {
     else {
         return None;
     };
-    let repaired = match repair {
-        "" => String::new(),
-        _ => format!(" Used as in `{repair}`, it withstands the same fault."),
+    let claim = match (variant, repair) {
+        ("", _) => format!(
+            "as in `{repair}`, the fence prevents the `{property}` that a program without it suffers."
+        ),
+        (_, "") => format!("`{property}` in `{variant}`."),
+        _ => format!(
+            "`{property}` in `{variant}`. Used as in `{repair}`, it withstands the same fault."
+        ),
     };
-    (name == model).then(|| format!("[**Confirmed**](../docs/results/libraries.md#the-catalogue-on-real-code) on {library}: `{property}` in `{variant}`.{repaired}\n\n"))
+    let link = "../docs/results/libraries.md#the-catalogue-on-real-code";
+    (name == model).then(|| format!("[**Confirmed**]({link}) on {library}: {claim}\n\n"))
 }

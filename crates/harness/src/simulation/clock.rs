@@ -28,7 +28,7 @@ use nix::unistd::Pid;
 pub(super) use self::choice::server_path;
 pub(super) use self::mechanism::Mechanism;
 pub(super) use self::process::Process;
-pub(super) use self::real_time::MOMENT;
+pub(super) use self::real_time::let_expired_wait_end;
 use crate::error::{Error, Result};
 use crate::schedule::Millis;
 

@@ -387,8 +387,7 @@ impl Node {
 
     fn wait_or_exit(&mut self) -> Result<Option<ExitStatus>> {
         let (mut status, mut wait) = self.come_to_rest()?;
-        if status.is_none() && wait.is_some() {
-            std::thread::sleep(clock::MOMENT);
+        if status.is_none() && clock::let_expired_wait_end(wait) {
             (status, wait) = self.come_to_rest()?;
         }
         if status.is_none() && self.file().is_some() {

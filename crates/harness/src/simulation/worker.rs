@@ -192,11 +192,11 @@ impl<'a> Worker<'a> {
 
     /// Waits until the worker can do nothing more without input or time.
     pub(super) fn settle(&mut self) -> Result<()> {
-        if self.settle_or_find_real_wait()?.is_none() {
-            return Ok(());
+        let mut wait = self.settle_or_find_real_wait()?;
+        if clock::let_expired_wait_end(wait) {
+            wait = self.settle_or_find_real_wait()?;
         }
-        std::thread::sleep(clock::MOMENT);
-        self.settle_or_find_real_wait()?.map_or(Ok(()), |name| {
+        wait.map_or(Ok(()), |name| {
             let advice = self.mechanism.advice();
             Err(self.ignores_clock(&format!("it waits in real time, in {name}. {advice}")))
         })

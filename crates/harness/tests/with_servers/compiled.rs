@@ -2,10 +2,10 @@
 
 use fencepost_harness::Report;
 
-use crate::common::{failures, library_directory, run, verdict};
+use crate::common::{failures, library_directory, run};
 
 /// `worker` is a target of the script, and its arguments.
-fn test(options: &str, worker: &str) -> Report {
+pub(super) fn test(options: &str, worker: &str) -> Report {
     let words: Vec<_> = worker.split(' ').collect();
     let program = library_directory(&format!("bin/{}", words[0]));
     let java = ["java", &format!("@{program}.options")];
@@ -15,46 +15,6 @@ fn test(options: &str, worker: &str) -> Report {
         &[&*program]
     };
     run(options, &[start, &words[1..]].concat()).unwrap()
-}
-
-/// Runs rows of the file from which the catalogue takes its marks.
-fn confirm(is_selected: fn(&str) -> bool) {
-    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../models/confirmed.csv");
-    let text = std::fs::read_to_string(file).unwrap();
-    let rows: Vec<_> = text.lines().skip(1).filter(|it| is_selected(it)).collect();
-    assert!(!rows.is_empty());
-    for row in rows {
-        let [
-            _,
-            _,
-            property,
-            repair,
-            _,
-            options,
-            work,
-            fault,
-            worker,
-            repaired,
-        ] = row.split(',').collect::<Vec<_>>().try_into().unwrap();
-        let options = format!("{options} --schedule {work},short/{fault}");
-        let repaired = (!repair.is_empty()).then_some((repaired, "not found"));
-        for (worker, expected) in [(worker, "violated")].into_iter().chain(repaired) {
-            let report = test(&options, worker);
-            assert_eq!(verdict(&report, property), expected, "{}", report.text());
-        }
-    }
-}
-
-#[test]
-#[ignore = "needs all servers, and the Go and Java workers"]
-fn the_catalogue_holds_on_real_libraries() {
-    confirm(|it| !it.contains("client-go"));
-}
-
-#[test]
-#[ignore = "needs Kubernetes, and a worker that takes minutes to build"]
-fn the_catalogue_holds_on_client_go() {
-    confirm(|it| it.contains("client-go"));
 }
 
 #[test]
@@ -82,4 +42,15 @@ fn curator_no_longer_lets_a_writer_in_beside_a_downgraded_lock() {
         );
         assert_eq!(failures(&report), expected, "{}", report.text());
     }
+}
+
+#[test]
+#[ignore = "needs Kubernetes, and a worker that takes minutes to build"]
+fn a_renewal_that_a_shutdown_overtakes_is_no_failed_release() {
+    let options = "--server kubernetes --lease 15s --schedule long,short/A:3:shutdown";
+    let text = test(options, "client-go").text();
+    assert!(
+        text.contains("no-release") && !text.contains("failed-release"),
+        "{text}"
+    );
 }

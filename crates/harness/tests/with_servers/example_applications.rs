@@ -3,18 +3,24 @@
 //! A bug and its fixes run the schedule that shows the bug. `FENCEPOST_ALL_LOCKS=1` gives each version of the billing job
 //! a whole default search too.
 
+use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
-use fencepost_harness::{Report, Status};
+use fencepost_harness::{Report, Result, Status};
 
+use super::confirmed;
 use crate::common::{json, library_directory, parse};
 
-fn test(file: &str, options: &str) -> Report {
+fn run(file: &str, options: &str) -> Result<Report> {
     let path = library_directory(&format!("applications/{file}.toml"));
     // The file replaces the command.
     let options = parse(options, &["unused"]).with_application(Path::new(&path));
-    fencepost_harness::run(&options.unwrap(), &Arc::default(), &mut |_| {}).unwrap()
+    fencepost_harness::run(&options.unwrap(), &Arc::default(), &mut |_| {})
+}
+
+fn test(file: &str, options: &str) -> Report {
+    run(file, options).unwrap()
 }
 
 /// `seen` is the wrong value that one check must see, or `None` if all must pass.
@@ -126,5 +132,59 @@ fn yoyo_applies_a_migration_twice_or_never() {
 fn rq_scheduler_enqueues_a_job_twice() {
     for options in ["--schedule A:8:pause", "--schedule A:9:crash"] {
         assert_result("rq-scheduler/rq-scheduler", options, Some("2"));
+    }
+}
+
+/// Runs the rows of `models/confirmed.csv` for a directory. `seen` has the wrong value of each file that fails.
+fn confirm(directory: &str, seen: &[(&str, &str)]) {
+    let mut cases = confirmed::cases();
+    cases.retain(|it| it.program.starts_with(&format!("{directory}/")));
+    assert!(cases.len() > seen.len());
+    for case in cases {
+        let file = case.program.trim_end_matches(".toml");
+        let wrong = seen.iter().find(|it| file.ends_with(it.0)).map(|it| it.1);
+        assert_eq!(wrong.is_some(), case.is_violated, "{file}");
+        assert_result(file, &case.options, wrong);
+    }
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn the_catalogue_holds_on_kafka() {
+    confirm(
+        "kafka",
+        &[("own-id", "payment-1\\npayment-1"), ("late-v1", "copy-a-1")],
+    );
+}
+
+#[test]
+#[ignore = "needs servers and the built examples"]
+fn the_catalogue_holds_on_hdfs() {
+    confirm("hdfs", &[("ignores-refusal", "two edits have the id 1")]);
+}
+
+#[test]
+#[ignore = "needs Redis and the examples"]
+fn a_missing_jar_is_named_with_the_way_to_get_it() {
+    for (server, file) in [("kafka", "own-id"), ("hdfs", "stops")] {
+        let path = |it: &str| library_directory(&format!("applications/{it}"));
+        fs::create_dir_all(path(&format!("incomplete-{server}/build"))).unwrap();
+        fs::write(
+            path(&format!("incomplete-{server}/build/jars")),
+            "lost.jar\n",
+        )
+        .unwrap();
+        for name in ["server", file] {
+            let [from, to] =
+                ["", "incomplete-"].map(|it| path(&format!("{it}{server}/{name}.toml")));
+            fs::copy(from, to).unwrap();
+        }
+        let error = run(&format!("incomplete-{server}/{file}"), "")
+            .unwrap_err()
+            .to_string();
+        assert!(
+            error.contains(&format!("maven.sh {server}")) && error.contains("lost.jar"),
+            "{error}"
+        );
     }
 }

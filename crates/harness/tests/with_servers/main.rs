@@ -11,6 +11,7 @@ mod with_servers {
     mod added_worker;
     mod applications;
     mod compiled;
+    mod confirmed;
     mod contract;
     mod defects;
     mod example_applications;

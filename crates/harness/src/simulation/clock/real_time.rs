@@ -11,9 +11,17 @@ use super::{Clock, REAL_TIMER, Timer, timed_socket_word};
 use crate::error::Result;
 use crate::simulation::quiescence::{SystemCall, Tree};
 
-/// A thread whose virtual wait has ended calls the kernel with a deadline in the past, and can sleep there for a moment.
-/// So a wait counts as real only if it is still seen after this time.
-pub(crate) const MOMENT: Duration = Duration::from_millis(100);
+const FUTEX: &str = "`futex`";
+
+/// A thread whose virtual wait has ended calls `futex` with a deadline in the past, and can sleep there for a moment.
+/// Waits that out, and returns whether it may have been the case.
+pub(crate) fn let_expired_wait_end(real_wait: Option<&str>) -> bool {
+    let may_have_expired = real_wait == Some(FUTEX);
+    if may_have_expired {
+        std::thread::sleep(Duration::from_millis(100));
+    }
+    may_have_expired
+}
 
 impl Clock {
     /// The timer of the kernel that is set, if any.
@@ -53,7 +61,7 @@ impl Clock {
         };
         let (name, is_timed) = match call.number {
             libc::SYS_nanosleep | libc::SYS_clock_nanosleep => ("`nanosleep`", true),
-            libc::SYS_futex | libc::SYS_futex_waitv => ("`futex`", is_pointer(3)),
+            libc::SYS_futex | libc::SYS_futex_waitv => (FUTEX, is_pointer(3)),
             libc::SYS_ppoll => ("`ppoll`", is_pointer(2)),
             libc::SYS_pselect6 => ("`pselect`", is_pointer(4)),
             libc::SYS_epoll_pwait => ("`epoll_pwait`", is_milliseconds(3)),
