@@ -7,15 +7,16 @@ import argparse
 import functools
 import json
 import re
+import shlex
 import shutil
 import subprocess
 import sys
 import tempfile
 import tomllib
 import venv
-from collections import Counter
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
+from typing import Any
 
 SOURCE = Path(__file__).resolve().parent
 ROOT = SOURCE.parent.parent
@@ -24,6 +25,8 @@ PAGE = ROOT / "docs" / "results" / "libraries.md"
 RESULTS = SOURCE / "results.json"
 MARKER = "<!-- examples/libraries/generate.py writes the rest of this page. -->\n"
 REGISTRIES = {".py": "PyPI", ".mjs": "npm", ".go": "Go", ".java": "Maven"}
+# For a library that has no default lease.
+USUAL_LEASE = "30s"
 
 
 @dataclass
@@ -34,7 +37,12 @@ class Library:
     worker: str
     note: str
     options: list[str] = field(default_factory=list)
+    arguments: list[str] = field(default_factory=list)
     bounds: str = ""
+    extra_search: str = ""
+    package: str = ""
+    lease: str = "2s"
+    default_lease: str = ""
     defects: list[str] = field(default_factory=list)
 
     @property
@@ -48,20 +56,25 @@ class Library:
             "Go": ("go/go.mod", r"\t(\S+) v(\S+)"),
             "Maven": ("java/pom.xml", r"<(.+)>(.+)</"),
         }[self.registry]
-        return str(dict(re.findall(pattern, (SOURCE / file).read_text()))[self.name])
+        return str(dict(re.findall(pattern, (SOURCE / file).read_text()))[self.package or self.name])
 
 
 @dataclass
 class Result:
-    """An entry of results.json. `defects` has a schedule that shows each."""
+    """An entry of results.json. `defects` and `defects_at_default_lease` have a schedule that shows each."""
 
     version: str
     server: str
     options: str
     schedules: int
     diverged: int
+    cut_short: int
     stopped: bool
+    lease_ms: int
+    handover_ms: int | None
+    takeover_ms: int | None
     defects: dict[str, str]
+    defects_at_default_lease: dict[str, str]
 
 
 @functools.cache
@@ -93,7 +106,7 @@ def run_quietly(command: list[str]) -> None:
     subprocess.run(command, cwd=STAGE, stdout=subprocess.DEVNULL, check=True)
 
 
-def prepare(fencepost: str, library: Library, is_bounded: bool) -> list[str]:
+def prepare(fencepost: str, library: Library) -> list[str]:
     """Builds the worker, and returns the arguments that start it."""
     target = Path(library.worker).parent.name or library.registry
     install(target)
@@ -101,43 +114,106 @@ def prepare(fencepost: str, library: Library, is_bounded: bool) -> list[str]:
         return ["--fork", "--", "venv/bin/python", library.worker]
     if target == "npm":
         return ["--", "node", library.worker]
-    if target == "java" and is_bounded:
-        return ["--", "java", "@bin/java.options", Path(library.worker).stem]
     return ["--", *(archive_classes(fencepost, library) if target == "java" else [f"bin/{target}"])]
+
+
+@functools.cache
+def run_test(*command: str) -> Any:
+    """The report of `fencepost test`."""
+    process = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
+    if process.returncode not in (0, 1, 3):
+        sys.exit(f"{shlex.join(command)} exited with {process.returncode}")
+    return json.loads(process.stdout)
+
+
+def schedules_of(report: Any) -> dict[str, list[str]]:
+    """For each defect, a schedule for each kind of fault. A failure that fits no defect goes by its property."""
+    defects = {it["name"]: [it["schedule"]] for it in report["defects"]}
+    for result in report["properties"]:
+        for finding in result["findings"]:
+            for name in finding["defects"] or ([result["name"]] if finding["decides"] else []):
+                defects.setdefault(name, []).append(finding["schedule"])
+    return {name: list(dict.fromkeys(it)) for name, it in defects.items()}
+
+
+def repeat(defect: str, schedules: list[str], command: list[str], worker: list[str], may_search: bool) -> str | None:
+    """A schedule that shows the defect with another lease: one of these, or else one with the first's faults."""
+    for schedule in schedules:
+        again = [*command, "--schedule", schedule, *worker]
+        # With another lease a worker can send fewer requests than the schedule names, which is an error.
+        output = subprocess.run(again, cwd=STAGE, capture_output=True, text=True, check=False).stdout
+        if output and defect in schedules_of(json.loads(output)):
+            return schedule
+    if not may_search:
+        return None
+    workload, *faults = schedules[0].split("/")
+    kinds = {it.split(":")[-1].partition("-until-")[0] for it in faults if ":" in it} - {"yield"}
+    search = ["--workload", workload, *(["--kinds", ",".join(sorted(kinds))] if kinds else ["--faults", "0"])]
+    return next(iter(schedules_of(run_test(*command, *search, *worker)).get(defect, [])), None)
 
 
 def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) -> Result:
     """Also saves the whole report beside the installed worker."""
     print(f"testing {library.name}", file=sys.stderr)
-    options = ["--accept", "lease", *library.options, *(library.bounds.split() if is_bounded else [])]
-    command = [fencepost, "test", "--format", "json", *limits, *options, *prepare(fencepost, library, is_bounded)]
-    process = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
-    if process.returncode not in (0, 1, 3):
-        sys.exit(f"{library.name}: fencepost test exited with {process.returncode}")
-    (STAGE / f"{library.worker}.json").write_text(process.stdout)
-    report = json.loads(process.stdout)
-    defects = {it["name"]: it["schedule"] for it in report["defects"]}
-    # A failure that fits no defect goes by the name of its property.
-    for result in report["properties"]:
-        for finding in result["findings"]:
-            if finding["decides"] and not finding["defects"]:
-                defects.setdefault(result["name"], finding["schedule"])
-    run, diverged, stopped = (report["schedules"][it] for it in ("run", "diverged", "stopped"))
-    return Result(library.version(), report["server"], " ".join(options), run, diverged, stopped, defects)
+    command = [fencepost, "test", "--format", "json", *limits]
+    worker = [*prepare(fencepost, library), *library.arguments]
+    options = ["--accept", "lease", *library.options]
+    search = ["--lease", library.lease, "--workload", "long", *(library.bounds.split() if is_bounded else [])]
+    report = run_test(*command, *options, *search, *worker)
+    (STAGE / f"{'-'.join([library.worker, *library.arguments])}.json").write_text(json.dumps(report, indent=2))
+    defects = schedules_of(report)
+    if library.extra_search:
+        extra = ["--lease", library.lease, *library.extra_search.split()]
+        defects = schedules_of(run_test(*command, *options, *extra, *worker)) | defects
+    handover = report["measured"]["handover_ms"]
+    # A lock that is not renewed has expired before long work ends.
+    if handover is None:
+        short = ["--lease", library.lease, "--workload", "short", "--faults", "0"]
+        handover = run_test(*command, *options, *short, *worker)["measured"]["handover_ms"]
+    command += [*options, "--lease", library.default_lease or USUAL_LEASE]
+    may_search = not (is_bounded and library.bounds)
+    repeated = {name: repeat(name, it, command, worker, may_search) for name, it in defects.items()}
+    return Result(
+        version=library.version(),
+        server=report["server"],
+        options=" ".join([*options, *search]),
+        schedules=report["schedules"]["run"],
+        diverged=report["schedules"]["diverged"],
+        cut_short=report["schedules"]["cut_short"],
+        stopped=report["schedules"]["stopped"],
+        lease_ms=report["bounds"]["lease_ms"],
+        handover_ms=handover,
+        takeover_ms=report["measured"]["takeover_ms"],
+        defects={name: it[0] for name, it in defects.items()},
+        defects_at_default_lease={name: it for name, it in repeated.items() if it},
+    )
+
+
+def row(library: Library, result: Result) -> list[str]:
+    is_partial = result.stopped or result.cut_short or "--kinds" in result.options.split()
+    defects = [f"`{it}`{'' if it in result.defects_at_default_lease else '‡'}" for it in result.defects]
+    return [
+        f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}",
+        f"{result.schedules}{'†' if is_partial else ''}{f' ({result.diverged} diverged)' if result.diverged else ''}",
+        library.default_lease,
+        "" if result.handover_ms is None else str(result.handover_ms),
+        "" if result.takeover_ms is None else f"{result.takeover_ms / result.lease_ms:.2f}",
+        ", ".join(defects) or "None",
+        library.note,
+    ]
 
 
 def table(libraries: list[Library], results: dict[str, Result]) -> str:
-    """A row for each library, and a column for each defect that any has, the most frequent first."""
-    counts = Counter(defect for it in libraries for defect in results[it.name].defects)
-    defects = [name for name, _ in counts.most_common()]
-    rows = [["Library", "Schedules", *defects, "Notes"], ["---", "--:", *[":-:"] * len(defects), "---"]]
-    for library in libraries:
-        result = results[library.name]
-        link = f"[{library.name}](../../examples/libraries/{library.worker}) {result.version}, {library.registry}"
-        is_partial = result.stopped or {"--kinds", "--workload"} & set(result.options.split())
-        marks = ["✗" if it in result.defects else "" for it in defects]
-        rows.append([link, f"{result.schedules}{'†' if is_partial else ''}", *marks, library.note])
-    return "".join(f"|{'|'.join(row)}|\n" for row in rows)
+    rows = [
+        ["Library", "Schedules", "Default lease", "Handover, ms", "Takeover, leases", "Defects", "Notes"],
+        ["---", *["--:"] * 4, "---", "---"],
+        *(row(it, results[it.name]) for it in libraries),
+    ]
+    return "".join(f"|{'|'.join(cells)}|\n" for cells in rows)
+
+
+def read_results() -> dict[str, Result]:
+    return {name: Result(**it) for name, it in json.loads(RESULTS.read_text()).items()}
 
 
 def main() -> None:
@@ -158,11 +234,13 @@ def main() -> None:
 
     # Node looks for libraries beside a worker.
     shutil.copytree(SOURCE, STAGE, dirs_exist_ok=True)
-    results = {name: Result(**it) for name, it in json.loads(RESULTS.read_text()).items()}
+    results = read_results()
     names = arguments.names or [it.name for it in libraries if it.name not in results]
     for library in libraries:
         if library.name in names:
-            results[library.name] = test(str(Path(fencepost).resolve()), library, limits, arguments.bounded)
+            result = test(str(Path(fencepost).resolve()), library, limits, arguments.bounded)
+            # Another run of this script may have added a result.
+            results = read_results() | {library.name: result}
             RESULTS.write_text(json.dumps({it: asdict(results[it]) for it in sorted(results)}, indent=2) + "\n")
     tested = [it for it in libraries if it.name in results]
     disagreements = [

@@ -8,7 +8,6 @@ const job = new Job();
 const mutex = new Mutex(new Redis(job.ports[0], HOST), "job", {
   lockTimeout: job.leaseMs,
   acquireTimeout: Infinity,
-  retryInterval: 200,
   onLockLost: job.drop,
 });
 await job.serve(async (cancelled) => {

@@ -394,8 +394,8 @@ fn each_kind_of_server_is_reached_through_its_variables() {
     ] {
         let file = format!(
             "format = 1\nlease = '10s'\nevery = '5s'\nsetup = 'sleep 2; date +%s > $FENCEPOST_DIR/time'\n\
-             run = '''test $(date +%s) -ge $(cat $FENCEPOST_DIR/time); {write} '''\n\
-             [servers]\nS_URL = '{server}'\n[checks.done]\nrun = '''{read} | grep -q done'''"
+             run = '''date +%s >> $FENCEPOST_DIR/starts; {write} '''\n\
+             [servers]\nS_URL = '{server}'\n[checks.done]\nrun = '''{read} | grep -q done; cd $FENCEPOST_DIR; cat time starts | sort -nc'''"
         );
         let report = run("--threads 1 --kinds crash --yields 0", &file)
             .unwrap_or_else(|it| panic!("{server}: {it}"));
