@@ -43,6 +43,7 @@ class Library:
     package: str = ""
     lease: str = "2s"
     default_lease: str = ""
+    repeat_lease: str = ""
     defects: list[str] = field(default_factory=list)
 
     @property
@@ -144,6 +145,8 @@ def repeat(defect: str, schedules: list[str], command: list[str], worker: list[s
         output = subprocess.run(again, cwd=STAGE, capture_output=True, text=True, check=False).stdout
         if output and defect in schedules_of(json.loads(output)):
             return schedule
+        if output and json.loads(output)["schedules"]["stopped"]:
+            sys.exit(f"{shlex.join(again)} was stopped, so it shows nothing")
     if not may_search:
         return None
     workload, *faults = schedules[0].split("/")
@@ -170,7 +173,7 @@ def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) 
     if handover is None:
         short = ["--lease", library.lease, "--workload", "short", "--faults", "0"]
         handover = run_test(*command, *options, *short, *worker)["measured"]["handover_ms"]
-    command += [*options, "--lease", library.default_lease or USUAL_LEASE]
+    command += [*options, "--lease", library.repeat_lease or library.default_lease or USUAL_LEASE]
     may_search = not (is_bounded and library.bounds)
     repeated = {name: repeat(name, it, command, worker, may_search) for name, it in defects.items()}
     return Result(
