@@ -120,10 +120,12 @@ def prepare(fencepost: str, library: Library) -> list[str]:
 
 @functools.cache
 def run_test(*command: str) -> Any:
-    """The report of `fencepost test`."""
-    process = subprocess.run(command, cwd=STAGE, stdout=subprocess.PIPE, text=True, check=False)
+    """The report of `fencepost test`. None if a worker sends fewer requests than its `--schedule` names."""
+    process = subprocess.run(command, cwd=STAGE, capture_output=True, text=True, check=False)
     if process.returncode not in (0, 1, 3):
-        sys.exit(f"{shlex.join(command)} exited with {process.returncode}")
+        if "never happens" in process.stderr:
+            return None
+        sys.exit(f"{shlex.join(command)} exited with {process.returncode}\n{process.stderr}")
     return json.loads(process.stdout)
 
 
@@ -137,22 +139,27 @@ def schedules_of(report: Any) -> dict[str, list[str]]:
     return {name: list(dict.fromkeys(it)) for name, it in defects.items()}
 
 
+def shows(defect: str, *command: str) -> str | None:
+    """A schedule in which this test finds the defect."""
+    report = run_test(*command)
+    if report is None:
+        return None
+    if schedules := schedules_of(report).get(defect):
+        return schedules[0]
+    if report["schedules"]["stopped"]:
+        sys.exit(f"{shlex.join(command)} was stopped, so it shows nothing")
+    return None
+
+
 def repeat(defect: str, schedules: list[str], command: list[str], worker: list[str], may_search: bool) -> str | None:
     """A schedule that shows the defect with another lease: one of these, or else one with the first's faults."""
     for schedule in schedules:
-        again = [*command, "--schedule", schedule, *worker]
-        # With another lease a worker can send fewer requests than the schedule names, which is an error.
-        output = subprocess.run(again, cwd=STAGE, capture_output=True, text=True, check=False).stdout
-        if output and defect in schedules_of(json.loads(output)):
+        if shows(defect, *command, "--schedule", schedule, *worker):
             return schedule
-        if output and json.loads(output)["schedules"]["stopped"]:
-            sys.exit(f"{shlex.join(again)} was stopped, so it shows nothing")
-    if not may_search:
-        return None
     workload, *faults = schedules[0].split("/")
     kinds = {it.split(":")[-1].partition("-until-")[0] for it in faults if ":" in it} - {"yield"}
     search = ["--workload", workload, *(["--kinds", ",".join(sorted(kinds))] if kinds else ["--faults", "0"])]
-    return next(iter(schedules_of(run_test(*command, *search, *worker)).get(defect, [])), None)
+    return shows(defect, *command, *search, *worker) if may_search else None
 
 
 def test(fencepost: str, library: Library, limits: list[str], is_bounded: bool) -> Result:
