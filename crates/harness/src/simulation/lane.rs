@@ -265,7 +265,7 @@ impl<'a> Lane<'a> {
         // An application may act on the time of day, so its runs all start at the same time. But the server of a file may
         // set its timers by the wall clock, which then must not go back.
         let is_application = self.options.application.is_some();
-        let has_file = self.nodes.iter().any(|it| it.file().is_some());
+        let has_file = self.nodes.has_file();
         let start = self.next_start(if is_application && has_file {
             HOUR
         } else {

@@ -76,6 +76,11 @@ impl Nodes {
         self.has_store && self.host(node) == self.host(STORE)
     }
 
+    /// Whether any server is that of a server file.
+    pub(super) fn has_file(&self) -> bool {
+        self.iter().any(|it| it.file().is_some())
+    }
+
     pub(super) fn lock_servers(&self) -> &[Node] {
         &self.servers[1 - self.first..]
     }

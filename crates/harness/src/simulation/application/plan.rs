@@ -50,7 +50,7 @@ fn after_faults(record: &Record) -> Vec<&Exchange> {
 
 /// The positions of the exchanges that do not just repeat an earlier one after the same predecessor. Until `work_end`, a
 /// few writes with new values count too.
-pub(super) fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
+fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> {
     let (mut latest, mut texts) = (HashMap::new(), HashMap::<_, HashSet<_>>::new());
     let is_distinct = |index: &usize| {
         let exchange = exchanges[*index];
@@ -66,6 +66,15 @@ pub(super) fn distinct(exchanges: &[&Exchange], work_end: Millis) -> Vec<usize> 
         seen.len() < most && seen.insert((previous.map(|it| &it.text), &exchange.text))
     };
     (0..exchanges.len()).filter(is_distinct).collect()
+}
+
+/// The exchanges at those positions.
+pub(super) fn distinct_exchanges<'a>(
+    exchanges: &[&'a Exchange],
+    work_end: Millis,
+) -> Vec<&'a Exchange> {
+    let positions = distinct(exchanges, work_end).into_iter();
+    positions.map(|it| exchanges[it]).collect()
 }
 
 /// The requests of rivals after which the last fault, if it is a whole pause, could have ended.
@@ -109,11 +118,7 @@ impl<'a> Plan<'a> {
     }
 
     fn points<'r>(&self, record: &'r Record) -> Vec<&'r Exchange> {
-        let exchanges = after_faults(record);
-        distinct(&exchanges, self.baseline.work)
-            .into_iter()
-            .map(|it| exchanges[it])
-            .collect()
+        distinct_exchanges(&after_faults(record), self.baseline.work)
     }
 
     fn admits(&self, exchange: &Exchange, kind: Kind) -> bool {

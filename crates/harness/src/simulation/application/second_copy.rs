@@ -6,7 +6,7 @@
 
 use std::cmp::Reverse;
 
-use super::plan::distinct;
+use super::plan::distinct_exchanges;
 use super::{checks, conduct, longest_timing};
 use crate::application::{Application, Baseline, ExpectedRequest, LoneRequest};
 use crate::error::{Error, Result};
@@ -17,11 +17,6 @@ use crate::simulation::record::{Exchange, Record};
 use crate::simulation::run::{Setup, Timing, run_until};
 use crate::simulation::worker::shortened;
 
-fn distinct_exchanges(record: &Record, work: Millis) -> Vec<&Exchange> {
-    let positions = distinct(&Vec::from_iter(&record.exchanges), work).into_iter();
-    positions.map(|it| &record.exchanges[it]).collect()
-}
-
 /// What corresponds to a request of A in the lone run of another copy. If that has none like it, perhaps because the request
 /// names the copy, any of its requests may.
 fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<ExpectedRequest> {
@@ -31,11 +26,18 @@ fn counterparts(request: &Exchange, lone: &Record, work: Millis) -> Vec<Expected
         words: &it.words & &request.words,
         due: it.point.at.time + work,
     };
-    let exchanges = lone.exchanges.iter();
-    let alike = exchanges.filter(|it| it.pattern == request.pattern);
+    let exchanges = Vec::from_iter(&lone.exchanges);
+    let alike = exchanges
+        .iter()
+        .copied()
+        .filter(|it| it.pattern == request.pattern);
     match alike.map(expected).min_by_key(|it| Reverse(it.words.len())) {
         Some(most_alike) => vec![most_alike],
-        None => Vec::from_iter(distinct_exchanges(lone, work).into_iter().map(expected)),
+        None => Vec::from_iter(
+            distinct_exchanges(&exchanges, work)
+                .into_iter()
+                .map(expected),
+        ),
     }
 }
 
@@ -50,7 +52,7 @@ pub(super) fn lone_requests(records: &[Record], work: Millis) -> Vec<LoneRequest
                 .map(|it| counterparts(request, it, work)),
         ),
     };
-    let requests = distinct_exchanges(&records[0], work).into_iter();
+    let requests = distinct_exchanges(&Vec::from_iter(&records[0].exchanges), work).into_iter();
     requests.map(lone_request).collect()
 }
 
@@ -107,7 +109,7 @@ fn compare<'a>(
     if !has_arrived(&frozen[0].record) {
         return Err(Error::new(format!(
             "copy A does not repeat itself: alone, it has sent a request #{number} once, but not again\n  \
-             Keep its state in the servers or in $FENCEPOST_DIR, since no other file is reset.\n  {}",
+             Keep its state in the servers or in $TMPDIR, since the project's files are not reset.\n  {}",
             conduct(lane, 0, &frozen[0].record)
         )));
     }

@@ -224,7 +224,7 @@ impl Run<'_, '_> {
             _ => request.whole_text(),
         };
         // With a server file, each run has another date and time.
-        let has_file = nodes.iter().any(|it| it.file().is_some());
+        let has_file = nodes.has_file();
         let words = text.split(|it: char| !it.is_alphanumeric());
         let words =
             words.filter(|it| !(it.is_empty() || has_file && it.contains(char::is_numeric)));
