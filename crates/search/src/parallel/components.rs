@@ -77,6 +77,13 @@ pub(super) struct Components {
     claim: Claim,
 }
 
+/// The states of some components, one component after another.
+#[derive(Default)]
+pub(super) struct Groups {
+    pub(super) states: Vec<u32>,
+    pub(super) sizes: Vec<u32>,
+}
+
 /// A frame of the DFS stack.
 struct Frame {
     state: u32,
@@ -149,6 +156,20 @@ impl Components {
             }
         }
         Ok(dfs.found)
+    }
+
+    /// The accepting components, with each member replaced by its `state`.
+    pub(super) fn into_groups(self, state: impl Fn(u32) -> u32) -> Groups {
+        let members = self.accepting.iter();
+        let mut members = Vec::from_iter(members.map(|it| (self.component[it as usize], it)));
+        drop(self);
+        members.sort_unstable();
+        let sizes = members.chunk_by(|one, next| one.0 == next.0);
+        let size = |it: &[_]| u32::try_from(it.len()).expect("state numbers have 32 bits");
+        Groups {
+            sizes: sizes.map(size).collect(),
+            states: members.iter().map(|it| state(it.1)).collect(),
+        }
     }
 
     pub(super) fn into_accepting(self) -> StateSet {

@@ -133,7 +133,7 @@ impl Job {
             return Ok(());
         }
         let recurrent = graph::recurrent_states(space, edges);
-        let recurrent = match recurrent.and_then(|states| Recurrent::new(space, &states)) {
+        let recurrent = match recurrent.and_then(|groups| Recurrent::new(space, groups)) {
             Ok(recurrent) => recurrent,
             Err(limit) => {
                 findings.stop = Stop::Limit(limit);

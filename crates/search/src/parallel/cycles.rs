@@ -13,6 +13,8 @@
 //! stays open, and the caller searches again without client symmetry. A property whose conditions name clients
 //! in other fields is decided in the same way by its relaxed conditions.
 
+use std::ops::Range;
+
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use prefetch_index::prefetch_index;
 
@@ -103,6 +105,7 @@ impl Family<'_> {
 }
 
 /// The states and transitions that a condition allows.
+#[derive(Clone, Copy)]
 struct Allowed<'a> {
     graph: &'a Recurrent,
     /// The nodes to consider, if not all.
@@ -139,10 +142,11 @@ impl Subgraph for Allowed<'_> {
 }
 
 impl Allowed<'_> {
-    /// Whether the whole subgraph meets the requirements, as each accepting component does. That needs no search.
-    fn may_accept(&mut self, nodes: u32) -> bool {
+    /// Whether these nodes together meet the requirements, as each accepting component among them does. That needs no
+    /// search.
+    fn may_accept(mut self, mut nodes: Range<u32>) -> bool {
         let mut seen = Seen::default();
-        (0..nodes).any(|node| {
+        nodes.any(|node| {
             let Some(facts) = self.facts(node) else {
                 return false;
             };
@@ -178,19 +182,20 @@ impl<'a> Cycles<'a> {
         condition: &'a AcceptanceCondition,
         withs: &[u64],
     ) -> Result<Cycles<'a>, Limit> {
-        let mut allowed = Allowed {
+        let allowed = Allowed {
             graph,
             candidates,
             condition,
             withs,
         };
         let nodes = u32::try_from(graph.facts.len()).expect("state numbers have 32 bits");
-        let roots = if allowed.may_accept(nodes) { nodes } else { 0 };
+        let promising = graph.groups().filter(|it| allowed.may_accept(it.clone()));
+        let roots = promising.flat_map(Iterator::rev);
         Ok(Cycles {
             space,
             graph,
             condition,
-            found: Components::of(nodes, &space.job.budget, allowed, (0..roots).rev())?,
+            found: Components::of(nodes, &space.job.budget, allowed, roots)?,
         })
     }
 

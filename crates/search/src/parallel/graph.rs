@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::budget::{Budget, Claim};
-use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph};
 use super::edge_log::{Block, EdgeLog, Repeatable};
 use super::edges::Edges;
 use super::huge_pages::{Atomics32, Pages};
@@ -24,13 +24,13 @@ type Batch = Vec<(u32, u32)>;
 /// Trimming ends with a sweep that removes less than one in this many edges.
 const MIN_YIELD: usize = 16;
 
-/// The states on a cycle of transitions that some acceptance condition allows.
-pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Vec<u32>, Limit> {
+/// The states on a cycle of transitions that some acceptance condition allows, by their components.
+pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Groups, Limit> {
     let (budget, threads) = (&space.job.budget, space.job.threads);
     let Some(EdgeLog { blocks, claims }) = log else {
         let graph = Recomputed(StoredSuccessors::new(space), Repeatable::new(&space.job));
         let components = Components::of(space.end(), budget, graph, 0..space.end());
-        return components.map(|it| it.accepting.iter().collect());
+        return components.map(|it| it.into_groups(|state| state));
     };
     let mut claim = Claim::new(budget);
     claim.add(size_of::<(u32, u32)>() * blocks.iter().map(|it| it.from.len()).sum::<usize>())?;
@@ -46,10 +46,13 @@ pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Ve
         trim(&mut layer, space.end(), &space.job.budget)?;
         on_cycles(space, &nodes, layer)
     });
-    Ok(recurrent
-        .into_iter()
-        .collect::<Result<Vec<_>, _>>()?
-        .concat())
+    let mut all = Groups::default();
+    for groups in recurrent {
+        let groups = groups?;
+        all.states.extend(groups.states);
+        all.sizes.extend(groups.sizes);
+    }
+    Ok(all)
 }
 
 fn numbered(space: &Space, block: &Block) -> Result<Batch, Limit> {
@@ -103,7 +106,7 @@ fn retain<T: Copy>(items: &mut Vec<T>, keeps: impl Fn(T) -> bool) {
 }
 
 /// The states on a cycle of a layer. Each layer numbers its own nodes in the table.
-fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Vec<u32>, Limit> {
+fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Groups, Limit> {
     let (budget, mut states, mut ends) = (&space.job.budget, Vec::new(), vec![0]);
     let mut claim = Claim::new(budget);
     claim.add(3 * size_of::<u32>() * layer.iter().map(Vec::len).sum::<usize>())?;
@@ -132,11 +135,7 @@ fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Vec<
     // From the deepest nodes up, so that most edges lead to a component that is complete.
     let len = narrow(states.len());
     let components = Components::of(len, budget, edges, (0..len).rev())?;
-    Ok(components
-        .accepting
-        .iter()
-        .map(|it| states[it as usize])
-        .collect())
+    Ok(components.into_groups(|node| states[node as usize]))
 }
 
 /// A log has fewer than 2^32 nodes.
@@ -234,6 +233,28 @@ mod tests {
         assert_eq!(trimmed(within_a_batch), [(1, 2), (2, 1), (2, 3), (3, 4)]);
         let backwards = vec![vec![(0, 3), (1, 3)], vec![(2, 1)], vec![(3, 2), (4, 4)]];
         assert_eq!(trimmed(backwards), [(1, 3), (2, 1), (3, 2), (4, 4)]);
+    }
+
+    #[test]
+    fn groups_are_the_components_with_a_cycle() {
+        // Two interleaved cycles with an edge between them, a node on no cycle, and a loop.
+        let pairs = [
+            (0, 2),
+            (2, 0),
+            (1, 4),
+            (4, 1),
+            (2, 1),
+            (4, 3),
+            (3, 5),
+            (5, 5),
+        ];
+        let mut edges = Edges::default();
+        edges.add(6, &pairs).unwrap();
+        let budget = Arc::new(Budget::new(&Limits::default()));
+        let components = Components::of(6, &budget, edges, 0..6).unwrap();
+        let groups = components.into_groups(|node| 10 + node);
+        assert_eq!(groups.states, [10, 12, 11, 14, 15]);
+        assert_eq!(groups.sizes, [2, 2, 1]);
     }
 
     #[test]
