@@ -43,6 +43,9 @@ pub(super) struct Automaton {
     pub(super) edges: Vec<Edge>,
     /// What the edges stand for that repeat a round of busy loops. No action has such an edge.
     pub(super) repetitions: HashMap<EdgeId, Repetition>,
+    /// What the execution of a location's action has shown, if anything is new. It counts only once a search takes the
+    /// action, because its timing may be impossible.
+    pending: HashMap<(LocationId, usize), Findings, FixedState>,
 
     // What its construction has shown.
     pub(super) coverage: CoverageRecorder,
@@ -90,7 +93,7 @@ struct Location {
     /// Listed on demand, because no search may get here.
     actions: OnceCell<Rc<Actions>>,
     /// One for each action, once any has been executed.
-    results: Box<[Executed]>,
+    results: Box<[Option<Executed>]>,
     loops: LoopCache,
 }
 
@@ -108,19 +111,17 @@ pub(super) struct Action {
     pub(super) guard: Option<usize>,
 }
 
-#[derive(Default)]
+/// The edges of an action.
+#[derive(Clone, Copy)]
 struct Executed {
-    /// The first edge, and the number of edges.
-    edges: Option<(u32, u32)>,
+    first: u32,
+    end: u32,
     is_taken: bool,
-    /// Kept until a search takes the action, because its timing may be impossible. `None` if there is nothing new.
-    findings: Option<Box<Findings>>,
 }
 
 impl Executed {
-    fn edges(&self) -> Option<Range<EdgeId>> {
-        self.edges
-            .map(|(first, count)| first as usize..first as usize + count as usize)
+    fn edges(self) -> Range<EdgeId> {
+        self.first as usize..self.end as usize
     }
 }
 
@@ -158,6 +159,7 @@ impl Automaton {
             windows: Windows::default(),
             edges: Vec::new(),
             repetitions: HashMap::new(),
+            pending: HashMap::default(),
             loop_history: LoopHistory::default(),
             inexact_ranks: None,
             has_merged: false,
@@ -319,30 +321,28 @@ impl Automaton {
 
     /// The edges of an action. One that is a model error leads to a location without actions.
     pub(super) fn edges_of(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
-        if let Some(edges) = self.locations[from]
-            .results
-            .get(action)
-            .and_then(Executed::edges)
-        {
-            return edges;
+        if let Some(Some(result)) = self.locations[from].results.get(action) {
+            return result.edges();
         }
         let actions = Rc::clone(self.listed(from, None));
         let results = &mut self.locations[from].results;
         if results.is_empty() {
-            *results = actions.all.iter().map(|_| Executed::default()).collect();
+            *results = vec![None; actions.all.len()].into();
         }
 
         let first = self.edges.len();
         let findings = self.execute(from, &actions.all[action]);
-        let findings = (!findings.is_empty()).then(|| Box::new(findings));
-        let edges = [first, self.edges.len() - first]
-            .map(|it| u32::try_from(it).expect("memory runs out first"));
-        self.locations[from].results[action] = Executed {
-            edges: Some(edges.into()),
+        if !findings.is_empty() {
+            self.pending.insert((from, action), findings);
+        }
+        let [first, end] =
+            [first, self.edges.len()].map(|it| u32::try_from(it).expect("memory runs out first"));
+        let result = self.locations[from].results[action].insert(Executed {
+            first,
+            end,
             is_taken: false,
-            findings,
-        };
-        first..self.edges.len()
+        });
+        result.edges()
     }
 
     /// Appends the edges of an action.
@@ -451,16 +451,17 @@ impl Automaton {
 
     /// The edges of an action, if a search has taken it.
     pub(super) fn taken_edges(&self, from: LocationId, action: usize) -> Option<Range<EdgeId>> {
-        let result = self.locations[from].results.get(action)?;
-        result.edges().filter(|_| result.is_taken)
+        let result = (*self.locations[from].results.get(action)?)?;
+        result.is_taken.then(|| result.edges())
     }
 
     /// As [`Automaton::edges_of`], and records the action's coverage and cutoffs.
     pub(super) fn take(&mut self, from: LocationId, action: usize) -> Range<EdgeId> {
         let edges = self.edges_of(from, action);
-        let result = &mut self.locations[from].results[action];
-        result.is_taken = true;
-        if let Some(findings) = result.findings.take() {
+        if let Some(result) = &mut self.locations[from].results[action]
+            && !std::mem::replace(&mut result.is_taken, true)
+            && let Some(findings) = self.pending.remove(&(from, action))
+        {
             let actions = Rc::clone(self.listed(from, None));
             self.product.cutoffs.merge(findings.cutoffs.bits());
             self.coverage.note(
