@@ -11,6 +11,10 @@ pub(crate) struct Server {
     pub(crate) process: Child,
     pub(crate) addr: SocketAddr,
     /// Its `TMPDIR`, so that a killed server leaves no files elsewhere.
+    #[cfg_attr(
+        not(unix),
+        allow(dead_code, reason = "only the test of signals looks into it")
+    )]
     pub(crate) temporary: TempDir,
     lines: Lines<BufReader<ChildStdout>>,
 }
