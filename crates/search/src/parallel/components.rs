@@ -19,6 +19,10 @@ pub(super) trait Subgraph {
     fn prefetch(&self, _: u32) {}
     /// Whether a component with a cycle is accepting.
     fn accepts(&self, seen: Seen) -> bool;
+    /// Whether the search goes on to further roots once it has an accepting component.
+    fn needs_all(&self) -> bool {
+        true
+    }
 }
 
 #[derive(Clone, Copy, Default)]
@@ -102,6 +106,7 @@ struct Dfs<G> {
     found: Components,
     rank: u32,
     next_component: u32,
+    has_accepted: bool,
     path: Vec<Frame>,
     /// Unexplored edges of all frames, in stack order.
     edges: Vec<Edge>,
@@ -133,6 +138,7 @@ impl Components {
             },
             rank: 1,
             next_component: u32::MAX,
+            has_accepted: false,
             path: Vec::new(),
             edges: Vec::new(),
             open: Vec::new(),
@@ -153,6 +159,9 @@ impl Components {
                 }
                 let Some(frame) = dfs.path.pop() else { break };
                 dfs.advance(frame);
+            }
+            if dfs.has_accepted && !dfs.graph.needs_all() {
+                break;
             }
         }
         Ok(dfs.found)
@@ -254,6 +263,7 @@ impl<G: Subgraph> Dfs<G> {
             }
             self.complete(frame.state, is_accepting);
             self.next_component -= 1;
+            self.has_accepted |= is_accepting;
         } else {
             self.open.push(frame.state);
         }

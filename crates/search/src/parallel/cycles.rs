@@ -68,11 +68,18 @@ impl Family<'_> {
     ) -> Result<CycleVerdict, Limit> {
         let withs: Vec<u64> = self.0.iter().map(|condition| condition.with).collect();
         let union = self.union();
-        let components = Cycles::of(space, recurrent, None, &union, &withs)?;
+        let (is_one, needs_lasso) = (self.0.len() == 1, mode == LivenessMode::FindLassos);
+        let in_union = Allowed {
+            graph: recurrent,
+            candidates: None,
+            condition: &union,
+            withs: &withs,
+            needs_all: needs_lasso || !is_one,
+        };
+        let components = Cycles::of(space, in_union)?;
         if components.found.accepting.is_empty() {
             return Ok(CycleVerdict::None);
         }
-        let is_one = self.0.len() == 1;
         if space.job.merges_clients && !(is_one && union.with == 0) {
             return Ok(CycleVerdict::Open);
         }
@@ -83,15 +90,14 @@ impl Family<'_> {
         let candidates = components.found.into_accepting();
         let mut lassos = Vec::new();
         for condition in &self.0 {
-            match Cycles::of(
-                space,
-                recurrent,
-                Some(&candidates),
+            let allowed = Allowed {
+                graph: recurrent,
+                candidates: Some(&candidates),
                 condition,
-                &[condition.with],
-            )?
-            .verdict(threads, mode)
-            {
+                withs: &[condition.with],
+                needs_all: needs_lasso,
+            };
+            match Cycles::of(space, allowed)?.verdict(threads, mode) {
                 CycleVerdict::None => {}
                 CycleVerdict::Found(lasso) => lassos.push(lasso),
                 undecided => return Ok(undecided),
@@ -113,6 +119,8 @@ struct Allowed<'a> {
     condition: &'a AcceptanceCondition,
     /// An allowed state has all facts of at least one of these masks.
     withs: &'a [u64],
+    /// Otherwise one accepting component is enough.
+    needs_all: bool,
 }
 
 impl Subgraph for Allowed<'_> {
@@ -138,6 +146,10 @@ impl Subgraph for Allowed<'_> {
 
     fn accepts(&self, seen: Seen) -> bool {
         unmet(self.condition, seen).all(|is_unmet| !is_unmet)
+    }
+
+    fn needs_all(&self) -> bool {
+        self.needs_all
     }
 }
 
@@ -175,19 +187,10 @@ struct Cycles<'a> {
 }
 
 impl<'a> Cycles<'a> {
-    fn of(
-        space: &'a Space,
-        graph: &'a Recurrent,
-        candidates: Option<&StateSet>,
-        condition: &'a AcceptanceCondition,
-        withs: &[u64],
-    ) -> Result<Cycles<'a>, Limit> {
-        let allowed = Allowed {
-            graph,
-            candidates,
-            condition,
-            withs,
-        };
+    fn of(space: &'a Space, allowed: Allowed<'a>) -> Result<Cycles<'a>, Limit> {
+        let Allowed {
+            graph, condition, ..
+        } = allowed;
         let nodes = u32::try_from(graph.facts.len()).expect("state numbers have 32 bits");
         let promising = graph.groups().filter(|it| allowed.may_accept(it.clone()));
         let roots = promising.flat_map(Iterator::rev);

@@ -84,7 +84,6 @@ fn part(
     for batch in states.chunks(BATCH) {
         let first = node(batch[0]);
         let groups = Vec::from_iter(of_each_node.by_ref().take(batch.len()));
-        facts.extend_from_slice(stored.facts(batch));
         found.clear();
         let is_fault_free = |kind: TransitionLabel| kind.faults == 0;
         stored.steps_where(batch.iter().copied(), &is_fault_free, |from, kind, to| {
@@ -99,6 +98,7 @@ fn part(
                 ));
             }
         });
+        facts.extend_from_slice(&stored.last_facts()[..batch.len()]);
         claim.add(
             batch.len() * (size_of::<u64>() + size_of::<u32>()) + found.len() * size_of::<Edge>(),
         )?;

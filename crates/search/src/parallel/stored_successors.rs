@@ -49,13 +49,10 @@ impl<'a> StoredSuccessors<'a> {
         }
     }
 
-    /// The liveness facts of at most [`BATCH`] stored states.
-    pub(super) fn facts(&mut self, numbers: &[u32]) -> &[u64] {
-        let root = |number: &u32| self.space.root(*number).expect("the state is stored");
-        let roots: Vec<_> = numbers.iter().map(root).collect();
-        self.space.tree.unfold(&roots, &mut self.batch);
+    /// The liveness facts of the states whose steps were visited last, if those were at most [`BATCH`].
+    pub(super) fn last_facts(&mut self) -> &Column<u64> {
         self.expander.successors.facts(&self.batch, &mut self.facts);
-        &self.facts[..numbers.len()]
+        &self.facts
     }
 
     /// Visits the source, label and target of each transition of these states, in no particular order.
