@@ -124,3 +124,21 @@ fn three_clients_split_the_votes_of_redlock() {
         );
     }
 }
+
+/// With drifting clocks, the cycles of the reduced automaton have no lasso. The search must go on with fewer reductions.
+#[test]
+#[ignore = "exhaustive"]
+fn a_lasso_is_found_where_no_reduced_cycle_has_one() {
+    let settings = [
+        "network.delay=['1ms', '50ms']",
+        "network.redis.delay=['1ms', '50ms']",
+        "adversary.pauses={ count = 1, length = '8s' }",
+        "clock.drift=1%",
+    ];
+    let model = model(catalogue::text("redlock"), Some("defaults"), &settings);
+    let findings = check(&model, [Property::StuckLock].into_iter().collect(), None).unwrap();
+    assert_eq!(
+        findings.verdict(Property::StuckLock, &[]).word(),
+        "violated"
+    );
+}

@@ -1,8 +1,9 @@
 //! Builds a lasso from a cycle of a reduced automaton.
 //!
 //! A few rounds of the cycle are translated into the automaton without reductions, and the ordinary search for a lasso
-//! then runs on their edges alone. This only finds counterexamples.
+//! then runs on their edges alone. This only finds counterexamples, so it gives up early.
 
+use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use fencepost_semantics::interpreter::timed::{Interchangeable, Permutation};
@@ -26,6 +27,9 @@ const LOOPS: Loops = Loops::WithoutWaits;
 
 /// How many runs look for a cycle.
 const MAX_RUNS: usize = 32;
+
+/// How many cycles are translated. If the first few have no lasso, a search with fewer reductions is the quicker way.
+const MAX_TRANSLATIONS: usize = 3;
 
 /// How often a cycle is repeated, because its first rounds may place their wake-ups differently.
 const ROUNDS: usize = 3;
@@ -52,6 +56,7 @@ pub(super) fn lasso(
     let mut search = Guided::new(reduced, prompt(), &distances, order);
     let entries = std::iter::from_fn(|| search.next(reduced, BUDGET)).take(MAX_RUNS);
     let entries = Vec::from_iter(entries);
+    let translations_left = Cell::new(MAX_TRANSLATIONS);
     // Most runs end in a dead end or in a long search, so many short ones find a cycle sooner.
     for (seed, entry) in (0..).zip(entries.iter().cycle().take(MAX_RUNS)) {
         let (acceptance, part) = candidates
@@ -66,11 +71,13 @@ pub(super) fn lasso(
             build: &|reduced, stem, cycle| {
                 let rounds = cycle.repeat(ROUNDS * period(reduced, cycle));
                 let path = [stem, &rounds].concat();
-                is_feasible(reduced, &path).then(|| lasso_along(reduced, property, &path))?
+                let left = translations_left.get().checked_sub(1)?;
+                is_feasible(reduced, &path).then(|| translations_left.set(left))?;
+                lasso_along(reduced, property, &path)
             },
         };
         let found = cycles::on_long_run(reduced, &cycles, &mut 0);
-        if found.is_some() {
+        if found.is_some() || translations_left.get() == 0 {
             return found;
         }
     }
@@ -121,7 +128,7 @@ fn lasso_along(
     let allows = |id, _: &_| edges.contains(&id);
     let reach = Reach::complete(&mut full, Abstraction::new(LOOPS), Join::Hull, &allows);
     let facts = Facts::of(&mut full, &reach);
-    match liveness::probe(&mut full, property, &reach, &facts) {
+    match liveness::probe(&mut full, property, &reach, &facts, 1) {
         Answer::Found(lasso, _) if full.inexact_ranks.is_none() => Some(lasso),
         _ => None,
     }

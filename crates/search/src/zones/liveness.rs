@@ -1,5 +1,6 @@
 //! Decides a liveness property: proved if no candidate component is left, violated if one yields a concrete lasso.
 
+use std::cell::Cell;
 use std::collections::HashMap;
 
 use fencepost_semantics::property::CheckId;
@@ -39,17 +40,26 @@ pub(super) fn decide(
     reachable: &Reach,
     facts: &Facts,
 ) -> Answer<Counterexample> {
-    attempt(automaton, property, reachable, facts, &ATTEMPTS)
+    attempt(automaton, property, reachable, facts, &ATTEMPTS, usize::MAX)
 }
 
 /// Makes the first attempt on an incomplete search. [`Answer::Impossible`] only means that it has no candidate so far.
+/// It looks for the times of at most `max_cycles` cycles, which is what costs most.
 pub(super) fn probe(
     automaton: &mut Automaton,
     property: CheckId,
     explored: &Reach,
     facts: &Facts,
+    max_cycles: usize,
 ) -> Answer<Counterexample> {
-    attempt(automaton, property, explored, facts, &ATTEMPTS[..1])
+    attempt(
+        automaton,
+        property,
+        explored,
+        facts,
+        &ATTEMPTS[..1],
+        max_cycles,
+    )
 }
 
 /// Whether the first attempt proves the property. `reachable` is a complete search.
@@ -99,6 +109,7 @@ fn attempt(
     reachable: &Reach,
     facts: &Facts,
     attempts: &[(Loops, Join, usize)],
+    max_cycles: usize,
 ) -> Answer<Counterexample> {
     let Some(conditions) = Condition::of(automaton, property) else {
         return Answer::Undecided;
@@ -130,7 +141,7 @@ fn attempt(
             }
             continue;
         }
-        match find_lasso(automaton, &candidates, reachable, loops) {
+        match find_lasso(automaton, &candidates, reachable, loops, max_cycles) {
             Answer::Undecided => {}
             answer => return answer,
         }
@@ -168,7 +179,9 @@ fn find_lasso(
     candidates: &[Candidate<'_>],
     reachable: &Reach,
     loops: Loops,
+    max_cycles: usize,
 ) -> Answer<Counterexample> {
+    let cycles_left = Cell::new(max_cycles);
     let mut by_location: HashMap<LocationId, Vec<_>> = HashMap::new();
     let mut min = u32::MAX;
     for candidate in candidates {
@@ -216,11 +229,15 @@ fn find_lasso(
                     abstraction: Abstraction::new(stem_loops),
                     seed: 0,
                     build: &|automaton, stem, cycle| {
+                        cycles_left.set(cycles_left.get().checked_sub(1)?);
                         concretise::lasso(automaton, stem, cycle, stem_loops, &accepts)
                     },
                 };
                 if let Some(lasso) = close(automaton, &cycles, &mut zones) {
                     return Answer::Found(lasso, is_cheapest);
+                }
+                if cycles_left.get() == 0 {
+                    return Answer::Undecided;
                 }
             }
         }

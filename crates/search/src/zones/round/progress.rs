@@ -62,7 +62,8 @@ impl Round<'_> {
     pub(super) fn probe_liveness(&mut self) -> ControlFlow<()> {
         let had_candidate = self.has_candidate;
         for property in self.asked.iter().filter(|it| it.is_liveness()) {
-            let answer = liveness::probe(&mut self.automaton, property, &self.reach, &self.facts);
+            let (automaton, reach, facts) = (&mut self.automaton, &self.reach, &self.facts);
+            let answer = liveness::probe(automaton, property, reach, facts, usize::MAX);
             match self.lifted(property, answer) {
                 Answer::Found(lasso, _) => {
                     self.record(property, lasso, false);
