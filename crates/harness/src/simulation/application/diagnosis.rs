@@ -1,5 +1,6 @@
 //! Reads a run after which a check has failed. Nothing here decides a verdict.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use fencepost_document::wording::truncated;
@@ -76,17 +77,19 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         .exits
         .iter()
         .find(|it| it.copy == copy && it.at > applied.from);
-    let rival = writes
-        .iter()
-        .find(|it| it.point.worker != copy)
-        .map(|it| it.point);
-    let late = rival.and_then(|rival| {
-        let mut points = writes.iter().map(|it| it.point);
-        points.find(|it| {
-            it.worker == copy
-                && (it.at > rival.at || applied.fault.kind.can_free_lock())
-                && (it.request == applied.fault.request || exit.is_none_or(|exit| it.at < exit.at))
-        })
+    let follows = |own: &Exchange, rival: &Exchange| {
+        own.point.at > rival.point.at || applied.fault.kind.can_free_lock()
+    };
+    let (own, mut rivals): (Vec<&Exchange>, Vec<_>) =
+        writes.iter().partition(|it| it.point.worker == copy);
+    let late = own.into_iter().find(|it| {
+        let is_same_process = exit.is_none_or(|exit| it.point.at < exit.at);
+        rivals.first().is_some_and(|rival| follows(it, rival))
+            && (it.point.request == applied.fault.request || is_same_process)
+    });
+    let rival = late.and_then(|late| {
+        rivals.retain(|it| follows(late, it));
+        most_alike(&rivals, late)
     });
     let has_written = record
         .exchanges
@@ -101,10 +104,10 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
             Symptom::LateWrite,
             format!(
                 " {} then sends a write (#{}), and {} still goes on with its own (#{}).",
-                worker_name(rival.worker),
-                rival.request,
+                worker_name(rival.point.worker),
+                rival.point.request,
                 worker_name(copy),
-                late.request
+                late.point.request
             ),
         ),
         None if !has_written => (
@@ -114,4 +117,44 @@ pub(super) fn cause(record: &Record, baseline: &Baseline, is_untouched: bool) ->
         None => (Symptom::Interruption, String::new()),
     };
     (symptom, faults + &sequel)
+}
+
+/// The write that a late one most probably conflicts with: the first on its server that shares the most words with it.
+fn most_alike<'a>(writes: &[&'a Exchange], late: &Exchange) -> Option<&'a Exchange> {
+    writes.iter().copied().min_by_key(|it| {
+        let shared = it.words.intersection(&late.words).count();
+        (it.point.node != late.point.node, Reverse(shared))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::simulation::record::FaultPoint;
+
+    fn write(node: usize, text: &str) -> Exchange {
+        Exchange {
+            point: FaultPoint {
+                node,
+                ..FaultPoint::start(0)
+            },
+            pattern: String::new(),
+            text: text.into(),
+            words: text.split(' ').map(str::to_owned).collect(),
+            is_write: true,
+            has_other_connection: false,
+        }
+    }
+
+    #[test]
+    fn a_late_write_is_paired_with_the_same_write_of_the_rival() {
+        let lock = write(0, "SET shop payment");
+        let [begin, record, again] =
+            ["shop b", "shop b payment", "shop payment again"].map(|it| write(1, it));
+        let late = write(1, "shop a payment");
+        let paired = |writes: &[&Exchange]| most_alike(writes, &late).unwrap().text.clone();
+        assert_eq!(paired(&[&lock, &begin, &record, &again]), record.text);
+        assert_eq!(paired(&[&lock, &begin]), begin.text);
+        assert_eq!(paired(&[&lock]), lock.text);
+    }
 }
