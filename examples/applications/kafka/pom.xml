@@ -1,4 +1,4 @@
-<!-- Only pins the libraries. build.sh fetches them and compiles the programs. -->
+<!-- Only pins the libraries. ../maven.sh fetches them and compiles the programs. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>fencepost</groupId>

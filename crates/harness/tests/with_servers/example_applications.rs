@@ -24,7 +24,7 @@ fn test(file: &str, options: &str) -> Report {
 }
 
 /// `seen` is the wrong value that one check must see, or `None` if all must pass.
-fn assert_result(file: &str, options: &str, seen: Option<&str>) {
+fn assert_result(file: &str, options: &str, seen: Option<&str>) -> Report {
     let report = test(file, options);
     let status = seen.map_or(Status::Passed, |_| Status::Failed);
     assert_eq!(report.status(), status, "{}", report.text());
@@ -35,6 +35,7 @@ fn assert_result(file: &str, options: &str, seen: Option<&str>) {
         .iter()
         .filter_map(|it| it["findings"][0]["check"]["seen"].as_str());
     assert_eq!(Vec::from_iter(values), seen.as_slice(), "{}", report.text());
+    report
 }
 
 /// The balance starts at 100, and the charges are 10 and 20.
@@ -144,7 +145,12 @@ fn confirm(directory: &str, seen: &[(&str, &str)]) {
         let file = case.program.trim_end_matches(".toml");
         let wrong = seen.iter().find(|it| file.ends_with(it.0)).map(|it| it.1);
         assert_eq!(wrong.is_some(), case.is_violated, "{file}");
-        assert_result(file, &case.options, wrong);
+        let text = assert_result(file, &case.options, wrong).text();
+        // Without an abort and a second attempt, the check of a late record would pass for no reason.
+        assert!(
+            !file.contains("late-") || text.contains("copy-a-2"),
+            "{text}"
+        );
     }
 }
 
