@@ -88,6 +88,11 @@ pub(super) struct Groups {
     pub(super) sizes: Vec<u32>,
 }
 
+/// A count of states, as a state number.
+pub(super) fn narrow(count: usize) -> u32 {
+    u32::try_from(count).expect("state numbers have 32 bits")
+}
+
 /// A frame of the DFS stack.
 struct Frame {
     state: u32,
@@ -168,17 +173,20 @@ impl Components {
     }
 
     /// The accepting components, with each member replaced by its `state`.
-    pub(super) fn into_groups(self, state: impl Fn(u32) -> u32) -> Groups {
-        let members = self.accepting.iter();
-        let mut members = Vec::from_iter(members.map(|it| (self.component[it as usize], it)));
-        drop(self);
+    pub(super) fn into_groups(mut self, state: impl Fn(u32) -> u32) -> Result<Groups, Limit> {
+        let count = self.accepting.iter().count();
+        self.claim.add(count * size_of::<(u32, u32)>())?;
+        let mut members = Vec::with_capacity(count);
+        let with_component = |it: u32| (self.component[it as usize], it);
+        members.extend(self.accepting.iter().map(with_component));
+        // The groups take its place in the claim.
+        drop(self.component);
         members.sort_unstable();
-        let sizes = members.chunk_by(|one, next| one.0 == next.0);
-        let size = |it: &[_]| u32::try_from(it.len()).expect("state numbers have 32 bits");
-        Groups {
-            sizes: sizes.map(size).collect(),
+        let groups = members.chunk_by(|one, next| one.0 == next.0);
+        Ok(Groups {
+            sizes: groups.map(|it| narrow(it.len())).collect(),
             states: members.iter().map(|it| state(it.1)).collect(),
-        }
+        })
     }
 
     pub(super) fn into_accepting(self) -> StateSet {

@@ -18,7 +18,7 @@ use std::ops::Range;
 use fencepost_semantics::next_state::{AcceptanceCondition, TransitionLabel};
 use prefetch_index::prefetch_index;
 
-use super::components::{Components, Edge, Seen, StateSet, Subgraph};
+use super::components::{Components, Edge, Seen, StateSet, Subgraph, narrow};
 use super::expand::Expander;
 use super::goal::LivenessMode;
 use super::paths::{Goal, Path, to_goals};
@@ -191,7 +191,7 @@ impl<'a> Cycles<'a> {
         let Allowed {
             graph, condition, ..
         } = allowed;
-        let nodes = u32::try_from(graph.facts.len()).expect("state numbers have 32 bits");
+        let nodes = narrow(graph.facts.len());
         let promising = graph.groups().filter(|it| allowed.may_accept(it.clone()));
         let roots = promising.flat_map(Iterator::rev);
         Ok(Cycles {

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::budget::{Budget, Claim};
-use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph};
+use super::components::{Components, Edge, Groups, Seen, StateSet, Subgraph, narrow};
 use super::edge_log::{Block, EdgeLog, Repeatable};
 use super::edges::Edges;
 use super::huge_pages::{Atomics32, Pages};
@@ -30,7 +30,7 @@ pub(super) fn recurrent_states(space: &Space, log: Option<EdgeLog>) -> Result<Gr
     let Some(EdgeLog { blocks, claims }) = log else {
         let graph = Recomputed(StoredSuccessors::new(space), Repeatable::new(&space.job));
         let components = Components::of(space.end(), budget, graph, 0..space.end());
-        return components.map(|it| it.into_groups(|state| state));
+        return components?.into_groups(|state| state);
     };
     let mut claim = Claim::new(budget);
     claim.add(size_of::<(u32, u32)>() * blocks.iter().map(|it| it.from.len()).sum::<usize>())?;
@@ -135,12 +135,7 @@ fn on_cycles(space: &Space, nodes: &NodeTable, layer: Vec<Batch>) -> Result<Grou
     // From the deepest nodes up, so that most edges lead to a component that is complete.
     let len = narrow(states.len());
     let components = Components::of(len, budget, edges, (0..len).rev())?;
-    Ok(components.into_groups(|node| states[node as usize]))
-}
-
-/// A log has fewer than 2^32 nodes.
-fn narrow(count: usize) -> u32 {
-    u32::try_from(count).unwrap_or(u32::MAX)
+    components.into_groups(|node| states[node as usize])
 }
 
 /// The node of each state number in a graph on some of the states.
@@ -252,7 +247,7 @@ mod tests {
         edges.add(6, &pairs).unwrap();
         let budget = Arc::new(Budget::new(&Limits::default()));
         let components = Components::of(6, &budget, edges, 0..6).unwrap();
-        let groups = components.into_groups(|node| 10 + node);
+        let groups = components.into_groups(|node| 10 + node).unwrap();
         assert_eq!(groups.states, [10, 12, 11, 14, 15]);
         assert_eq!(groups.sizes, [2, 2, 1]);
     }

@@ -86,7 +86,7 @@ fn part(
         let groups = Vec::from_iter(of_each_node.by_ref().take(batch.len()));
         found.clear();
         let is_fault_free = |kind: TransitionLabel| kind.faults == 0;
-        stored.steps_where(batch.iter().copied(), &is_fault_free, |from, kind, to| {
+        let of_batch = stored.facts_and_steps(batch, &is_fault_free, |from, kind, to| {
             let from = (node(from) - first) as usize;
             if let Some(to) = nodes.get(to).filter(|it| groups[from].contains(it)) {
                 found.push((
@@ -98,7 +98,7 @@ fn part(
                 ));
             }
         });
-        facts.extend_from_slice(&stored.last_facts()[..batch.len()]);
+        facts.extend_from_slice(of_batch);
         claim.add(
             batch.len() * (size_of::<u64>() + size_of::<u32>()) + found.len() * size_of::<Edge>(),
         )?;

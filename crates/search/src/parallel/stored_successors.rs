@@ -49,12 +49,6 @@ impl<'a> StoredSuccessors<'a> {
         }
     }
 
-    /// The liveness facts of the states whose steps were visited last, if those were at most [`BATCH`].
-    pub(super) fn last_facts(&mut self) -> &Column<u64> {
-        self.expander.successors.facts(&self.batch, &mut self.facts);
-        &self.facts
-    }
-
     /// Visits the source, label and target of each transition of these states, in no particular order.
     pub(super) fn steps(
         &mut self,
@@ -81,6 +75,18 @@ impl<'a> StoredSuccessors<'a> {
             }
         }
         self.flush(filter, &mut visit);
+    }
+
+    /// As [`StoredSuccessors::steps_where`], for at most [`BATCH`] stored states. Returns their liveness facts.
+    pub(super) fn facts_and_steps(
+        &mut self,
+        numbers: &[u32],
+        filter: &impl Filter,
+        visit: impl FnMut(u32, TransitionLabel, u32),
+    ) -> &[u64] {
+        self.steps_where(numbers.iter().copied(), filter, visit);
+        self.expander.successors.facts(&self.batch, &mut self.facts);
+        &self.facts[..numbers.len()]
     }
 
     fn flush(&mut self, filter: &impl Filter, visit: &mut impl FnMut(u32, TransitionLabel, u32)) {

@@ -71,8 +71,10 @@ pub(super) fn lasso(
             build: &|reduced, stem, cycle| {
                 let rounds = cycle.repeat(ROUNDS * period(reduced, cycle));
                 let path = [stem, &rounds].concat();
-                let left = translations_left.get().checked_sub(1)?;
-                is_feasible(reduced, &path).then(|| translations_left.set(left))?;
+                if translations_left.get() == 0 || !is_feasible(reduced, &path) {
+                    return None;
+                }
+                translations_left.set(translations_left.get() - 1);
                 lasso_along(reduced, property, &path)
             },
         };
