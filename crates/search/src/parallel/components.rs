@@ -179,10 +179,11 @@ impl Components {
         let mut members = Vec::with_capacity(count);
         let with_component = |it: u32| (self.component[it as usize], it);
         members.extend(self.accepting.iter().map(with_component));
-        // The groups take its place in the claim.
         drop(self.component);
         members.sort_unstable();
         let groups = members.chunk_by(|one, next| one.0 == next.0);
+        let words = count + groups.clone().count();
+        self.claim.add(words * size_of::<u32>())?;
         Ok(Groups {
             sizes: groups.map(|it| narrow(it.len())).collect(),
             states: members.iter().map(|it| state(it.1)).collect(),

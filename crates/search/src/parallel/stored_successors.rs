@@ -82,9 +82,13 @@ impl<'a> StoredSuccessors<'a> {
         &mut self,
         numbers: &[u32],
         filter: &impl Filter,
-        visit: impl FnMut(u32, TransitionLabel, u32),
+        mut visit: impl FnMut(u32, TransitionLabel, u32),
     ) -> &[u64] {
-        self.steps_where(numbers.iter().copied(), filter, visit);
+        assert!(numbers.len() <= BATCH, "only the last batch has facts");
+        let root = |it: &u32| self.space.root(*it).expect("the state is stored");
+        self.roots.extend(numbers.iter().map(root));
+        self.numbers.extend(numbers);
+        self.flush(filter, &mut visit);
         self.expander.successors.facts(&self.batch, &mut self.facts);
         &self.facts[..numbers.len()]
     }
