@@ -124,8 +124,8 @@ impl Report {
         let subject = self.options.application.map_or("worker", |_| "program");
         let diverged = findings.diverged.first().map(|first| {
             format!(
-                "Warning: {} did not repeat the steps before the fault, first {first}. The {subject} has \
-                 a race or randomness that the seed does not control, so other runs may find more.",
+                "Warning: {} did not repeat the steps before the fault, first {first}. The {subject} or a \
+                 server has a race or randomness that the seed does not control, so other runs may find more.",
                 count(findings.diverged.len(), "schedule")
             )
         });

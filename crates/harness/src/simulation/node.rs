@@ -2,6 +2,7 @@
 
 mod commands;
 mod replication;
+mod waiting;
 
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -16,6 +17,7 @@ use nix::unistd::Pid;
 use self::commands::FileState;
 use self::replication::Replica;
 use super::clock::{self, Clock, Mechanism, Process, Timer};
+use super::codec::Session;
 use super::quiescence;
 use super::service::{self, Environment, Keys, Profile, Service, Start};
 use super::thread_files::ThreadFiles;
@@ -59,6 +61,8 @@ pub(super) struct Node {
     pub(super) port: u16,
     /// As of the last [`Node::settle`].
     pub(super) keys: Keys,
+    /// The sessions with a request that it has not answered, oldest connection first.
+    pub(super) waiting: Vec<Session>,
     next_timer: Option<Timer>,
 }
 
@@ -121,6 +125,7 @@ impl Node {
             replicas: Vec::new(),
             port: 0,
             keys: Keys::new(),
+            waiting: Vec::new(),
             next_timer: None,
         })
     }
@@ -281,6 +286,7 @@ impl Node {
     /// Prepares a run that starts at these times of the monotonic clock and the wall clock.
     pub(super) fn reset(&mut self, start: Millis, wall_start: Millis) -> Result<()> {
         self.set_lag(false);
+        self.waiting.clear();
         self.replicas()
             .try_for_each(|it| it.reset(start, wall_start))?;
         (self.start, self.lead) = (start, (start - wall_start).cast_signed());
@@ -343,9 +349,7 @@ impl Node {
     pub(super) fn expire_due_timers(&mut self) -> Result<bool> {
         let mut has_expired = false;
         while self.next_timer().is_some_and(|it| it <= self.now)
-            && self
-                .clock
-                .expire_if_due(self.next_timer, self.start + self.now)?
+            && self.unblock_in_order(|it| it.clock.expire_if_due(it.next_timer, it.time()))?
         {
             has_expired = true;
             self.wait()?;

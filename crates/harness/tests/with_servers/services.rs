@@ -204,6 +204,19 @@ fn waiters_race_for_the_lease_of_a_crashed_holder() {
     );
 }
 
+/// A's lock ends with a request, a closed connection, a timer of the server, and an operator's command.
+#[test]
+#[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+fn postgres_sessions_that_wake_together_go_on_in_order() {
+    for fault in ["", "/A:4:crash", "/A:4:pause", "/A:4:delete-key"] {
+        let options = format!("--server postgres --schedule short,short,short{fault}");
+        let report = test("pg_waiters", "fixed", &options);
+        let text = report.text();
+        let hold = |worker: &str| text.find(&format!(" {worker}  hold\n")).expect(&text);
+        assert!(hold("B") < hold("C"), "{text}");
+    }
+}
+
 #[test]
 #[ignore = "needs MinIO, Redis, Python and pinned libraries"]
 fn an_object_that_a_release_rewrites_is_the_key() {

@@ -102,7 +102,10 @@ impl Run<'_, '_> {
             if self.faults.blocks(&self.connections[index]) {
                 self.connections[index].is_broken = true;
             } else {
-                self.connections.remove(index);
+                self.lane.nodes[node].unblock_in_order(|_| {
+                    self.connections.remove(index);
+                    Ok(())
+                })?;
                 self.observe_worker(worker)?;
                 self.observe_node(node, origin)?;
             }
@@ -158,7 +161,7 @@ impl Run<'_, '_> {
             },
         };
         if !delivery.request.is_empty() {
-            connection.forward_request(&delivery.request)?;
+            server.unblock_in_order(|_| connection.forward_request(&delivery.request))?;
             server.settle()?;
         }
         let is_counted = match writes {

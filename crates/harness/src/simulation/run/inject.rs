@@ -169,12 +169,10 @@ impl Run<'_, '_> {
     fn delete_key(&mut self) -> Result<()> {
         for node in lock_node(STORE)..self.lane.nodes.len() {
             let server = &mut self.lane.nodes[node];
-            if let Some((name, key)) = self
-                .setup
-                .lock_key
-                .and_then(|it| server.keys.get_key_value(it))
+            if let Some(name) = self.setup.lock_key
+                && server.keys.contains_key(name)
             {
-                server.service.delete(name, key)?;
+                server.unblock_in_order(|it| it.service.delete(name, &it.keys[name]))?;
                 self.observe_node(node, Origin::ServerFault)?;
             }
         }

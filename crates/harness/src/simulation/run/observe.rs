@@ -138,7 +138,7 @@ impl Run<'_, '_> {
 
     /// Takes in the changes to a server's keys, and the messages that answer no request of this step.
     pub(super) fn observe_effects(&mut self, node: usize, origin: Origin) -> Result<()> {
-        let (nodes, mut replies) = (&self.lane.nodes, Vec::new());
+        let (nodes, mut replies, mut waiting) = (&self.lane.nodes, Vec::new(), Vec::new());
         let host = nodes.host(node);
         for connection in self
             .connections
@@ -150,12 +150,13 @@ impl Run<'_, '_> {
                 .receive_reply(&[])
                 .filter(|it| !it.text.is_empty());
             replies.extend(reply.map(|it| (worker, node, it.text)));
-            self.ledger
-                .sessions
-                .extend(connection.codec.sessions().iter().map(|it| (*it, worker)));
+            let sessions = connection.codec.sessions().iter().copied();
+            waiting.extend(sessions.clone().filter(|_| connection.is_unanswered));
+            self.ledger.sessions.extend(sessions.map(|it| (it, worker)));
         }
+        self.lane.nodes[host].waiting = waiting;
         // A write may have waited for another transaction.
-        if nodes.has_data(host) {
+        if self.lane.nodes.has_data(host) {
             self.observe_writes()?;
         }
         if self.is_application() {
