@@ -218,6 +218,15 @@ fn postgres_sessions_that_wake_together_go_on_in_order() {
 }
 
 #[test]
+#[ignore = "needs Redis, PostgreSQL, Python and pinned libraries"]
+fn a_server_that_restarts_sends_its_waiters_nothing() {
+    let options = "--server postgres --schedule short,short,short/A:4:restart";
+    let text = test("pg_waiters", "fixed", options).text();
+    assert!(text.contains("lock restarts"), "{text}");
+    assert!(!text.contains("lock sends"), "{text}");
+}
+
+#[test]
 #[ignore = "needs MinIO, Redis, Python and pinned libraries"]
 fn an_object_that_a_release_rewrites_is_the_key() {
     let options = narrowed("--server s3 --kinds pause");

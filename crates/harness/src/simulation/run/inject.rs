@@ -135,10 +135,12 @@ impl Run<'_, '_> {
                 }
                 self.lane.nodes[lock_node].restart(kind == Kind::Restart)?;
                 let has_data = self.lane.nodes.has_data(lock_node);
-                self.close(
-                    |it| it.node == lock_node || has_data && it.node == STORE,
-                    origin,
-                )?;
+                let is_broken =
+                    |it: &Connection| it.node == lock_node || has_data && it.node == STORE;
+                // What the server wrote as it died answers no request.
+                let connections = self.connections.iter_mut().filter(|it| is_broken(it));
+                connections.for_each(Connection::sever);
+                self.close(is_broken, origin)?;
                 self.observe_node(lock_node, origin)
             }
             Kind::Cancel | Kind::Shutdown => {
