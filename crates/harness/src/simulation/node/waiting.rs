@@ -45,7 +45,7 @@ impl Node {
     }
 
     fn stop_waiting_sessions(&self) -> Result<Vec<Stopped>> {
-        // The tracer takes SIGSTOP for its own.
+        // A lone waiter has no rival. A server without timers is never waited for, and the tracer takes SIGSTOP for its own.
         if self.waiting.len() < 2
             || !self.profile.has_timers
             || matches!(self.process, Some(Process::Traced(_)))
