@@ -10,7 +10,7 @@ use crate::process::{command, fencepost, wait};
 
 #[test]
 fn the_verdicts_that_it_adds_are_those_of_the_tutorial() {
-    let tutorial = include_str!("../../docs/start/tutorial.md");
+    let tutorial = fencepost_test_support::manual::page("docs/start/tutorial.md");
     let model = tutorial.split("```toml\n").nth(2).unwrap();
     let model = model.split("```").next().unwrap();
     let (text, table) = model.rsplit_once("\n[variant.expect]").unwrap();

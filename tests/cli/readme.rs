@@ -2,15 +2,13 @@
 
 use fencepost_loader::Fencing;
 use fencepost_semantics::property::Property;
+use fencepost_test_support::manual;
 
 use crate::process::{command, stdout};
 
-const README: &str = include_str!("../../README.md");
-const SHORT_FORM: &str = include_str!("../../docs/reference/short-form.md");
-
 #[test]
 fn the_counterexample_is_quoted_exactly() {
-    let (_, quoted) = README.split_once("```text\n").unwrap();
+    let (_, quoted) = manual::page("README.md").split_once("```text\n").unwrap();
     let (quoted, _) = quoted.split_once("```").unwrap();
     let printed = stdout(&command(&["check", "--fencing", "off"]).output().unwrap());
     for paragraph in quoted.split("\n\n") {
@@ -20,10 +18,10 @@ fn the_counterexample_is_quoted_exactly() {
 
 #[test]
 fn the_excerpts_come_from_the_tutorials() {
-    let model = include_str!("../../docs/start/tutorial.md");
-    let application = include_str!("../../docs/start/tutorial-application.md");
+    let model = manual::page("docs/start/tutorial.md");
+    let application = manual::page("docs/start/tutorial-application.md");
     for (start, page) in [("```toml\n", model), ("```toml application\n", application)] {
-        let (_, rest) = README.split_once(start).unwrap();
+        let (_, rest) = manual::page("README.md").split_once(start).unwrap();
         let (excerpt, _) = rest.split_once("```").unwrap();
         let mut lines = page.lines();
         for line in excerpt.lines() {
@@ -35,7 +33,7 @@ fn the_excerpts_come_from_the_tutorials() {
 #[test]
 #[ignore = "exhaustive"]
 fn the_suggested_checks_run() {
-    let rows: Vec<_> = README
+    let rows: Vec<_> = manual::page("README.md")
         .lines()
         .filter(|it| it.starts_with("| `check"))
         .collect();
@@ -52,7 +50,7 @@ fn the_suggested_checks_run() {
 fn fencing_rules_tolerate_the_documented_violations() {
     for rule in Fencing::ALL {
         let start = format!("| `{}` |", rule.name());
-        let row = SHORT_FORM
+        let row = manual::page("docs/reference/short-form.md")
             .lines()
             .find(|it| it.starts_with(&start))
             .expect(&start);

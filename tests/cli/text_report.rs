@@ -1,12 +1,13 @@
 //! The layout of the text report: the result first, the table of variants, and `--verbose`.
 
 use fencepost_loader::template;
+use fencepost_test_support::manual;
 
 use crate::process::{check_text, fencepost, stdout};
 
 #[test]
 fn the_manual_quotes_the_table_exactly() {
-    let (_, quoted) = include_str!("../../docs/reference/checking.md")
+    let (_, quoted) = manual::page("docs/reference/checking.md")
         .split_once("```text\n")
         .unwrap();
     let printed = stdout(&fencepost(&["check", "no-expiry"]));

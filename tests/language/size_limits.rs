@@ -2,10 +2,9 @@
 
 use fencepost_loader::ModelFile;
 use fencepost_semantics::property::Property;
+use fencepost_test_support::manual;
 
 use crate::common;
-
-const DOCUMENTED: &str = include_str!("../../docs/reference/limits.md");
 
 /// A lock with extra declarations, statements before its grant, and client steps.
 fn model(declarations: &str, statements: &str, steps: &str) -> String {
@@ -48,7 +47,8 @@ fn exceeds(text: &str, limit: &str) {
     let title = only_error(text);
     assert!(title.contains(limit), "{title}");
     let row = title.replace("more than ", "").replacen(' ', " | ", 1);
-    assert!(DOCUMENTED.contains(&format!("| {row} |")), "{row}");
+    let documented = manual::page("docs/reference/limits.md");
+    assert!(documented.contains(&format!("| {row} |")), "{row}");
 }
 
 fn is_exclusive(text: &str) -> bool {

@@ -1,9 +1,10 @@
-//! Random model files, the catalogue and test sizes, shared by the tests of all crates.
+//! Random model files, the catalogue, the manual and test sizes, shared by the tests of all crates.
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "test code")]
 
 pub mod catalogue;
 pub mod effort;
+pub mod manual;
 pub mod process;
 pub mod random_clients;
 pub mod random_data;

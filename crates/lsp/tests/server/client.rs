@@ -2,20 +2,23 @@
 
 use std::collections::HashMap;
 use std::io::{self, BufReader, PipeReader, PipeWriter};
+use std::sync::LazyLock;
 use std::thread::JoinHandle;
 
 use fencepost_lsp::{Ending, Host, serve};
+use fencepost_test_support::manual;
 use lsp_server::{Message, Notification, Request, ResponseError};
 use serde_json::{Value, json};
 
 pub(crate) const URI: &str = "file:///nowhere/sample.toml";
 
-const HOST: Host = Host {
-    manual: &[
-        include_str!("../../../../docs/reference/language.md"),
-        include_str!("../../../../docs/reference/properties.md"),
-        include_str!("../../../../docs/guides/user-properties.md"),
-    ],
+static HOST: LazyLock<Host> = LazyLock::new(|| Host {
+    manual: vec![
+        manual::page("docs/reference/language.md"),
+        manual::page("docs/reference/properties.md"),
+        manual::page("docs/guides/user-properties.md"),
+    ]
+    .leak(),
     check: |_, _, properties| {
         let words = properties.iter().map(|it| (*it, "unknown".to_owned()));
         Ok(fencepost_lsp::Verdicts {
@@ -23,7 +26,7 @@ const HOST: Host = Host {
             violation: None,
         })
     },
-};
+});
 
 pub(crate) struct Client {
     pub(crate) input: PipeWriter,
@@ -44,7 +47,7 @@ impl Client {
             input,
             output: BufReader::new(output),
             server: server
-                .spawn(|| serve(BufReader::new(requests), responses, HOST))
+                .spawn(|| serve(BufReader::new(requests), responses, *HOST))
                 .unwrap(),
             texts: HashMap::new(),
             published: HashMap::new(),

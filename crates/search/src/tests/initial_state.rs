@@ -106,7 +106,7 @@ fn a_restart_chooses_volatile_values_again() {
 /// The sample in the language reference.
 #[test]
 fn a_leftover_lock_file_violates_stuck_lock() {
-    let page = include_str!("../../../../docs/reference/language.md");
+    let page = fencepost_test_support::manual::page("docs/reference/language.md");
     let (_, sample) = page
         .split_once("name    = \"left-over\"")
         .expect("it is there");
