@@ -27,33 +27,49 @@ const HARMFUL: [(&str, &str); 11] = [
     ("zookeeper", "delay duplicate reorder"),
 ];
 
-/// The faults whose check takes more than about a second.
-const SLOW: [(&str, &str); 11] = [
-    ("consul", "duplicate"),
-    ("dynamodb-lock-client", "duplicate"),
-    ("etcd-election", "partition duplicate"),
-    ("etcd-mutex", "partition duplicate"),
-    ("hazelcast-fenced-lock", "crash"),
-    (
-        "redis-failover",
-        "pause partition restart crash loss lost-answer",
-    ),
-    ("redis-failover", "delay duplicate reorder jump"),
-    (
-        "redis-raft",
-        "partition crash loss lost-answer duplicate jump",
-    ),
-    ("redis-single", "reorder"),
-    ("redlock", "partition restart crash duplicate reorder"),
-    ("zookeeper", "delay duplicate reorder"),
-];
+/// Defines a module of tests for each model.
+macro_rules! timed_models {
+    ($($model:ident),+) => {
+        const TIMED_MODELS: &[&str] = &[$(stringify!($model)),+];
 
-fn is_full_size() -> bool {
-    std::env::var_os("FENCEPOST_ALL_TIMINGS").is_some()
+        $(mod $model {
+            #[test]
+            #[ignore = "exhaustive"]
+            fn a_small_fault_loses_an_update_only_for_a_known_reason() {
+                super::check_small_faults(&super::row(stringify!($model)));
+            }
+
+            #[test]
+            #[ignore = "exhaustive"]
+            fn an_update_is_lost_wherever_the_inequality_of_its_page_says_so() {
+                super::check_inequality(&super::row(stringify!($model)));
+            }
+        })+
+    };
 }
 
-fn timed_rows() -> impl Iterator<Item = Value> {
-    rows().into_iter().filter(|it| it["untimed"].is_null())
+timed_models! {
+    redis_single, redlock, redis_failover, redis_raft, zookeeper,
+    etcd_mutex, etcd_election, consul, kubernetes_lease, chubby,
+    dynamodb_lock_client, hazelcast_fenced_lock, shedlock, redisson, patroni
+}
+
+fn module_name(row: &Value) -> String {
+    text(row, "model").replace('-', "_")
+}
+
+fn row(module: &str) -> Value {
+    let row = rows().into_iter().find(|it| module_name(it) == module);
+    row.expect(module)
+}
+
+#[test]
+fn every_timed_model_has_its_tests() {
+    let timed = rows().into_iter().filter(|it| it["untimed"].is_null());
+    assert_eq!(
+        Vec::from_iter(timed.map(|it| module_name(&it))),
+        TIMED_MODELS
+    );
 }
 
 /// Whether no update is lost in the configuration of a system's inequality, with further settings.
@@ -67,7 +83,8 @@ fn one_pause(length: &str) -> String {
 }
 
 fn smallest_faults(model: &str) -> [(&'static str, Vec<String>); 12] {
-    let program = file(model).program(Some("defaults"), &[]).unwrap();
+    let file = fencepost::catalogue::get(model).unwrap();
+    let program = file.program(Some("defaults"), &[]).unwrap();
     let each = |key| {
         Vec::from_iter(
             program
@@ -104,25 +121,13 @@ fn smallest_faults(model: &str) -> [(&'static str, Vec<String>); 12] {
     ]
 }
 
-#[test]
-#[ignore = "exhaustive"]
-fn a_small_fault_loses_an_update_only_for_a_known_reason() {
-    let mut checked = 0;
-    for row in timed_rows() {
-        let model = text(&row, "model");
-        for (fault, more) in smallest_faults(model) {
-            let lists = |it: &(&str, &str)| it.0 == model && it.1.split(' ').any(|it| it == fault);
-            if is_full_size() || !SLOW.iter().any(lists) {
-                assert_eq!(
-                    is_safe(&row, &more),
-                    !HARMFUL.iter().any(lists),
-                    "{model}: {fault}"
-                );
-                checked += 1;
-            }
-        }
+fn check_small_faults(row: &Value) {
+    let model = text(row, "model");
+    for (fault, more) in smallest_faults(model) {
+        let lists = |it: &(&str, &str)| it.0 == model && it.1.split(' ').any(|it| it == fault);
+        let is_harmful = HARMFUL.iter().any(lists);
+        assert_eq!(is_safe(row, &more), !is_harmful, "{model}: {fault}");
     }
-    assert_eq!(checked, if is_full_size() { 180 } else { 148 });
 }
 
 /// Changes each duration of an inequality by up to 20%, and adds the shortest pause that satisfies it, unless none is
@@ -152,32 +157,28 @@ fn random_settings(inequality: &Value, runner: &mut TestRunner) -> Option<Vec<St
     (pause > 0).then_some(all)
 }
 
-#[test]
-#[ignore = "exhaustive"]
-fn an_update_is_lost_wherever_the_inequality_of_a_page_says_so() {
+fn check_inequality(row: &Value) {
     let mut runner = TestRunner::deterministic();
-    for row in timed_rows() {
-        let (model, expected) = (text(&row, "model"), &row["inequality"]);
-        let edge = text(expected, "pause");
-        let pause = one_pause(edge);
-        let mut arguments = vec!["margin", model, "pause", "--from", edge, "--to", edge];
-        arguments.extend([
-            "--variant=defaults",
-            "--property=lost-update",
-            "--format=json",
-        ]);
-        arguments.extend(
-            settings(expected)
-                .chain([&*pause])
-                .flat_map(|it| ["--set", it]),
-        );
-        let report: Value = serde_json::from_str(&stdout(&fencepost(&arguments))).unwrap();
-        let inequality = &report["reason"]["inequality"];
-        assert_eq!(inequality["simplified"], expected["text"], "{model}");
-        let random = std::iter::repeat_with(|| random_settings(inequality, &mut runner));
-        for more in random.flatten().take(if is_full_size() { 20 } else { 1 }) {
-            assert!(!is_safe(&row, &more), "{model}: {more:?}");
-        }
+    let (model, expected) = (text(row, "model"), &row["inequality"]);
+    let edge = text(expected, "pause");
+    let pause = one_pause(edge);
+    let mut arguments = vec!["margin", model, "pause", "--from", edge, "--to", edge];
+    arguments.extend([
+        "--variant=defaults",
+        "--property=lost-update",
+        "--format=json",
+    ]);
+    arguments.extend(
+        settings(expected)
+            .chain([&*pause])
+            .flat_map(|it| ["--set", it]),
+    );
+    let report: Value = serde_json::from_str(&stdout(&fencepost(&arguments))).unwrap();
+    let inequality = &report["reason"]["inequality"];
+    assert_eq!(inequality["simplified"], expected["text"], "{model}");
+    let random = std::iter::repeat_with(|| random_settings(inequality, &mut runner));
+    for more in random.flatten().take(20) {
+        assert!(!is_safe(row, &more), "{model}: {more:?}");
     }
 }
 

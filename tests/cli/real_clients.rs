@@ -62,7 +62,7 @@ fn a_missing_server_names_its_package() {
     );
 }
 
-/// `.ci/clients` selects these by the name of the module.
+/// `.ci/commands` selects these by the name of the module.
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod with_servers {
     use std::fs;

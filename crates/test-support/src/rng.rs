@@ -33,7 +33,7 @@ impl Rng {
 }
 
 /// The seeds of a test in the quick or exhaustive run. The environment variable `FENCEPOST_RANDOM` overrides them
-/// with a count (`10000`) or a range (`5000..6000`).
+/// with a count (`10000`), a range (`5000..6000`), or a first seed (`5000..`), which keeps their number.
 pub fn seeds(quick: u64, exhaustive: u64) -> Range<u64> {
     let Ok(asked) = std::env::var("FENCEPOST_RANDOM") else {
         return 0..scale(quick, exhaustive);
@@ -44,6 +44,7 @@ pub fn seeds(quick: u64, exhaustive: u64) -> Range<u64> {
             .unwrap_or_else(|_| panic!("FENCEPOST_RANDOM={asked} is neither a number nor a range"))
     };
     match asked.split_once("..") {
+        Some((first, "")) => number(first)..number(first) + scale(quick, exhaustive),
         Some((first, end)) => number(first)..number(end),
         None => 0..number(&asked),
     }

@@ -12,6 +12,23 @@ struct Arguments {
     options: Options,
 }
 
+/// Makes each case a test, with its own result and time. `check: redis(1),` defines the test `check::redis`, which calls
+/// `check("redis", 1)`.
+macro_rules! test_each {
+    (#[$attribute:meta] $check:ident: $($case:ident($($argument:expr),*),)+) => {
+        mod $check {
+            $(
+                #[test]
+                #[$attribute]
+                fn $case() {
+                    super::$check(stringify!($case), $($argument),*);
+                }
+            )+
+        }
+    };
+}
+pub(crate) use test_each;
+
 pub(crate) fn worker(name: &str) -> String {
     format!("{}/tests/workers/{name}", env!("CARGO_MANIFEST_DIR"))
 }
@@ -72,7 +89,7 @@ pub(crate) fn verdict(report: &Report, name: &str) -> &'static str {
 /// `FENCEPOST_LIBRARIES` has a directory for each pinned release.
 pub(crate) fn library_directory(release: &str) -> String {
     let libraries =
-        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/common` sets FENCEPOST_LIBRARIES");
+        std::env::var("FENCEPOST_LIBRARIES").expect("`.ci/shell` sets FENCEPOST_LIBRARIES");
     format!("{libraries}/{release}")
 }
 

@@ -1,31 +1,39 @@
-//! `examples/applications`, in the copy that `.ci/applications` builds.
+//! `examples/applications`, in the copy that `.ci/tools` builds.
 //!
-//! A bug and its fixes run the schedule that shows the bug. `FENCEPOST_ALL_LOCKS=1` gives each version of the billing job
-//! a whole default search too.
+//! A bug and its fixes run the schedule that shows the bug. Each version of the billing job also gets a default search.
 
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
-use fencepost_harness::{Report, Result, Status};
+use fencepost_harness::{Options, Report, Result, Status};
 
 use super::confirmed;
 use crate::common::{json, library_directory, parse};
 
-fn run(file: &str, options: &str) -> Result<Report> {
+fn load(file: &str, options: &str) -> Options {
     let path = library_directory(&format!("applications/{file}.toml"));
     // The file replaces the command.
     let options = parse(options, &["unused"]).with_application(Path::new(&path));
-    fencepost_harness::run(&options.unwrap(), &Arc::default(), &mut |_| {})
+    options.unwrap()
 }
 
-fn test(file: &str, options: &str) -> Report {
-    run(file, options).unwrap()
+fn run(file: &str, options: &str) -> Result<Report> {
+    fencepost_harness::run(&load(file, options), &Arc::default(), &mut |_| {})
+}
+
+fn search_until_failure(file: &str) -> Report {
+    let stop = Arc::new(AtomicBool::new(false));
+    let report = fencepost_harness::run(&load(file, "--fork"), &stop, &mut |progress| {
+        stop.fetch_or(progress.violated > 0, Ordering::Relaxed);
+    });
+    report.unwrap()
 }
 
 /// `seen` is the wrong value that one check must see, or `None` if all must pass.
 fn assert_result(file: &str, options: &str, seen: Option<&str>) -> Report {
-    let report = test(file, options);
+    let report = run(file, options).unwrap();
     let status = seen.map_or(Status::Passed, |_| Status::Failed);
     assert_eq!(report.status(), status, "{}", report.text());
     let checks = json(&report)["properties"].take();
@@ -42,12 +50,10 @@ fn assert_result(file: &str, options: &str, seen: Option<&str>) -> Report {
 fn assert_billing(version: &str, schedule: &str, seen: Option<&str>) {
     let file = format!("billing/{version}");
     assert_result(&file, &format!("--fork --schedule {schedule}"), seen);
-    if std::env::var_os("FENCEPOST_ALL_LOCKS").is_some() {
-        let report = test(&file, "--fork");
-        let status = seen.map_or(Status::Passed, |_| Status::Failed);
-        assert_eq!(report.status(), status, "{}", report.text());
-        assert_eq!(json(&report)["schedules"]["diverged"], 0);
-    }
+    let report = search_until_failure(&file);
+    let status = seen.map_or(Status::Passed, |_| Status::Failed);
+    assert_eq!(report.status(), status, "{}", report.text());
+    assert_eq!(json(&report)["schedules"]["diverged"], 0);
 }
 
 #[test]

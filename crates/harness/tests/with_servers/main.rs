@@ -1,4 +1,4 @@
-//! Tests that start real servers and workers. `.ci/clients` and `.ci/applications` install what they need, and run them.
+//! Tests that start real servers and workers. `.ci/full clients applications` installs what they need, and runs them.
 
 #![cfg(virtual_time)]
 #![allow(clippy::unwrap_used, reason = "a test may panic")]

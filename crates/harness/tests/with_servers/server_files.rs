@@ -2,7 +2,7 @@
 
 use fencepost_harness::{Report, Result, SERVER_TEMPLATE, Status};
 
-use crate::common::{findings, json, run, supported, verdict, worker};
+use crate::common::{findings, json, run, supported, test_each, verdict, worker};
 
 fn test(server: &str, options: &str, defect: &str) -> Report {
     let argument = match server {
@@ -29,22 +29,24 @@ fn assert_defects_fail(server: &str, defects: [(&str, &str, &str); 3]) {
     }
 }
 
-#[test]
-#[ignore = "needs the servers"]
-fn a_correct_lock_passes_on_each_server() {
-    for server in ["consul", "dynamodb", "mariadb", "mongodb", "nats"] {
-        let report = test(server, "--workload short", "correct");
-        assert_eq!(report.status(), Status::Passed, "{}", report.text());
-        assert_eq!(verdict(&report, "grant-overlap"), "not asked");
-        // As in the catalogue's models of Consul and DynamoDB, a deadline does not survive a pause before the write.
-        assert!(
-            findings(&report, "lost-update")
-                .iter()
-                .any(|it| it["faults"] == "pause"),
-            "{}",
-            report.text()
-        );
-    }
+test_each! {
+    #[ignore = "needs the server"]
+    a_correct_lock_passes:
+    consul(), dynamodb(), mariadb(), mongodb(), nats(),
+}
+
+fn a_correct_lock_passes(server: &str) {
+    let report = test(server, "--workload short", "correct");
+    assert_eq!(report.status(), Status::Passed, "{}", report.text());
+    assert_eq!(verdict(&report, "grant-overlap"), "not asked");
+    // As in the catalogue's models of Consul and DynamoDB, a deadline does not survive a pause before the write.
+    assert!(
+        findings(&report, "lost-update")
+            .iter()
+            .any(|it| it["faults"] == "pause"),
+        "{}",
+        report.text()
+    );
 }
 
 #[test]
