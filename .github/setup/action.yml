@@ -1,5 +1,10 @@
 name: Set up
-description: Adds what .ci/run needs to a Rust container, and caches the built dependencies
+description: Adds what .ci/run needs to a Rust container, and caches the tools and the built dependencies
+
+inputs:
+  part:
+    description: The part of .ci/full that the job runs, or `run`
+    default: run
 
 runs:
   using: composite
@@ -12,4 +17,23 @@ runs:
         init-shell: none
     - run: rustup component add rustfmt clippy
       shell: bash
+    - run: git config --global --add safe.directory '*'
+      shell: bash
     - uses: Swatinem/rust-cache@v2
+      with:
+        shared-key: linux
+        save-if: ${{ inputs.part == 'run' }}
+    - id: tools
+      run: echo "key=tools-$({ node --version; python3 -VV; cat .ci/tools editors/vscode/package*.json; } | sha256sum | cut -c 1-20)" >>"$GITHUB_OUTPUT"
+      shell: bash
+    # A repository has 10 GB of caches, which expire after a week. The weekly jobs therefore only read those of `run`.
+    - uses: actions/cache@v6
+      if: inputs.part == 'run'
+      with:
+        path: /var/cache/fencepost-ci/tools
+        key: ${{ steps.tools.outputs.key }}
+    - uses: actions/cache/restore@v6
+      if: inputs.part != 'run'
+      with:
+        path: /var/cache/fencepost-ci/tools
+        key: ${{ steps.tools.outputs.key }}

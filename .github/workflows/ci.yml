@@ -23,6 +23,11 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/setup
       - run: .ci/run
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: timings-run
+          path: /var/cache/fencepost-ci/timings
 
   quick:
     name: Quick tests on ${{ matrix.runner }}
@@ -35,7 +40,9 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: Swatinem/rust-cache@v2
+      - run: cargo test --locked --no-run
       - run: cargo test --locked --no-fail-fast
+        timeout-minutes: 20 # Ends a test that hangs
 
   oldest-rust:
     name: The oldest Rust that Cargo.toml promises

@@ -10,7 +10,11 @@ permissions:
 
 jobs:
   full:
-    name: Every test
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [quick, lints, models, editors, action, engines, exhaustive, replay, runtimes, commands, clients, applications, patroni, platforms, install]
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
     timeout-minutes: 360
@@ -19,27 +23,40 @@ jobs:
         with:
           fetch-depth: 0 # .ci/install clones the checkout
       - uses: ./.github/setup
-      - uses: actions/setup-go@v6 # Debian's is too old for .ci/clients and .ci/applications
+        with:
+          part: ${{ matrix.part }}
+      - uses: actions/setup-go@v6 # Debian's is too old for the workers and the applications
         with:
           go-version-file: examples/libraries/go/go.mod
           cache: false
-      - run: git config --global --add safe.directory '*'
-      - run: .ci/full
+      - run: .ci/full ${{ matrix.part }}
+      - uses: actions/upload-artifact@v7
+        if: ${{ !cancelled() }}
+        with:
+          name: timings-${{ matrix.part }}
+          path: /var/cache/fencepost-ci/timings
 
   other-seeds:
-    name: Random tests with more seeds
+    name: ${{ matrix.part }} with other seeds
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [engines, exhaustive]
     runs-on: ubuntu-latest
     container: rust:1.95-bookworm
     timeout-minutes: 360
     env:
-      PROPTEST_CASES: 1000
-      PROPTEST_RNG_SEED: ${{ github.run_id }}
-      FENCEPOST_RANDOM: 0..2000
+      # Each run has new seeds, and each test keeps its number of cases.
+      PROPTEST_RNG_SEED: ${{ github.run_number }}0000
+      FENCEPOST_RANDOM: ${{ github.run_number }}0000..
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/setup
-      - run: .ci/full exhaustive
+        with:
+          part: ${{ matrix.part }}
+      - run: .ci/full ${{ matrix.part }}
       - name: Replay new random paths on real servers
+        if: matrix.part == 'exhaustive'
         run: |
           tail -n +2 models/replayed.csv | while IFS=, read -r model variant _; do
             target/debug/fencepost-replay "$model" --variant "$variant" --random 10 --seed "${GITHUB_RUN_NUMBER}0"
