@@ -1,6 +1,7 @@
 //! The reasons for which a test cannot go on.
 
 use std::fmt;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use fencepost_document::SpecError;
 
@@ -19,6 +20,13 @@ pub enum Error {
 impl Error {
     pub(crate) fn new(message: impl fmt::Display) -> Error {
         Error::Failed(message.to_string())
+    }
+}
+
+pub(crate) fn check_stop(stop: &AtomicBool) -> Result<()> {
+    match stop.load(Ordering::Relaxed) {
+        true => Err(Error::Interrupted),
+        false => Ok(()),
     }
 }
 

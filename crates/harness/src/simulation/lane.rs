@@ -225,17 +225,15 @@ impl<'a> Lane<'a> {
 
     /// Puts a worker's wall clock ahead of the servers' by this much.
     pub(super) fn set_worker_offset(&self, worker: usize, offset: i64) -> Result<()> {
-        self.workers[worker]
-            .clock
-            .set_wall_offset(self.wall_start.cast_signed() + offset)
+        let clock = &self.workers[worker].clock;
+        Ok(clock.set_wall_offset(self.wall_start.cast_signed() + offset)?)
     }
 
     /// Refuses a worker's connections to these nodes, and to no others.
     pub(super) fn refuse(&self, worker: usize, nodes: impl Iterator<Item = usize>) -> Result<()> {
         let ports = nodes.map(|it| Ok(self.listeners[worker][it].local_addr()?.port()));
-        self.workers[worker]
-            .clock
-            .refuse_ports(&ports.collect::<Result<Vec<_>>>()?)
+        let ports = ports.collect::<Result<Vec<_>>>()?;
+        Ok(self.workers[worker].clock.refuse_ports(&ports)?)
     }
 
     /// The clock of a server with timers must not go back, not even from an offset. Each run starts at the same phase of

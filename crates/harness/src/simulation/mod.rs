@@ -1,7 +1,7 @@
 //! Runs schedules on real processes.
 //!
-//! A [`lane`] has its own servers and workers, all on one virtual [`clock`]. A [`run`] takes one step at a time: it
-//! delivers one message through the [`proxy`] or ends one timer, and then waits for [`quiescence`]. The [`ledger`]
+//! A [`lane`] has its own servers and workers, all on one virtual clock. A [`run`] takes one step at a time: it
+//! delivers one message through the [`proxy`] or ends one timer, and then waits for quiescence. The [`ledger`]
 //! turns what changed into a history, which the [`judge`] audits. [`calibration`] learns what the workers do alone,
 //! and the [`mod@search`] enumerates the schedules on a [`pool`] of lanes. Each kind of server is a [`service`] with a [`codec`].
 //! An [`application`] runs in the same way, but its own checks judge it.
@@ -9,7 +9,6 @@
 mod added_worker;
 mod application;
 mod calibration;
-mod clock;
 mod codec;
 mod commands;
 mod contract;
@@ -25,13 +24,11 @@ mod pool;
 mod probes;
 mod proxy;
 mod queue;
-mod quiescence;
 mod record;
 mod reset_check;
 mod run;
 mod search;
 mod service;
-mod thread_files;
 mod trial;
 mod worker;
 

@@ -4,6 +4,7 @@ mod commands;
 mod replication;
 mod waiting;
 
+use std::convert::Infallible;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitStatus};
@@ -12,16 +13,15 @@ use std::sync::atomic::AtomicBool;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
+use fencepost_clock::quiescence::Tree;
+use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles, Timer, quiescence};
 use nix::unistd::Pid;
 
 use self::commands::FileState;
 use self::replication::Replica;
-use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::codec::Session;
-use super::quiescence;
 use super::service::{self, Environment, Keys, Profile, Service, Start};
-use super::thread_files::ThreadFiles;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, check_stop};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
 use crate::server::{Server, free_ports, tail};
@@ -75,6 +75,19 @@ fn with_free_ports(mut start: impl FnMut() -> Result<()>) -> Result<()> {
         }
     }
     start()
+}
+
+/// Waits until the tree of `root` is quiescent. `None` if it keeps running.
+fn wait_for(
+    root: Pid,
+    process: Option<&Process>,
+    files: &mut ThreadFiles,
+    stop: &AtomicBool,
+) -> Result<Option<Tree>> {
+    quiescence::wait(root, files, || {
+        check_stop(stop)?;
+        Ok(process.map_or(Ok(false), Process::allow_preemption)?)
+    })
 }
 
 impl Drop for Node {
@@ -185,7 +198,7 @@ impl Node {
             name, ready, start, ..
         } = self.profile;
         self.server.start_with(command, ready, |server| match (start, server.id()) {
-            (Start::Sleeping, _) => self.clock.end_waits(),
+            (Start::Sleeping, _) => Ok(self.clock.end_waits()?),
             (Start::SingleThreaded, Some(id)) if self.clock.has_timer(id)? && !server.log().contains(ready) => {
                 Err(Error::new(format!(
                     "this {name} server sleeps while it starts, so it cannot run in virtual time. Valkey 9.1 \
@@ -198,7 +211,8 @@ impl Node {
 
     /// Starts the server that much in the past, so that it is ready now.
     fn launch_traced(&mut self, mut command: Command, duration: Millis) -> Result<()> {
-        let mechanism = Mechanism::for_go_server(self.profile.name)?;
+        let name = self.profile.name;
+        let mechanism = Mechanism::tracer(&format!("{name} is written in Go and must be traced"))?;
         let end = self.start + self.now;
         let mut elapsed = 0;
         self.clock.set(end - duration)?;
@@ -274,13 +288,13 @@ impl Node {
 
     pub(super) fn set_wall_offset(&mut self, offset: i64) -> Result<()> {
         self.wall_offset = offset;
-        self.clock.set_wall_offset(offset - self.lead)
+        Ok(self.clock.set_wall_offset(offset - self.lead)?)
     }
 
     pub(super) fn set_time(&mut self, now: Millis) -> Result<()> {
         self.now = now;
         self.replicas().try_for_each(|it| it.set_time(now))?;
-        self.clock.set(self.start + now)
+        Ok(self.clock.set(self.start + now)?)
     }
 
     /// Prepares a run that starts at these times of the monotonic clock and the wall clock.
@@ -349,7 +363,8 @@ impl Node {
     pub(super) fn expire_due_timers(&mut self) -> Result<bool> {
         let mut has_expired = false;
         while self.next_timer().is_some_and(|it| it <= self.now)
-            && self.unblock_in_order(|it| it.clock.expire_if_due(it.next_timer, it.time()))?
+            && self
+                .unblock_in_order(|it| Ok(it.clock.expire_if_due(it.next_timer, it.time())?))?
         {
             has_expired = true;
             self.wait()?;
@@ -403,18 +418,10 @@ impl Node {
 
     /// Returns how the server has ended, and the name of a call in which the server of a file waits in real time.
     fn come_to_rest(&mut self) -> Result<(Option<ExitStatus>, Option<&'static str>)> {
-        let tree = quiescence::wait(
-            self.process_id()?,
-            &mut self.thread_files,
-            &self.stop,
-            || {
-                self.process
-                    .as_ref()
-                    .map_or(Ok(false), Process::allow_preemption)
-            },
-        )?;
+        let (root, process) = (self.process_id()?, self.process.as_ref());
+        let tree = wait_for(root, process, &mut self.thread_files, &self.stop)?;
         let tree = tree.ok_or_else(|| self.error("the server never waits. Virtual time stands still while it runs, so a busy wait never ends"))?;
-        let timers = self.clock.timers(&tree.threads)?;
+        let timers = self.clock.timers(&tree)?;
         let wait = self
             .file()
             .and_then(|_| self.clock.real_waits(&tree, &timers).next());
@@ -445,13 +452,8 @@ impl Node {
             && let Ok(None) = process.try_wait()
         {
             process.kill_descendants();
-            // This fails only if it is stopped, or if its callback fails.
-            let _ = quiescence::wait(
-                process.id(),
-                &mut self.thread_files,
-                &AtomicBool::new(false),
-                || Ok(false),
-            );
+            let Ok(_) =
+                quiescence::wait::<Infallible>(process.id(), &mut self.thread_files, || Ok(false));
         }
     }
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use super::ignored_check::count_acquisition;
 use super::lane::Lane;
 use crate::Progress;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, check_stop};
 use crate::options::Options;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
@@ -61,13 +61,6 @@ pub(super) fn with_pool<T>(
 }
 
 impl Pool<'_> {
-    pub(super) fn check_stop(&self) -> Result<()> {
-        match self.stop.load(Ordering::Relaxed) {
-            true => Err(Error::Interrupted),
-            false => Ok(()),
-        }
-    }
-
     /// Runs `job` for each item. After an error no further job starts, and the error of the first item is returned.
     pub(super) fn map<I: Send + 'static, T: Send + 'static>(
         &mut self,
@@ -75,7 +68,7 @@ impl Pool<'_> {
         job: impl Fn(&mut Lane<'_>, &I) -> Result<T> + Send + Sync + 'static,
     ) -> Result<Vec<T>> {
         let results = self.map_until_stopped(items, 0, job)?;
-        self.check_stop().map(|()| results)
+        check_stop(self.stop).map(|()| results)
     }
 
     /// Like [`Pool::map`], but a stop returns the results so far. Each adds `weight` to the progress.
@@ -116,7 +109,7 @@ impl Pool<'_> {
             (self.show_progress)(self.progress);
         }
         results.sort_by_key(|it| it.0);
-        if self.check_stop().is_err() {
+        if check_stop(self.stop).is_err() {
             return Ok(results.into_iter().filter_map(|it| it.1.ok()).collect());
         }
         let results = results

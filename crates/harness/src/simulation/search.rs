@@ -9,7 +9,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use super::added_worker::{AddedWorker, warn_under_old_contract};
-use super::application::{self, plan::Plan, second_copy};
+use super::application::plan::Plan;
+use super::application::{self, second_copy};
 use super::calibration::calibrate;
 use super::node::Node;
 use super::order::{Priority, prioritised};

@@ -3,6 +3,8 @@
 //! A copy of an application runs as a worker too, and so do its set-up command and its checks.
 
 mod command;
+#[cfg(test)]
+mod tests;
 
 use std::borrow::Cow;
 use std::fs;
@@ -14,17 +16,16 @@ use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::sync::atomic::AtomicBool;
 
+use fencepost_clock::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
+use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles, Timer};
 use fencepost_document::wording::truncated;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use super::clock::{self, Clock, Mechanism, Process, Timer};
 use super::commands::Commands;
-use super::quiescence::{self, PROCESSOR_LIMIT, REAL_TIME_LIMIT, Tree};
 use super::service::Environment;
-use super::thread_files::ThreadFiles;
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, check_stop};
 use crate::options::Options;
 use crate::runtime::{self, Setting};
 use crate::schedule::worker_name;
@@ -116,7 +117,7 @@ impl<'a> Worker<'a> {
             clock,
             commands: Commands::create(directory.join(format!("{}.commands", worker_name(index))))?,
             mechanism: match options.application {
-                Some(it) => Mechanism::for_application(&it.run, &it.directory)?,
+                Some(it) => Mechanism::for_script(&it.run, &it.directory)?,
                 None => Mechanism::for_command(&options.command)?,
             },
             process: None,
@@ -206,7 +207,7 @@ impl<'a> Worker<'a> {
         let Some(tree) = self.wait()? else {
             return Ok(None);
         };
-        let timers = self.clock.timers(&tree.threads)?;
+        let timers = self.clock.timers(&tree)?;
         self.last_timer = timers.iter().copied().max();
         if self.status.is_some() {
             return Ok(None);
@@ -229,7 +230,8 @@ impl<'a> Worker<'a> {
             return Ok(None);
         };
         let mut files = std::mem::take(&mut self.thread_files);
-        let tree = quiescence::wait(root, &mut files, self.stop, || {
+        let tree = quiescence::wait(root, &mut files, || -> Result<bool> {
+            check_stop(self.stop)?;
             let has_woken = self
                 .process
                 .as_ref()

@@ -1,4 +1,4 @@
-/* Small programs for src/simulation/clock/tests.rs. The first argument selects one.
+/* Small programs for src/runner/worker/tests.rs. The first argument selects one.
  * A wait lasts 100 s, and checks that its call reports a timeout. */
 
 #define _GNU_SOURCE

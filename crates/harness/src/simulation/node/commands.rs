@@ -2,23 +2,23 @@
 //!
 //! A command can need time while the run's clock stands still. The node's own clock then moves ahead alone.
 
+use std::ffi::OsString;
 use std::fs::{self, File};
 use std::net::TcpListener;
 use std::process::{Command, ExitStatus, Stdio};
 
+use fencepost_clock::quiescence::{self, Tree};
+use fencepost_clock::{self as clock, Clock, Mechanism, Process, ThreadFiles};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Uid;
 
-use super::{Node, START_RESOLUTION, with_free_ports};
+use super::{Node, START_RESOLUTION, wait_for, with_free_ports};
 use crate::error::Result;
 use crate::schedule::Millis;
 use crate::server::{PrivateDirectory, connect, free_ports, tail};
 use crate::server_file::{SavesData, ServerFile};
-use crate::simulation::clock::{self, Clock, Mechanism, Process};
 use crate::simulation::proxy::listen;
-use crate::simulation::quiescence::{self, Tree};
 use crate::simulation::service::file::client_settings;
-use crate::simulation::thread_files::ThreadFiles;
 use crate::simulation::worker::ending;
 
 /// The virtual time that a command may take.
@@ -51,6 +51,22 @@ pub(super) fn failure(file: &ServerFile, key: &str, status: ExitStatus) -> Strin
         text += ". The server must keep running, in the foreground";
     }
     text
+}
+
+/// `PATH` for commands that run in another directory. Debian puts servers in `/usr/sbin`, which most users' `PATH` lacks.
+fn server_path() -> OsString {
+    let path = std::env::var_os("PATH").unwrap_or_default();
+    let directories = std::env::split_paths(&path).filter_map(|it| std::path::absolute(it).ok());
+    std::env::join_paths(directories.chain(["/usr/sbin".into()])).unwrap_or(path)
+}
+
+fn mechanism(file: &ServerFile, script: &str) -> Result<Mechanism> {
+    let directory = file.directory()?.display().to_string();
+    let expand = |word: &str| word.replace("$FILE_DIR", &directory);
+    if !file.trace && !Mechanism::must_trace(script, &server_path(), expand) {
+        return Ok(Mechanism::Library);
+    }
+    Mechanism::tracer("its programs must be traced").map_err(|it| file.error(&it.to_string()))
 }
 
 impl Node {
@@ -184,7 +200,7 @@ impl Node {
             )
             .env("LEASE_MS", self.lease.to_string())
             .env("FILE_DIR", file.directory()?)
-            .env("PATH", clock::server_path())
+            .env("PATH", server_path())
             .envs([
                 ("GOMAXPROCS", "1"),
                 ("GOGC", "400"),
@@ -209,7 +225,7 @@ impl Node {
             .env("TMPDIR", &directory)
             .current_dir(&directory);
         self.clock.clear_timers()?;
-        let process = Process::spawn(command, &self.clock, Mechanism::for_script(file, script)?);
+        let process = Process::spawn(command, &self.clock, mechanism(file, script)?);
         self.process =
             Some(process.map_err(|error| file.error(&format!("cannot run `{key}`: {error}")))?);
         Ok(())
@@ -232,7 +248,7 @@ impl Node {
             return Ok(false);
         };
         self.move_past(timer.deadline)?;
-        self.clock.expire_if_due(Some(timer), self.time())
+        Ok(self.clock.expire_if_due(Some(timer), self.time())?)
     }
 
     fn move_past(&mut self, deadline: Millis) -> Result<()> {
@@ -266,7 +282,7 @@ impl Node {
             .stdout(output.try_clone()?)
             .stderr(output);
         self.wait()?;
-        let client = Process::spawn(command, &clock, Mechanism::for_script(file, script)?);
+        let client = Process::spawn(command, &clock, mechanism(file, script)?);
         let client = client.map_err(|error| file.error(&format!("cannot run `{key}`: {error}")))?;
         let mut problem = match self.serve(client, &clock)? {
             Some(status) if status.success() => return self.wait(),
@@ -289,10 +305,7 @@ impl Node {
         let began = std::time::Instant::now();
         while began.elapsed() < quiescence::REAL_TIME_LIMIT {
             self.wait()?;
-            let Some(tree) = quiescence::wait(client.id(), &mut files, &self.stop, || {
-                client.allow_preemption()
-            })?
-            else {
+            let Some(tree) = wait_for(client.id(), Some(&client), &mut files, &self.stop)? else {
                 break;
             };
             if let Some(status) = client.try_wait()? {
@@ -302,7 +315,7 @@ impl Node {
             if last.replace(tree.clone()).as_ref() != Some(&tree) {
                 continue;
             }
-            let timer = client.next_timer(&tree, &clock.timers(&tree.threads)?);
+            let timer = client.next_timer(&tree, &clock.timers(&tree)?);
             let deadline = timer
                 .into_iter()
                 .chain(self.next_timer)

@@ -5,12 +5,13 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
+use fencepost_clock::quiescence::REAL_TIME_LIMIT;
+
 use super::Node;
 use crate::error::{Error, Result};
 use crate::options::ServerKind;
 use crate::schedule::Millis;
 use crate::simulation::proxy::Peer;
-use crate::simulation::quiescence::REAL_TIME_LIMIT;
 use crate::simulation::service::Replication;
 
 /// The period of the background tasks that finish a synchronisation of Redis.

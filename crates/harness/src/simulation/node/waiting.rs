@@ -2,13 +2,13 @@
 //!
 //! A commit in PostgreSQL wakes all who wait for its rows, and the kernel would decide which of them gets the row next.
 
+use fencepost_clock::Process;
+use fencepost_clock::quiescence::Tree;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 use super::Node;
 use crate::error::Result;
-use crate::simulation::clock::Process;
-use crate::simulation::quiescence::Tree;
 
 /// A process that does not run until this is dropped.
 struct Stopped(Pid);

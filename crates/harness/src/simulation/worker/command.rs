@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 use std::process::Command;
 
+use fencepost_clock::Mechanism;
 use fencepost_document::wording::for_a_shell;
 
 use super::{FORK_SERVER, Worker};
@@ -10,7 +11,6 @@ use crate::application::Application;
 use crate::error::Result;
 use crate::runtime::{self, Setting};
 use crate::schedule::worker_name;
-use crate::simulation::clock::Mechanism;
 
 /// The set-up command or a check of an application.
 pub(super) struct Script {
@@ -23,7 +23,7 @@ impl Worker<'_> {
     /// Makes it run this script in place of the application's program.
     pub(in crate::simulation) fn become_command(&mut self, name: String, text: &str) -> Result<()> {
         if let Some(application) = self.options.application {
-            self.mechanism = Mechanism::for_application(text, &application.directory)?;
+            self.mechanism = Mechanism::for_script(text, &application.directory)?;
         }
         self.script = Some(Script {
             name,

@@ -9,20 +9,19 @@ use nix::unistd::Pid;
 
 use super::tracer::Tracer;
 use super::{Clock, Mechanism, Timer, filter, sys};
-use crate::simulation::quiescence::Tree;
+use crate::quiescence::Tree;
 
 /// Dropping it kills the command and its descendants.
-pub(crate) enum Process {
+pub enum Process {
+    /// With [`Mechanism::Library`].
     Preloaded(Child),
+    /// With [`Mechanism::Tracer`].
     Traced(Tracer),
 }
 
 impl Process {
-    pub(crate) fn spawn(
-        mut command: Command,
-        clock: &Clock,
-        mechanism: Mechanism,
-    ) -> io::Result<Process> {
+    /// Starts the command in a process group of its own.
+    pub fn spawn(mut command: Command, clock: &Clock, mechanism: Mechanism) -> io::Result<Process> {
         command.process_group(0);
         match mechanism {
             Mechanism::Library => {
@@ -34,22 +33,24 @@ impl Process {
         }
     }
 
-    pub(crate) fn id(&self) -> Pid {
+    /// The process of the command itself.
+    pub fn id(&self) -> Pid {
         match self {
             Process::Preloaded(child) => Pid::from_raw(child.id().cast_signed()),
             Process::Traced(tracer) => tracer.root(),
         }
     }
 
-    pub(crate) fn try_wait(&mut self) -> crate::Result<Option<ExitStatus>> {
+    /// How it has ended, if it has.
+    pub fn try_wait(&mut self) -> io::Result<Option<ExitStatus>> {
         match self {
-            Process::Preloaded(child) => Ok(child.try_wait()?),
+            Process::Preloaded(child) => child.try_wait(),
             Process::Traced(tracer) => tracer.try_wait(),
         }
     }
 
     /// Lets Go preempt a goroutine that spins. Call it while waiting for quiescence. Returns whether it woke a thread.
-    pub(crate) fn allow_preemption(&self) -> crate::Result<bool> {
+    pub fn allow_preemption(&self) -> io::Result<bool> {
         match self {
             Process::Preloaded(_) => Ok(false),
             Process::Traced(tracer) => tracer.allow_preemption(),
@@ -57,7 +58,7 @@ impl Process {
     }
 
     /// The first of these timers whose end can have an effect.
-    pub(in crate::simulation) fn next_timer(&self, tree: &Tree, timers: &[Timer]) -> Option<Timer> {
+    pub fn next_timer(&self, tree: &Tree, timers: &[Timer]) -> Option<Timer> {
         let idle = match self {
             Process::Preloaded(_) => Vec::new(),
             Process::Traced(tracer) => tracer.idle_monitors(tree),
@@ -69,7 +70,8 @@ impl Process {
             .min()
     }
 
-    pub(crate) fn kill_descendants(&self) {
+    /// Kills all of its tree but the command itself.
+    pub fn kill_descendants(&self) {
         for process in &Tree::of(self.id()).processes[1..] {
             let _ = kill(*process, Signal::SIGKILL); // It may have ended.
         }

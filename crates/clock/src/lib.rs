@@ -1,21 +1,27 @@
-//! The harness's side of the virtual clock: the file that it shares with the library in `preload`, or the [`tracer`].
+//! Runs Linux processes in virtual time, with seeded random numbers and only the ports that they are given.
+//!
+//! A [`Process`] reads the time from the file of its [`Clock`], through the library in `preload` or through a tracer. The
+//! caller waits for [`quiescence`], moves the clock, and ends a [`Timer`]. On other platforms, this crate is empty.
 //!
 //! Linux keeps a file's reads and writes coherent with its mappings, so this side needs no mapping of its own.
+
+#![cfg(virtual_time)]
 
 mod choice;
 mod filter;
 mod linking;
 mod mechanism;
 mod process;
+pub mod quiescence;
 mod real_time;
 mod sys;
-#[cfg(test)]
-mod tests;
-#[cfg_attr(not(target_arch = "x86_64"), path = "clock/no_tracer.rs")]
+mod thread_files;
+#[cfg_attr(not(target_arch = "x86_64"), path = "no_tracer.rs")]
 mod tracer;
 mod vdso;
 
 use std::fs::File;
+use std::io::{Error, Result};
 use std::net::{Ipv6Addr, SocketAddr};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
@@ -25,15 +31,18 @@ use std::sync::{Arc, Mutex};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-pub(super) use self::choice::server_path;
-pub(super) use self::mechanism::Mechanism;
-pub(super) use self::process::Process;
-pub(super) use self::real_time::let_expired_wait_end;
-use crate::error::{Error, Result};
-use crate::schedule::Millis;
+pub use self::mechanism::Mechanism;
+pub use self::process::Process;
+use self::quiescence::Tree;
+pub use self::real_time::let_expired_wait_end;
+pub use self::thread_files::ThreadFiles;
 
-pub(super) const LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/clock.so"));
-pub(super) const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
+type Millis = u64;
+
+/// The library to preload.
+pub const LIBRARY: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/clock.so"));
+/// The length of a clock's file.
+pub const SIZE: usize = (FIRST_TIMER + TIMERS * TIMER_WORDS) * WORD;
 
 const WORD: usize = 8;
 const NANOSECONDS: u64 = 1_000_000;
@@ -74,21 +83,22 @@ const TIMER_WORDS: usize = 5;
 
 /// A timed wait or an alarm. Timers are ordered by deadline, then by the age of their threads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Timer {
-    pub(super) deadline: Millis,
-    pub(super) thread: Pid,
+pub struct Timer {
+    /// In milliseconds of its clock.
+    pub deadline: Millis,
+    thread: Pid,
     is_alarm: bool,
     first_word: usize,
 }
 
 impl Timer {
-    pub(super) fn is_wait_of(&self, thread: Pid) -> bool {
+    fn is_wait_of(&self, thread: Pid) -> bool {
         self.thread == thread && !self.is_alarm
     }
 }
 
 /// The clock of one process and its descendants.
-pub(super) struct Clock {
+pub struct Clock {
     file: File,
     path: PathBuf,
     library: PathBuf,
@@ -97,9 +107,9 @@ pub(super) struct Clock {
 
 impl Clock {
     /// `path` is a file of [`SIZE`] zeros, and `library` has the bytes of [`LIBRARY`].
-    pub(super) fn open(path: PathBuf, library: PathBuf, death_signal: Signal) -> Result<Clock> {
+    pub fn open(path: PathBuf, library: PathBuf, death_signal: Signal) -> Result<Clock> {
         if library.to_string_lossy().contains([' ', ':', '"', '\\']) {
-            return Err(Error::new(
+            return Err(Error::other(
                 "LD_PRELOAD cannot name a file in TMPDIR; choose one without spaces, colons or quotes",
             ));
         }
@@ -135,53 +145,56 @@ impl Clock {
         Ok(page)
     }
 
-    pub(super) fn attach(&self, command: &mut Command) {
+    /// Makes the command preload the library.
+    pub fn attach(&self, command: &mut Command) {
         command
             .env("LD_PRELOAD", &self.library)
             .env("FENCEPOST_CLOCK", &self.path);
     }
 
     /// Whether the process has loaded the library. True if it has ended, or hides its mappings.
-    pub(super) fn is_attached(&self, process: Pid) -> bool {
+    pub fn is_attached(&self, process: Pid) -> bool {
         let maps = std::fs::read_to_string(format!("/proc/{process}/maps")).unwrap_or_default();
         let name = self.path.file_name().map(Path::new);
         maps.is_empty()
             || name.is_some_and(|it| maps.lines().any(|line| Path::new(line).ends_with(it)))
     }
 
-    pub(super) fn mark_as_server(&self) -> Result<()> {
+    /// Lets its processes reach any loopback port, and keeps their time exact.
+    pub fn mark_as_server(&self) -> Result<()> {
         self.write(IS_SERVER, 1)
     }
 
-    pub(super) fn allow_ports(&self, ports: &[u16]) -> Result<()> {
+    /// Lets its processes connect to these loopback ports, and to nothing else.
+    pub fn allow_ports(&self, ports: &[u16]) -> Result<()> {
         self.write_ports(FIRST_PORT, ports)
     }
 
     /// Makes new connections to these allowed ports fail, as if nothing listened there. Replaces the last list.
-    pub(super) fn refuse_ports(&self, ports: &[u16]) -> Result<()> {
+    pub fn refuse_ports(&self, ports: &[u16]) -> Result<()> {
         self.write_ports(FIRST_CLOSED_PORT, ports)
     }
 
     fn write_ports(&self, first_word: usize, ports: &[u16]) -> Result<()> {
         if ports.len() > PORTS {
-            return Err(Error::new(format!(
+            return Err(Error::other(format!(
                 "a test can have at most {} servers",
                 PORTS - 1
             )));
         }
         let port = |index: usize| ports.get(index).copied().map_or(0, u64::from);
         let bytes = Vec::from_iter((0..PORTS).flat_map(|it| port(it).to_ne_bytes()));
-        Ok(self.file.write_all_at(&bytes, (first_word * WORD) as u64)?)
+        self.file.write_all_at(&bytes, (first_word * WORD) as u64)
     }
 
     /// The last port that a worker tried to connect to and was not given.
-    pub(super) fn refused_port(&self) -> Option<u64> {
+    pub fn refused_port(&self) -> Option<u64> {
         let page = self.read().ok()?;
         Some(word(&page, REFUSED_PORT)).filter(|port| *port != 0)
     }
 
     /// The last address that the guard has refused since the previous call.
-    pub(super) fn take_refused_address(&self) -> Result<Option<SocketAddr>> {
+    pub fn take_refused_address(&self) -> Result<Option<SocketAddr>> {
         let Ok(port @ 1..) = u16::try_from(self.get(REFUSED_PORT)?) else {
             return Ok(None);
         };
@@ -195,14 +208,17 @@ impl Clock {
         )))
     }
 
-    pub(super) fn set(&self, now: Millis) -> Result<()> {
+    /// Moves the clock, without ending any wait.
+    pub fn set(&self, now: Millis) -> Result<()> {
         self.write(NOW, now * NANOSECONDS)
     }
 
     /// Shifts the wall clock until the next call. Monotonic time and the waits that have begun are unaffected.
-    pub(super) fn set_wall_offset(&self, offset_ms: i64) -> Result<()> {
+    pub fn set_wall_offset(&self, offset_ms: i64) -> Result<()> {
         if offset_ms.unsigned_abs() > LARGEST_OFFSET {
-            return Err(Error::new("a wall clock can be wrong by at most 25 years"));
+            return Err(Error::other(
+                "a wall clock can be wrong by at most 25 years",
+            ));
         }
         self.write(
             WALL_OFFSET,
@@ -210,22 +226,21 @@ impl Clock {
         )
     }
 
-    pub(super) fn seed(&self, seed: u32) -> Result<()> {
+    /// Restarts the random numbers of its processes.
+    pub fn seed(&self, seed: u32) -> Result<()> {
         self.write(LEAD, (seed % 997).into())?;
         self.write(RANDOM_STATE, seed.into())
     }
 
     /// Frees all timers, after their process has ended.
-    pub(super) fn clear_timers(&self) -> Result<()> {
+    pub fn clear_timers(&self) -> Result<()> {
         self.write(REAL_TIMER, 0)?;
         let zeros = [0; TIMERS * TIMER_WORDS * WORD];
-        Ok(self
-            .file
-            .write_all_at(&zeros, (FIRST_TIMER * WORD) as u64)?)
+        self.file.write_all_at(&zeros, (FIRST_TIMER * WORD) as u64)
     }
 
-    /// The timers of `threads`, which are all asleep. Frees those of threads that have ended.
-    pub(super) fn timers(&self, threads: &[Pid]) -> Result<Vec<Timer>> {
+    /// The timers of a tree that is quiescent. Frees those of threads that have ended.
+    pub fn timers(&self, tree: &Tree) -> Result<Vec<Timer>> {
         let page = self.read()?;
         if word(&page, RAN_OUT_OF_TIMERS) != 0 {
             return Err(too_many_timers());
@@ -236,7 +251,8 @@ impl Clock {
             if thread == 0 {
                 continue;
             }
-            match threads
+            match tree
+                .threads
                 .iter()
                 .find(|it| u64::try_from(it.as_raw()) == Ok(thread))
             {
@@ -254,13 +270,14 @@ impl Clock {
         Ok(timers)
     }
 
-    pub(super) fn has_timer(&self, thread: u32) -> Result<bool> {
+    /// Whether the thread has a timed wait or an alarm.
+    pub fn has_timer(&self, thread: u32) -> Result<bool> {
         let page = self.read()?;
         Ok(timer_slots().any(|it| word(&page, it + THREAD) == u64::from(thread)))
     }
 
     /// Ends every timed wait early, without moving the clock.
-    pub(super) fn end_waits(&self) -> Result<()> {
+    pub fn end_waits(&self) -> Result<()> {
         let page = self.read()?;
         for first_word in timer_slots() {
             if let Ok(thread @ 1..) = i32::try_from(word(&page, first_word + THREAD))
@@ -274,7 +291,7 @@ impl Clock {
     }
 
     /// Ends a wait, and returns whether it was due.
-    pub(super) fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
+    pub fn expire_if_due(&self, timer: Option<Timer>, now: Millis) -> Result<bool> {
         let Some(timer) = timer.filter(|it| it.deadline <= now) else {
             return Ok(false);
         };
@@ -306,7 +323,7 @@ fn timer_slots() -> impl Iterator<Item = usize> {
 }
 
 fn too_many_timers() -> Error {
-    Error::new(format!(
+    Error::other(format!(
         "more than {TIMERS} threads of a process wait with a timeout"
     ))
 }

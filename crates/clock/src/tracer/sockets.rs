@@ -7,7 +7,7 @@ use nix::libc;
 
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
-use crate::simulation::clock::timed_socket_word;
+use crate::timed_socket_word;
 
 impl State {
     /// First makes the thread set `TCP_NODELAY`, because Nagle's algorithm waits in real time. That succeeds only for TCP.

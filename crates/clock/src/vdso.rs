@@ -8,13 +8,13 @@
 )]
 
 use std::fs::File;
+use std::io::Result;
 use std::os::unix::fs::FileExt;
 use std::sync::MutexGuard;
 
 use nix::unistd::Pid;
 
 use super::{Clock, LEAD, MONOTONIC_ORIGIN, NOW, REALTIME_ORIGIN, WALL_OFFSET};
-use crate::error::Result;
 
 /// Built from `preload/vdso.c`. Empty if the linker could not.
 const IMAGE: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/vdso.so"));

@@ -1,5 +1,5 @@
 /* Replaces the kernel's vDSO in a traced Go program, so that reading the clock does not stop it. x86-64 only.
- * src/simulation/clock/vdso.rs installs it, and keeps its variables current. */
+ * src/vdso.rs installs it, and keeps its variables current. */
 
 #include <stdint.h>
 #include <sys/syscall.h>

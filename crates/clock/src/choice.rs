@@ -1,19 +1,19 @@
 //! Chooses how a command gets the virtual clock.
 
-use std::ffi::{OsStr, OsString};
-use std::path::{Path, PathBuf};
+use std::ffi::OsStr;
+use std::io::{Error, Result};
+use std::path::Path;
 
 use super::linking::Linking;
 use super::mechanism::Mechanism;
 use super::tracer;
-use crate::error::{Error, Result};
-use crate::server_file::ServerFile;
 
 const VARIABLE: &str = "FENCEPOST_TRACE";
 const SHELLS: [&str; 5] = ["sh", "bash", "dash", "ksh", "zsh"];
 
 impl Mechanism {
-    pub(crate) fn for_command(words: &[String]) -> Result<Mechanism> {
+    /// For a program and its arguments, unless `FENCEPOST_TRACE` decides.
+    pub fn for_command(words: &[String]) -> Result<Mechanism> {
         let setting = std::env::var_os(VARIABLE).unwrap_or_default();
         match setting.to_str() {
             // Where tracing is impossible, the library still serves what a shell or a static launcher starts.
@@ -23,16 +23,13 @@ impl Mechanism {
                 Ok(Mechanism::Tracer)
             }
             Some("" | "0") => Ok(Mechanism::Library),
-            Some("1") => match tracer::obstacle() {
-                None => Ok(Mechanism::Tracer),
-                Some(obstacle) => Err(Error::new(format!("{VARIABLE} is 1, but {obstacle}"))),
-            },
-            _ => Err(Error::new(format!("{VARIABLE} must be 0 or 1"))),
+            Some("1") => Mechanism::tracer(&format!("{VARIABLE} is 1")),
+            _ => Err(Error::other(format!("{VARIABLE} must be 0 or 1"))),
         }
     }
 
-    /// For a command of an application, which runs in `directory`.
-    pub(crate) fn for_application(script: &str, directory: &Path) -> Result<Mechanism> {
+    /// For a shell script that runs in `directory`.
+    pub fn for_script(script: &str, directory: &Path) -> Result<Mechanism> {
         let program = |word: String| {
             let (first, rest) = word.split_at(word.find('/').unwrap_or(word.len()));
             let value = first
@@ -46,35 +43,21 @@ impl Mechanism {
         Mechanism::for_command(&Vec::from_iter(words(script).map(program)))
     }
 
-    pub(crate) fn for_go_server(name: &str) -> Result<Mechanism> {
+    /// The tracer. If this machine forbids it, the error starts with `need`.
+    pub fn tracer(need: &str) -> Result<Mechanism> {
         match tracer::obstacle() {
             None => Ok(Mechanism::Tracer),
-            Some(obstacle) => Err(Error::new(format!(
-                "{name} is written in Go and must be traced, but {obstacle}"
-            ))),
+            Some(obstacle) => Err(Error::other(format!("{need}, but {obstacle}"))),
         }
     }
 
-    /// For a command of a server file. Any word of it may name a program.
-    pub(crate) fn for_script(file: &ServerFile, script: &str) -> Result<Mechanism> {
-        let path = server_path();
-        let directory = file.directory()?.display().to_string();
-        if !file.trace
-            && !words(script)
-                .any(|it| bypasses_library(&it.replace("$FILE_DIR", &directory), &path))
-        {
-            return Ok(Mechanism::Library);
-        }
-        match tracer::obstacle() {
-            None => Ok(Mechanism::Tracer),
-            Some(obstacle) => {
-                Err(file.error(&format!("its programs must be traced, but {obstacle}")))
-            }
-        }
+    /// Whether a word of the script names a program on `path` that cannot preload the library. `expand` replaces variables.
+    pub fn must_trace(script: &str, path: &OsStr, expand: impl Fn(&str) -> String) -> bool {
+        words(script).any(|it| bypasses_library(&expand(&it), path))
     }
 
     /// What to do about a program that gets past this mechanism.
-    pub(crate) fn advice(self) -> String {
+    pub fn advice(self) -> String {
         if self == Mechanism::Tracer {
             return "Use a sleep, a condition variable or `poll` instead".to_owned();
         }
@@ -108,11 +91,4 @@ fn bypasses_library(program: &str, path: &OsStr) -> bool {
         .find(|it| it.is_file())
         .and_then(|it| Linking::of(&it))
         .is_some_and(|it| it != Linking::Glibc)
-}
-
-/// `PATH` for commands that run in another directory. Debian puts servers in `/usr/sbin`, which most users' `PATH` lacks.
-pub(crate) fn server_path() -> OsString {
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let directories = std::env::split_paths(&path).filter_map(|it| std::path::absolute(it).ok());
-    std::env::join_paths(directories.chain([PathBuf::from("/usr/sbin")])).unwrap_or(path)
 }

@@ -10,7 +10,7 @@ use super::page::SECOND;
 use super::state::State;
 use super::tracee::{Action, Call, Format, Outcome, Tracee, int};
 use super::waits::{TIMED_CALLS, is_processor_clock};
-use crate::simulation::clock::filter;
+use crate::filter;
 
 /// `/dev/random` and `/dev/urandom`.
 const RANDOM_DEVICES: [u64; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];

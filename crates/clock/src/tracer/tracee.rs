@@ -1,7 +1,7 @@
 //! The registers, memory and files of a stopped thread, on x86-64.
 
 use std::fs::{self, Metadata};
-use std::io::{IoSlice, IoSliceMut};
+use std::io::{Error, IoSlice, IoSliceMut};
 
 use nix::errno::Errno;
 use nix::libc::user_regs_struct;
@@ -10,9 +10,8 @@ use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 
 use super::page::{NEVER, SECOND};
-use crate::error::Error;
-pub(super) use crate::simulation::quiescence::SystemCall as Call;
-use crate::simulation::quiescence::status_field;
+pub(super) use crate::quiescence::SystemCall as Call;
+use crate::quiescence::status_field;
 
 pub(super) type Outcome<T> = Result<T, Failure>;
 

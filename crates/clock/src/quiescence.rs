@@ -4,7 +4,6 @@
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use nix::libc;
@@ -12,11 +11,11 @@ use nix::time::clock_getcpuclockid;
 use nix::unistd::Pid;
 
 use super::thread_files::ThreadFiles;
-use crate::error::{Error, Result};
 
 /// The processor time that one step may take. A worker's start is one step.
-pub(super) const PROCESSOR_LIMIT: Duration = Duration::from_secs(10);
-pub(super) const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
+pub const PROCESSOR_LIMIT: Duration = Duration::from_secs(10);
+/// The real time that one step may take.
+pub const REAL_TIME_LIMIT: Duration = Duration::from_secs(120);
 const SHORTEST_NAP: Duration = Duration::from_micros(50);
 const LONGEST_NAP: Duration = Duration::from_millis(2);
 const NAPS_PER_SCAN: usize = 30;
@@ -40,8 +39,9 @@ impl SystemCall {
 
 /// A process and its descendants, at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Tree {
-    pub(super) processes: Vec<Pid>,
+pub struct Tree {
+    /// The root comes first.
+    pub processes: Vec<Pid>,
     pub(super) threads: Vec<Pid>,
     /// What the threads are blocked in. Only [`wait`] fills this in.
     pub(super) calls: Vec<(Pid, SystemCall)>,
@@ -49,7 +49,8 @@ pub(super) struct Tree {
 }
 
 impl Tree {
-    pub(super) fn of(root: Pid) -> Tree {
+    /// Reads it from `/proc`.
+    pub fn of(root: Pid) -> Tree {
         Tree::read(root, &mut ThreadFiles::default())
     }
 
@@ -155,20 +156,17 @@ pub(super) fn status_field(thread: Pid, name: &str) -> Option<i32> {
 
 /// Waits until the tree of `root` is quiescent. `None` if it keeps running.
 ///
-/// `drain` reads what the processes have written, and returns whether that may have unblocked one.
-pub(super) fn wait(
+/// `drain` reads what the processes have written, and returns whether that may have unblocked one. Its error ends the wait.
+pub fn wait<E>(
     root: Pid,
     files: &mut ThreadFiles,
-    stop: &AtomicBool,
-    mut drain: impl FnMut() -> Result<bool>,
-) -> Result<Option<Tree>> {
+
+    mut drain: impl FnMut() -> Result<bool, E>,
+) -> Result<Option<Tree>, E> {
     let (start, mut limit) = (Instant::now(), None);
     // Lets a process that was just woken run first, if it is on this core.
     std::thread::yield_now();
     loop {
-        if stop.load(Ordering::Relaxed) {
-            return Err(Error::Interrupted);
-        }
         let mut tree = Tree::read(root, files);
         let running = tree.running_thread(files);
         let is_quiescent = running.is_none() && tree.is_complete() && tree.has_not_run();

@@ -1,14 +1,13 @@
 //! The process's side of the shared page, as the tracer keeps it. Times are in nanoseconds.
 
-use std::io;
+use std::io::Result;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use nix::libc;
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
-use crate::error::Result;
-use crate::simulation::clock::{
+use crate::{
     Clock, DEADLINE, FIRST_CLOSED_PORT, FIRST_PORT, IS_SERVER, LEAD, MONOTONIC_ORIGIN, NOW, PORTS,
     RANDOM_STATE, REAL_TIMER, REALTIME_ORIGIN, REFUSED_HOST, REFUSED_PORT, SIGNAL, THREAD, TIMEOUT,
     WALL_OFFSET, timer_slots, too_many_timers, word,
@@ -21,7 +20,7 @@ pub(super) const SECOND: i64 = 1_000_000_000;
 pub(super) const NEVER: i64 = 4_000_000_000 * SECOND;
 
 impl Clock {
-    pub(super) fn try_clone(&self) -> io::Result<Clock> {
+    pub(super) fn try_clone(&self) -> Result<Clock> {
         Ok(Clock {
             file: self.file.try_clone()?,
             path: self.path.clone(),

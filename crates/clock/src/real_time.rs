@@ -1,6 +1,7 @@
 //! Names the waits and timers that neither mechanism has made virtual. A run with one says nothing about the library.
 
 use std::fs;
+use std::io::Result;
 use std::os::unix::fs::MetadataExt;
 use std::time::Duration;
 
@@ -8,14 +9,13 @@ use nix::libc;
 use nix::unistd::Pid;
 
 use super::{Clock, REAL_TIMER, Timer, timed_socket_word};
-use crate::error::Result;
-use crate::simulation::quiescence::{SystemCall, Tree};
+use crate::quiescence::{SystemCall, Tree};
 
 const FUTEX: &str = "`futex`";
 
 /// A thread whose virtual wait has ended calls `futex` with a deadline in the past, and can sleep there for a moment.
 /// Waits that out, and returns whether it may have been the case.
-pub(crate) fn let_expired_wait_end(real_wait: Option<&str>) -> bool {
+pub fn let_expired_wait_end(real_wait: Option<&str>) -> bool {
     let may_have_expired = real_wait == Some(FUTEX);
     if may_have_expired {
         std::thread::sleep(Duration::from_millis(100));
@@ -25,7 +25,7 @@ pub(crate) fn let_expired_wait_end(real_wait: Option<&str>) -> bool {
 
 impl Clock {
     /// The timer of the kernel that is set, if any.
-    pub(crate) fn real_timer(&self) -> Result<Option<&'static str>> {
+    pub fn real_timer(&self) -> Result<Option<&'static str>> {
         Ok(match self.get(REAL_TIMER)?.cast_signed() {
             libc::SYS_timerfd_settime => Some("`timerfd_settime`"),
             libc::SYS_timer_settime => Some("`timer_settime`"),
@@ -35,7 +35,7 @@ impl Clock {
     }
 
     /// The threads that wait in real time, each with the name of its call.
-    pub(crate) fn real_waits(
+    pub fn real_waits(
         &self,
         tree: &Tree,
         timers: &[Timer],

@@ -1,5 +1,6 @@
 //! The tracer's loop: handles each stop of a thread, and resumes it.
 
+use std::io::{Error, Result};
 use std::os::unix::process::ExitStatusExt;
 use std::process::ExitStatus;
 use std::sync::Mutex;
@@ -13,8 +14,7 @@ use nix::unistd::Pid;
 use super::state::{State, Thread};
 use super::tracee::{Action, Failure, Outcome, Tracee};
 use super::{WAKE_SIGNAL, lock};
-use crate::error::{Error, Result};
-use crate::simulation::clock::sys::tracing::{deliver, next_event};
+use crate::sys::tracing::{deliver, next_event};
 
 const OPTIONS: Options = Options::PTRACE_O_EXITKILL
     .union(Options::PTRACE_O_TRACESECCOMP)
@@ -33,7 +33,7 @@ pub(super) fn trace(root: Pid, state: &Mutex<State>) -> Result<ExitStatus> {
         let (thread, status) = match next_event() {
             Ok(event) => event,
             Err(Errno::EINTR) => continue,
-            Err(error) => return outcome.unwrap_or_else(|| Err(Error::new(error))),
+            Err(error) => return outcome.unwrap_or_else(|| Err(Error::other(error))),
         };
         let mut state = lock(state);
         if libc::WIFSTOPPED(status) {
@@ -41,7 +41,9 @@ pub(super) fn trace(root: Pid, state: &Mutex<State>) -> Result<ExitStatus> {
                 // A thread can be killed while it is stopped.
                 Ok(()) | Err(Failure::Tracee(Errno::ESRCH)) => {}
                 Err(Failure::Tracee(error)) => {
-                    outcome = Some(Err(Error::new(format!("cannot trace a process: {error}"))));
+                    outcome = Some(Err(Error::other(format!(
+                        "cannot trace a process: {error}"
+                    ))));
                 }
                 Err(Failure::Harness(error)) => outcome = Some(Err(error)),
             }

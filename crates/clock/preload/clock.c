@@ -1,6 +1,6 @@
 /* The virtual clock: a library that is preloaded into workers and servers.
  *
- * The time is a word in a file that the harness shares with the process (src/simulation/clock.rs has the other side).
+ * The time is a word in a file that the harness shares with the process (src/lib.rs has the other side).
  * A timed wait publishes its deadline in that file and blocks without a timeout. When the deadline has come, the
  * harness marks the timer as expired and interrupts the thread with a signal. */
 

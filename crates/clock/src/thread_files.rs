@@ -10,8 +10,9 @@ use nix::unistd::Pid;
 /// Half of the usual limit of open files. A file with a higher descriptor is not kept.
 const HIGHEST_DESCRIPTOR: RawFd = 512;
 
+/// The open files of one process tree.
 #[derive(Default)]
-pub(super) struct ThreadFiles(BTreeMap<(Pid, &'static str), File>);
+pub struct ThreadFiles(BTreeMap<(Pid, &'static str), File>);
 
 impl ThreadFiles {
     /// `None` if the thread has vanished, or the file may not be read.

@@ -1,4 +1,4 @@
-/* What the files of the preloaded library share. src/simulation/clock.rs has the same layout of the page. */
+/* What the files of the preloaded library share. src/lib.rs has the same layout of the page. */
 
 #pragma once
 #undef _FORTIFY_SOURCE

@@ -6,8 +6,11 @@ use std::io;
 use std::os::unix::process::CommandExt;
 use std::process::Command;
 
-use nix::sys::{prctl, ptrace, signal::Signal};
-use nix::{errno::Errno, libc, unistd::Pid};
+use nix::errno::Errno;
+use nix::libc;
+use nix::sys::signal::Signal;
+use nix::sys::{prctl, ptrace};
+use nix::unistd::Pid;
 use seccompiler::{BpfProgram, apply_filter};
 
 use super::Mechanism;

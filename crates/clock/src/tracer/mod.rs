@@ -14,6 +14,7 @@ mod tracee;
 mod waits;
 
 use std::io;
+use std::io::Result;
 use std::process::{Command, ExitStatus};
 use std::sync::{Arc, LazyLock, Mutex, MutexGuard, mpsc};
 use std::thread::JoinHandle;
@@ -23,8 +24,7 @@ use nix::unistd::Pid;
 
 use self::state::State;
 use super::{Clock, Mechanism, filter, sys};
-use crate::error::Result;
-use crate::simulation::quiescence::Tree;
+use crate::quiescence::Tree;
 
 /// Interrupts a wait. No thread can block it, and the tracer never delivers it.
 const WAKE_SIGNAL: Signal = Signal::SIGSTOP;
@@ -53,7 +53,7 @@ fn confined(mut command: Command, is_server: bool) -> Command {
 }
 
 /// A traced command. Its descendants end with it, and dropping this kills it.
-pub(crate) struct Tracer {
+pub struct Tracer {
     root: Pid,
     state: Arc<Mutex<State>>,
     thread: Option<JoinHandle<Result<ExitStatus>>>,
@@ -61,9 +61,9 @@ pub(crate) struct Tracer {
 }
 
 impl Tracer {
-    pub(super) fn spawn(command: Command, clock: &Clock) -> io::Result<Tracer> {
+    pub(super) fn spawn(command: Command, clock: &Clock) -> Result<Tracer> {
         let state = Arc::new(Mutex::new(State::new(clock.try_clone()?)));
-        let is_server = clock.is_server().map_err(io::Error::other)?;
+        let is_server = clock.is_server()?;
         let (sender, receiver) = mpsc::channel();
         let shared = Arc::clone(&state);
         let thread = std::thread::Builder::new().spawn(move || {
@@ -78,9 +78,7 @@ impl Tracer {
                 thread: Some(thread),
                 outcome: None,
             }),
-            Err(_) => Err(io::Error::other(
-                join(thread).expect_err("the command did not start"),
-            )),
+            Err(_) => Err(join(thread).expect_err("the command did not start")),
         }
     }
 
@@ -94,7 +92,11 @@ impl Tracer {
         if let Some(thread) = self.thread.take_if(has_ended) {
             self.outcome = Some(join(thread));
         }
-        self.outcome.clone().transpose()
+        match &self.outcome {
+            Some(Ok(status)) => Ok(Some(*status)),
+            Some(Err(error)) => Err(io::Error::other(error.to_string())),
+            None => Ok(None),
+        }
     }
 
     pub(super) fn idle_monitors(&self, tree: &Tree) -> Vec<Pid> {

@@ -4,6 +4,7 @@
 //! request to stop after 100 µs. If a process keeps computing at one instant, this ends those two waits, and shows only
 //! their callers a later time. The constants are those of `runtime/proc.go`.
 
+use std::io::Result;
 use std::path::Path;
 use std::time::Duration;
 
@@ -14,10 +15,9 @@ use super::WAKE_SIGNAL;
 use super::page::{MICROSECOND, MILLISECOND};
 use super::state::{Monitor, State, Thread};
 use super::tracee::{Call, Outcome, Tracee, int};
-use crate::error::Result;
-use crate::simulation::clock::linking::Linking;
-use crate::simulation::clock::sys::signal_thread;
-use crate::simulation::quiescence::{Tree, processor_time};
+use crate::linking::Linking;
+use crate::quiescence::{Tree, processor_time};
+use crate::sys::signal_thread;
 
 const MONITOR_FIRST_SLEEP: i64 = 20 * MICROSECOND;
 const TIME_SLICE: i64 = 10 * MILLISECOND;

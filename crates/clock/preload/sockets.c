@@ -13,7 +13,7 @@
 #include <sys/time.h>
 #include <sys/uio.h>
 
-/* The filter in src/simulation/clock/filter.rs refuses a `connect` without this fourth argument. */
+/* The filter in src/filter.rs refuses a `connect` without this fourth argument. */
 #define CHECKED 0x66656e6365
 
 static bool is_among(const int64_t *ports, int64_t port) {

@@ -1,13 +1,13 @@
 //! Takes the place of the tracer on processors whose registers it does not know.
 
 use std::io;
+use std::io::Result;
 use std::process::{Command, ExitStatus};
 
 use nix::unistd::Pid;
 
 use super::Clock;
-use crate::error::Result;
-use crate::simulation::quiescence::Tree;
+use crate::quiescence::Tree;
 
 const OBSTACLE: &str = "tracing needs an x86-64 processor";
 
@@ -15,10 +15,11 @@ pub(super) fn obstacle() -> Option<&'static str> {
     Some(OBSTACLE)
 }
 
-pub(crate) enum Tracer {}
+/// Never exists.
+pub enum Tracer {}
 
 impl Tracer {
-    pub(super) fn spawn(_: Command, _: &Clock) -> io::Result<Tracer> {
+    pub(super) fn spawn(_: Command, _: &Clock) -> Result<Tracer> {
         Err(io::Error::other(OBSTACLE))
     }
 

@@ -5,10 +5,10 @@ use std::process::Command;
 use std::sync::atomic::AtomicBool;
 
 use clap::{Args, FromArgMatches};
+use fencepost_clock::Clock;
+use fencepost_clock::Mechanism::{self, Library, Tracer};
 use tempfile::TempDir;
 
-use super::Clock;
-use super::Mechanism::{self, Library, Tracer};
 use crate::error::Result;
 use crate::options::Options;
 use crate::simulation::worker::{self, Worker};
@@ -61,7 +61,7 @@ impl Programs {
         index: usize,
         mechanism: Mechanism,
         words: &[&str],
-        prepare: impl Fn(&Clock) -> Result<()>,
+        prepare: impl Fn(&Clock) -> std::io::Result<()>,
     ) -> Result<(String, Option<u64>)> {
         let parser = Options::augment_args(clap::Command::new("test"));
         let matches = parser.get_matches_from(self.command(&[&["test", "--"], words].concat()));

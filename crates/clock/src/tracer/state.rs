@@ -6,7 +6,7 @@ use std::time::Duration;
 use nix::unistd::Pid;
 
 use super::tracee::{Call, Tracee};
-use crate::simulation::clock::Clock;
+use crate::Clock;
 
 #[derive(Default)]
 pub(super) struct Thread {
